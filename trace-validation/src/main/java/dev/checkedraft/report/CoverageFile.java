@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** A file that accumulates the evidence of several runs, as {@link Evidence#json()} on one line. */
 public final class CoverageFile {
@@ -18,6 +19,12 @@ public final class CoverageFile {
     private static final int MAX_BYTES = 1 << 20;
 
     private static final String NOT_COVERAGE = ": not a file written by --coverage: name another, or remove it";
+
+    /** The branches, as operator and text, that only released versions of Raft.tla have. Their counts are dropped. */
+    private static final Set<String> REMOVED = Set.of(
+            "HandleAppendEntries!HasTerm log[i][index].term = t",
+            "HandleAppendEntries!HasTerm FALSE",
+            "HandleAppendEntries!matches TRUE");
 
     private CoverageFile() {}
 
@@ -55,7 +62,8 @@ public final class CoverageFile {
 
     /**
      * Returns the evidence with the current locations of its branches in the spec. Branches are identified by their
-     * text, because their lines may have moved, and old files lack the end of each branch.
+     * text, because their lines may have moved, and old files lack the end of each branch. A branch that the file
+     * lacks has not been taken yet.
      */
     private static Evidence relocated(Evidence before, Evidence now, Path file) {
         if (before.branches().keySet().equals(now.branches().keySet())) {
@@ -64,6 +72,7 @@ public final class CoverageFile {
         Map<Branch, Long> counts = new LinkedHashMap<>();
         List<Map.Entry<Branch, Long>> left = new ArrayList<>(before.branches().entrySet());
         for (Branch branch : now.branches().keySet()) {
+            counts.put(branch, 0L);
             for (Map.Entry<Branch, Long> old : left) {
                 Branch then = old.getKey();
                 if (then.operator().equals(branch.operator()) && then.text().equals(branch.text())) {
@@ -73,7 +82,9 @@ public final class CoverageFile {
                 }
             }
         }
-        if (!left.isEmpty() || counts.size() < now.branches().size()) {
+        left.removeIf(old ->
+                REMOVED.contains(old.getKey().operator() + " " + old.getKey().text()));
+        if (!left.isEmpty()) {
             throw new IllegalArgumentException(
                     file + ": from another version of Raft.tla, with other branches: remove the file first");
         }

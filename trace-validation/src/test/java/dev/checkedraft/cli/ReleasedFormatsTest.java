@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.PortingKit;
+import dev.checkedraft.replay.Evidence;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +92,30 @@ class ReleasedFormatsTest {
         String out = new String(runner.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, runner.waitFor(), out);
         assertTrue(out.matches("(\\d+) of \\1 vectors pass\\s+"), out);
+    }
+
+    /** The file was written by a released version, whose Raft.tla had other branches. */
+    @Test
+    void addsToReleasedCoverageFile() throws IOException {
+        Path trace = Files.writeString(dir.resolve("t.ndjson"), """
+            {"format":"checked-raft-trace","version":1,"servers":["a","b","c"],"observes":[]}
+            {"event":"Restart","node":"a"}
+            """);
+        Path coverage = Files.copy(FIRST_VERSION.resolve("released/coverage.json"), dir.resolve("coverage.json"));
+        Evidence before = Evidence.parse(Files.readString(coverage));
+        CommandRun run = raft("validate", "--coverage", coverage.toString(), trace.toString());
+        assertEquals(0, run.exit(), run.err());
+        Evidence after = Evidence.parse(Files.readString(coverage));
+        assertEquals(before.events() + 1, after.events());
+        assertEquals(countOfLeaders(before), countOfLeaders(after));
+        assertTrue(countOfLeaders(after) > 0);
+    }
+
+    private static long countOfLeaders(Evidence evidence) {
+        return evidence.branches().entrySet().stream()
+                .filter(branch -> branch.getKey().text().contains("BecomeLeader"))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     /** Coverage files of earlier versions lack the end of each branch. */
