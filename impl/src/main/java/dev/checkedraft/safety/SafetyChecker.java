@@ -8,6 +8,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.LogForest.SharedEntry;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.text.EntryText;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -180,8 +181,8 @@ public final class SafetyChecker implements StepChecker {
             if (k >= change.entries().size() || !change.entries().get(k).equals(old)) {
                 violated(
                         Property.LEADER_APPEND_ONLY,
-                        name(now) + " leads term " + now.term() + " and removed its entry " + old + " at index "
-                                + index);
+                        name(now) + " leads term " + now.term() + " and removed its entry " + EntryText.of(old)
+                                + " at index " + index);
             }
         }
     }
@@ -245,7 +246,7 @@ public final class SafetyChecker implements StepChecker {
     private void incomplete(Observation leader, Committed missing) {
         violated(
                 Property.LEADER_COMPLETENESS,
-                name(leader) + " leads term " + leader.term() + " and lacks " + missing.held.entry
+                name(leader) + " leads term " + leader.term() + " and lacks " + EntryText.of(missing.held.entry)
                         + ", committed at index " + missing.held.index + " in term " + missing.term);
     }
 
@@ -299,8 +300,9 @@ public final class SafetyChecker implements StepChecker {
             if (2 * newest.holders() <= nodes) {
                 violated(
                         Property.COMMITTED_ENTRIES_SURVIVE,
-                        newest.entry + " is committed at index " + newest.index + ", and " + newest.holders() + " of "
-                                + nodes + " nodes hold it: " + name(now) + " " + did + " it");
+                        EntryText.of(newest.entry) + " is committed at index " + newest.index + ", and "
+                                + newest.holders() + " of " + nodes + " nodes hold it: " + name(now) + " " + did
+                                + " it");
             }
             return;
         }
@@ -313,8 +315,8 @@ public final class SafetyChecker implements StepChecker {
         if (config.isQuorum(lacking)) {
             violated(
                     Property.COMMITTED_ENTRIES_SURVIVE,
-                    newest.entry + " is committed at index " + newest.index + ", and " + lacking + ", a quorum of "
-                            + config + ", do not hold it: " + name(now) + " " + did + " it");
+                    EntryText.of(newest.entry) + " is committed at index " + newest.index + ", and " + lacking
+                            + ", a quorum of " + config + ", do not hold it: " + name(now) + " " + did + " it");
         }
     }
 
@@ -333,7 +335,8 @@ public final class SafetyChecker implements StepChecker {
             if (next > lastCommitted() || !committedAt(next).held.entry.equals(entry)) {
                 violated(
                         Property.STATE_MACHINE_SAFETY,
-                        name(now) + " applies " + entry + " at index " + next + ", which is not what was committed");
+                        name(now) + " applies " + EntryText.of(entry) + " at index " + next
+                                + ", which is not what was committed");
             }
             next++;
         }

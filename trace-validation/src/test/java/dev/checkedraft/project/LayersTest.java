@@ -47,7 +47,7 @@ class LayersTest {
         options          core
         Simulator:
         schedule         text core trace
-        safety           core schedule
+        safety           text core schedule
         sim              text options core trace schedule safety
         search           core trace schedule safety sim
         Replay:
