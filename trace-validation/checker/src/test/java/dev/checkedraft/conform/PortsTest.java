@@ -18,6 +18,7 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -132,7 +133,9 @@ class PortsTest {
     @Tag("full") // each schedule is made short
     void brokenPortFailsWithShortSchedule(PortingKit.Bug bug) throws IOException, InterruptedException {
         assumeTrue(PortingKit.hasPython(), "no python3 here");
-        ConformOptions options = PortingKit.options(0, 500, Level.ALL);
+        // The report must not depend on how far a busy machine gets with shortening it.
+        ConformOptions options =
+                PortingKit.options(0, 500, Level.ALL).withPatience(PortingKit.PATIENCE, Duration.ofHours(1));
         List<String> command = PortingKit.python(PortingKit.broken(PortingKit.Language.PYTHON, bug, folder));
         ConformReport report = PortingKit.check(command, options);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report.toString());
