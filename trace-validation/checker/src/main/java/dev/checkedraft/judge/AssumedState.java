@@ -74,7 +74,8 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
             }
         }
         if (LEADER_ACTIONS.contains(values.event.action())
-                && !values.event.state().containsKey("role")) {
+                && !values.event.state().containsKey("role")
+                && !sendsInEarlierTerm(values, state)) {
             put(state, "role", node, new StringValue("Leader")); // the event of its election may be missing
         }
         String role = ((StringValue) Variables.valueAt(state, "role", node)).val.toString();
@@ -88,6 +89,14 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         putLog(state, agreement, values, before);
         putMatches(spec.cluster(), state, values, role.equals("Leader"));
         return new AssumedState(state, sent(spec, state, values, handled));
+    }
+
+    /** Whether the event sends a message of an earlier term, which says nothing about the server's role now. */
+    private static boolean sendsInEarlierTerm(EventValues values, TLCState state) {
+        Map<String, Object> msg = values.event.msg();
+        return msg != null
+                && msg.get("term") instanceof Long term
+                && term < Variables.numberAt(state, "currentTerm", values.node);
     }
 
     private static void put(TLCState state, String variable, Value server, Value value) {

@@ -16,7 +16,7 @@ public final class EarlierStates {
     public static final EarlierStates NONE = new EarlierStates(Map.of());
 
     /** The maximum number of states remembered for each server as leader, and in other roles. */
-    private static final int MAX_STATES = 4;
+    private static final int MAX_STATES = 64;
 
     /** By server, most recent first. */
     private final Map<Value, List<TLCState>> states;

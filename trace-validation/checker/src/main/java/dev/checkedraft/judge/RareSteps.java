@@ -10,9 +10,13 @@ import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -83,6 +87,7 @@ public final class RareSteps {
     public List<RareStep> find() {
         changeVote();
         learnCommitIndex();
+        respondLate();
         switch (values.event.action()) {
             case HANDLE_APPEND_ENTRIES -> {
                 storeFirstEntries();
@@ -294,6 +299,43 @@ public final class RareSteps {
                                 "a message of an ended leadership is sent late");
                     }
                 }
+            }
+        }
+    }
+
+    /**
+     * Tries to send the response to a request that the server handled in an earlier term, and answers only now. It must
+     * be one that the server could have sent at the end of that term, without any other change.
+     */
+    private void respondLate() {
+        PackedMessage reported = values.sent;
+        if (message == null || reported == null || values.event.action().isSend()) {
+            return;
+        }
+        int term = reported.get(PackedMessage.TERM);
+        if (term == PackedMessage.UNKNOWN || term >= Variables.numberAt(before, "currentTerm", node)) {
+            return;
+        }
+        TraceEvent event = values.event;
+        EventValues response = new EventValues(
+                new TraceEvent(event.action(), event.node(), event.msg(), event.sent(), null, Map.of()),
+                spec.cluster());
+        Agreement unchanged = new Agreement(spec.cluster(), Set.copyOf(StateField.NAMES));
+        for (TLCState then : earlier.of(node)) {
+            if (Variables.numberAt(then, "currentTerm", node) != term) {
+                continue;
+            }
+            for (AnyStep step : new AnySteps(spec, unchanged, response, then, message, false, sent).find()) {
+                // What the response acknowledges is on the disk, as far as the log still has it.
+                int stored = LogValue.commonPrefix(Variables.stored(step.after(), node), Variables.log(before, node));
+                TLCState flushed = AnySteps.flushed(spec, before, node, stored);
+                Value[] responses =
+                        step.sent().stream().map(spec.cluster()::message).toArray(Value[]::new);
+                accept(
+                        flushed == null
+                                ? null
+                                : Variables.bind(flushed, Variables.NO_EVENT, new SetEnumValue(responses, false)),
+                        "a response of an earlier term is sent late");
             }
         }
     }

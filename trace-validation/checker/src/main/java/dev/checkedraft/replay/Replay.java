@@ -14,6 +14,7 @@ import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
+import dev.checkedraft.tlc.ServerState;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.TlcValues;
 import dev.checkedraft.trace.TraceAction;
@@ -296,7 +297,7 @@ public final class Replay {
         startingRoles.afterEvent(values, frontier.get(0).vars());
         assumedMatches.afterEvent(values);
         removedTails.afterEvent(values, before, frontier);
-        if (before.size() == 1 && !options.strict()) {
+        if (!options.strict() && agreeOnServer(before, values)) {
             earlier = earlier.afterStep(
                     values.node, before.get(0).vars(), frontier.get(0).vars());
         }
@@ -308,6 +309,17 @@ public final class Replay {
         checkMemory(values, before, where);
         checkReads(values, where);
         return true;
+    }
+
+    /** Whether the event's server has the same state in all of these states. */
+    private static boolean agreeOnServer(List<SpecState> states, EventValues values) {
+        return states.size() == 1
+                || states.stream()
+                                .map(state -> ServerState.of(state.vars(), values.node))
+                                .distinct()
+                                .limit(2)
+                                .count()
+                        == 1;
     }
 
     /** Whether the verdict is final because safety checks began in states that cannot belong to one cluster. */

@@ -60,6 +60,44 @@ class WholeTraceTest {
         return out.toByteArray();
     }
 
+    /** Server a leads term 1, and b and c are followers in it. */
+    private static final String LEADS = """
+        {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['currentTerm','role','commitIndex','log']}
+        {'event':'StartElection','node':'a','state':{'currentTerm':1,'role':'Candidate'}}
+        {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':1},'sent':{'voteGranted':true},'state':{'currentTerm':1}}
+        {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b','term':1},'state':{'role':'Leader','log':{'length':1,'lastTerm':1}}}
+        """;
+
+    private static List<Finding> findings(String events) throws IOException {
+        return validate((LEADS + events).replace('\'', '"').getBytes(StandardCharsets.UTF_8))
+                .findings();
+    }
+
+    @Test
+    void wrongMessageOfEarlierTermDoesNotMakeItsSenderLeader() throws IOException {
+        List<Finding> findings = findings("""
+            {'event':'Ignore','node':'a','state':{'currentTerm':2,'role':'Follower'}}
+            {'event':'SendHeartbeat','node':'a','msg':{'term':1,'to':'b','leaderCommit':1}}
+            {'event':'Propose','node':'a','value':'x','state':{'log':{'length':2,'lastTerm':2}}}
+            """);
+        assertEquals(
+                List.of("SendHeartbeat: not allowed", "Propose: not allowed"),
+                findings.stream().map(Finding::name).toList());
+    }
+
+    /** After the divergence, it is open whether c has voted. That does not concern the late message. */
+    @Test
+    void acceptsLateMessageAfterDivergenceOfAnotherServer() throws IOException {
+        List<Finding> findings = findings("""
+            {'event':'HandleRequestVote','node':'c','msg':{'from':'a','term':1},'sent':{'voteGranted':true},'state':{'currentTerm':1,'votedFor':'b'}}
+            {'event':'StepDown','node':'a','state':{'role':'Follower'}}
+            {'event':'SendHeartbeat','node':'a','msg':{'term':1,'to':'b','leaderCommit':0}}
+            """);
+        assertEquals(
+                List.of("HandleRequestVote: votedFor"),
+                findings.stream().map(Finding::name).toList());
+    }
+
     /** One wrong event causes one divergence; all other events are still accepted. */
     @ParameterizedTest
     @EnumSource(PlantedViolation.class)

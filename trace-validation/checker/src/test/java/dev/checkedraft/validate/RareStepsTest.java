@@ -48,7 +48,50 @@ class RareStepsTest {
         }
     }
 
+    /** Server b has the first entry and has not acknowledged it yet, when c's election takes it to term 2. */
+    private static final String UNANSWERED = LEADS + """
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':1},'leaderCommit':0}}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':2},'leaderCommit':0}}
+        {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','entries':{'length':1}},'sent':{'success':true,'matchIndex':0},'state':{'log':{'length':1,'lastTerm':1}}}
+        {'event':'StartElection','node':'c','state':{'currentTerm':1,'votedFor':'c','role':'Candidate'}}
+        {'event':'StartElection','node':'c','state':{'currentTerm':2}}
+        {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':2},'sent':{'voteGranted':false},'state':{'currentTerm':2,'votedFor':null}}
+        """;
+
     private static final List<Rare> ALL = List.of(
+            new Rare(
+                    "acknowledges entries of an earlier term late",
+                    "a response of an earlier term is sent late",
+                    UNANSWERED,
+                    """
+                    {'event':'HandleAppendEntries','node':'b','msg':{'from':'a'},'sent':{'term':1,'success':true,'matchIndex':1}}
+                    {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','term':1,'matchIndex':1},'state':{'commitIndex':1}}
+                    """,
+                    """
+                    {'event':'HandleAppendEntries','node':'b','msg':{'from':'a'},'sent':{'term':1,'success':true,'matchIndex':2}}
+                    """),
+            new Rare(
+                    "keeps what it acknowledged late",
+                    "a response of an earlier term is sent late",
+                    UNANSWERED + """
+                    {'event':'HandleAppendEntries','node':'b','msg':{'from':'a'},'sent':{'term':1,'success':true,'matchIndex':1}}
+                    """,
+                    """
+                    {'event':'Restart','node':'b'}
+                    """,
+                    """
+                    {'event':'Restart','node':'b','state':{'log':{'length':0}}}
+                    """),
+            new Rare(
+                    "answers a vote request of an earlier term late",
+                    "a response of an earlier term is sent late",
+                    UNANSWERED,
+                    """
+                    {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':1},'sent':{'term':1,'voteGranted':false}}
+                    """,
+                    """
+                    {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':1},'sent':{'term':1,'voteGranted':true}}
+                    """),
             new Rare(
                     "stores the first entries",
                     "a follower stores only the first entries of a message",
