@@ -85,7 +85,7 @@ final class PortSpecChecker extends SpecChecker {
      *     to those with which the cluster started
      */
     private List<String> explainInPortNumbers(Divergence divergence, TraceEvent reportedEvent) {
-        Explanation explanation = Explanation.of(divergence);
+        Explanation explanation = Explanation.ofCompleteTrace(divergence);
         List<String> lines = lines(explanation, divergence).stream()
                 .map(PortSpecChecker::forPort)
                 .toList();

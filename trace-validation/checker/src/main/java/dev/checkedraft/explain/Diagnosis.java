@@ -190,18 +190,34 @@ final class Diagnosis {
         List<TLCState> after;
         AnyAction any = null;
         if (event.action().raft() == null) {
-            RecordValue message = packet == null ? null : cluster.message(packet);
-            EventValues values = new EventValues(event, cluster);
-            AnySteps steps = new AnySteps(spec, agreement, values, state.vars(), message, true, (to, m) -> List.of());
-            steps.find();
+            AnySteps steps = anySteps(state, packet);
             // An Ignore event changes nothing, so it is compared with the state before it.
             after = event.action() == TraceAction.IGNORE && divergence.any() ? List.of(before) : steps.others();
             any = steps.first();
         } else {
-            after = spec.enumeratedSteps(event.action().label(), before);
+            List<TLCState> raised =
+                    restartsInNextTerm(state) ? anySteps(state, null).others() : List.of();
+            after = raised.isEmpty() ? spec.enumeratedSteps(event.action().label(), before) : raised;
         }
         return new TriedStep(
                 spec, before, sentMessage(packet), after.subList(0, Math.min(MAX_STEPS, after.size())), any);
+    }
+
+    /** Tries all steps of AnyRaft.tla for the event. */
+    private AnySteps anySteps(SpecState state, @Nullable PackedMessage packet) {
+        RecordValue message = packet == null ? null : cluster.message(packet);
+        EventValues values = new EventValues(event, cluster);
+        AnySteps steps = new AnySteps(spec, agreement, values, state.vars(), message, true, (to, m) -> List.of());
+        steps.find();
+        return steps;
+    }
+
+    /** Whether the event is a restart after a crash in an election. AnyRaft.tla allows its term, unlike Raft.tla. */
+    private boolean restartsInNextTerm(SpecState state) {
+        return divergence.any()
+                && event.action().is(Action.RESTART)
+                && event.state().get("currentTerm") instanceof Long term
+                && term == Variables.numberAt(state.vars(), "currentTerm", cluster.name(event.node())) + 1;
     }
 
     private TLCState bind(TraceEvent step, TLCState state, @Nullable PackedMessage packet) {

@@ -46,7 +46,11 @@ public final class Explanation {
     private final String rule;
     private final boolean neverSent;
 
-    private Explanation(Divergence divergence) {
+    /** Whether the trace is known to have an event for each input. */
+    private final boolean isComplete;
+
+    private Explanation(Divergence divergence, boolean isComplete) {
+        this.isComplete = isComplete;
         this.divergence = divergence;
         event = divergence.event();
         diagnosis = new Diagnosis(divergence);
@@ -100,13 +104,18 @@ public final class Explanation {
 
     /** Explains a divergence. */
     public static Explanation of(Divergence divergence) {
-        return new Explanation(divergence);
+        return new Explanation(divergence, false);
+    }
+
+    /** Explains a divergence in a run that a test has traced itself, so that no event can be missing. */
+    public static Explanation ofCompleteTrace(Divergence divergence) {
+        return new Explanation(divergence, true);
     }
 
     private List<MissingStep> missing() {
         List<MissingStep> steps = missing;
         if (steps == null) {
-            steps = diagnosis.missing();
+            steps = isComplete ? List.of() : diagnosis.missing();
             missing = steps;
         }
         return steps;

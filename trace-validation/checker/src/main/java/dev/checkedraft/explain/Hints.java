@@ -403,14 +403,21 @@ final class Hints {
         }
     }
 
-    /** A crash that loses a term or vote on which messages already depend. */
+    /** A crash that loses a term or vote on which messages already depend, or leaves a vote that was never given. */
     private void lostTermOrVote() {
+        if (!event.action().is(Action.RESTART)) {
+            return;
+        }
+        long term = event.state().get("currentTerm") instanceof Long reported ? reported : number("currentTerm");
         Difference vote = difference("votedFor");
-        Difference term = difference("currentTerm");
-        if (event.action().is(Action.RESTART) && (vote != null || term != null)) {
-            texts.add(event.node() + " lost its " + (term != null ? "term" : "vote")
+        boolean lostTerm = term < number("currentTerm");
+        if (lostTerm || (vote != null && vote.trace().equals("null"))) {
+            texts.add(event.node() + " lost its " + (lostTerm ? "term" : "vote")
                     + " in the restart, after sending messages"
                     + " that depend on it: term and vote must be synced to disk before such a message is sent");
+        } else if (vote != null) {
+            texts.add(event.node() + " restarts with a vote that it did not give in term " + term
+                    + ": a crash must not leave the term of one write with the vote of another");
         }
     }
 
@@ -418,7 +425,14 @@ final class Hints {
 
     private void isNotLeader() {
         FalseGuard guard = reason.falseGuard();
-        if (guard != null && guard.text().equals("role[i] = Leader")) {
+        Map<String, Object> msg = event.msg();
+        if (event.action().isSend()
+                && msg != null
+                && msg.get("term") instanceof Long term
+                && term < number("currentTerm")) {
+            texts.add(event.node() + " is in term " + number("currentTerm") + ", and may send a late message of term "
+                    + term + " only with the entries and the commit index that it had as the leader of that term");
+        } else if (guard != null && guard.text().equals("role[i] = Leader")) {
             texts.add(event.node() + " is not the leader of term " + ValueText.of(at("currentTerm"))
                     + " at this point: either it has stepped down, or events of its election are missing");
         }

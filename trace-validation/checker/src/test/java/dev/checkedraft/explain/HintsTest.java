@@ -1,9 +1,11 @@
 package dev.checkedraft.explain;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.trace.TraceLimits;
@@ -61,6 +63,55 @@ class HintsTest {
                 List.of("index 3 is beyond the end of the leader's log, index 2"),
                 causes(
                         "{'event':'HandleAppendEntriesResponse','node':'n1','msg':{'from':'n3'},'state':{'commitIndex':3}}"));
+    }
+
+    /** A crash in an election may leave the next term, but not with the vote of the term before. */
+    @Test
+    void restartInNextTermWithOldVoteNamesTheVote() throws IOException {
+        for (String state : List.of("{'currentTerm':2,'votedFor':'n1'}", "{'currentTerm':2}")) {
+            Explanation explanation = explain("{'event':'Restart','node':'n3','state':" + state + "}", false);
+            assertEquals("Restart: votedFor", explanation.name());
+            assertEquals(
+                    List.of("n3 restarts with a vote that it did not give in term 2: a crash must not leave the term of"
+                            + " one write with the vote of another"),
+                    explanation.causes());
+        }
+    }
+
+    @Test
+    void hintSaysWhatLateMessageMayContain() throws IOException {
+        assertEquals(
+                List.of("n1 is in term 2, and may send a late message of term 1 only with the entries and the commit"
+                        + " index that it had as the leader of that term"),
+                causes("""
+                    {'event':'Ignore','node':'n1','state':{'currentTerm':2,'votedFor':null,'role':'Follower'}}
+                    {'event':'SendHeartbeat','node':'n1','msg':{'term':1,'to':'n3','leaderCommit':1}}
+                    """));
+    }
+
+    @Test
+    void completeTraceLacksNoEvent() throws IOException {
+        byte[] text = (TRACE + "{'event':'HandleRequestVoteResponse','node':'n1','msg':{'from':'n2'}}")
+                .replace('\'', '"')
+                .getBytes(StandardCharsets.UTF_8);
+        try (TraceReader reader = TraceReader.open(new ByteArrayInputStream(text), "t", TraceLimits.DEFAULT)) {
+            Verdict verdict = TraceValidator.validate(reader, ValidatorOptions.DEFAULT.anyRaft());
+            Divergence divergence =
+                    assertInstanceOf(Verdict.Diverged.class, verdict).divergence();
+            assertTrue(Explanation.of(divergence).causes().toString().contains("is missing"));
+            assertFalse(
+                    Explanation.ofCompleteTrace(divergence).causes().toString().contains("is missing"));
+        }
+    }
+
+    @Test
+    void hintSaysWhatRestartLost() throws IOException {
+        String restart = "{'event':'Restart','node':'n3','state':%s}";
+        assertTrue(causes(restart.formatted("{'votedFor':null}")).get(0).startsWith("n3 lost its vote in the restart"));
+        assertTrue(causes(restart.formatted("{'currentTerm':0,'votedFor':null}"))
+                .get(0)
+                .startsWith("n3 lost its term in the restart"));
+        assertEquals(List.of(), causes(restart.formatted("{'currentTerm':5}")));
     }
 
     @Test
