@@ -186,7 +186,7 @@ final class AnswerLine {
     private void readAction(JsonFields deed, @Nullable String nativeText, String path, Deeds actions)
             throws ProtocolException {
         if (deed.has("write") && nativeText != null) {
-            deed.only(List.of("write", "is"));
+            deed.only(List.of("write", "is", "file"));
             readWrite(deed, actions.wrote(nativeText), path);
         } else if (deed.has("send") && nativeText != null) {
             deed.only(List.of("send", "to", "is", "tell"));
@@ -197,7 +197,9 @@ final class AnswerLine {
             deed.only(List.of("handles"));
             actions.handles(nativeText);
         } else if (deed.has("sync")) {
-            if (deed.only(List.of("sync")).flag("sync")) {
+            if (deed.only(List.of("sync")).value("sync") instanceof String file) {
+                actions.synced(file);
+            } else if (deed.flag("sync")) {
                 actions.synced();
             }
         } else if (deed.has("apply")) {
@@ -216,6 +218,9 @@ final class AnswerLine {
     }
 
     private void readWrite(JsonFields deed, Deeds.Written written, String path) throws ProtocolException {
+        if (deed.has("file")) {
+            written.file(deed.string("file"));
+        }
         if (!deed.has("is")) {
             return;
         }

@@ -18,9 +18,11 @@ import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.schedule.Decision.CrashWithin;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayDeque;
@@ -28,6 +30,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,26 +70,49 @@ final class DrivenNode {
     /**
      * A step of the spec.
      *
+     * @param after the fields of the state that go into the trace
      * @param input the message that it handles; null if it handles none
-     * @param before the number of records written before this step
      */
     private record Step(
-            List<Deed> deeds, StateFields after, @Nullable MessageFields input, int before) {
-        int writes() {
-            return (int) deeds.stream().filter(Written.class::isInstance).count();
+            List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+        List<Written> writes() {
+            return deeds.stream()
+                    .filter(Written.class::isInstance)
+                    .map(Written.class::cast)
+                    .toList();
         }
 
         /** Whether this step may have caused a message that is sent later. */
         boolean causes(MessageFields message) {
-            String from = String.valueOf(message.map().get("to"));
             return isResponse(message)
-                    ? input != null
-                            && from.equals(input.map().get("from"))
-                            && !isResponse(input)
-                            && isVote(message) == isVote(input)
-                            && isOfTerm(message, after)
-                            && deeds.stream().noneMatch(deed -> deed instanceof Sent sent && isResponse(sent.is))
+                    ? isAnsweredBy(message) && isOfTerm(message, after) && !hasResponse() && isCovered(message)
                     : maySend(message, after);
+        }
+
+        /** Whether a response has the receiver and the type that fit this step's input. */
+        boolean isAnsweredBy(MessageFields response) {
+            return input != null
+                    && Objects.equals(response.map().get("to"), input.map().get("from"))
+                    && !isResponse(input)
+                    && isVote(response) == isVote(input);
+        }
+
+        /** Whether this step's input asks for everything that a response grants or acknowledges. */
+        private boolean isCovered(MessageFields response) {
+            Map<String, Object> request = input == null ? Map.of() : input.map();
+            Map<String, Object> fields = response.map();
+            if (!Boolean.TRUE.equals(fields.get(isVote(response) ? "voteGranted" : "success"))) {
+                return true;
+            }
+            Object entries = request.get("entries");
+            long count =
+                    entries instanceof LogSize size ? size.length() : entries instanceof List<?> list ? list.size() : 0;
+            return number(request, "term") == number(fields, "term")
+                    && number(fields, "matchIndex") <= number(request, "prevLogIndex") + count;
+        }
+
+        boolean hasResponse() {
+            return deeds.stream().anyMatch(deed -> deed instanceof Sent sent && isResponse(sent.is));
         }
     }
 
@@ -117,14 +143,16 @@ final class DrivenNode {
     /** The last state that was traced. */
     private StateFields lastState = new StateFields();
 
+    /** The term after the last step that was traced. */
+    private long tracedTerm = 0;
+
+    /** The fields of all responses that were traced. */
+    private final Set<Map<String, Object>> responses = new HashSet<>();
+
     /** The log before it wrote anything. */
     private List<Entry> initialLog = List.of();
 
-    /** The records that it wrote, in order. */
-    private final List<Written> disk = new ArrayList<>();
-
-    /** The number of these records that are durable. */
-    private int synced = 0;
+    private final SimulatedDisk disk = new SimulatedDisk();
 
     /** The log in memory. Each entry that is only known from a snapshot is represented by the snapshot's last entry. */
     private final List<Entry> log = new ArrayList<>();
@@ -221,7 +249,7 @@ final class DrivenNode {
 
     /** The records on its disk, oldest first. */
     List<Object> records() {
-        return disk.stream().map(written -> written.record).toList();
+        return disk.records().stream().map(written -> written.record).toList();
     }
 
     List<Entry> log() {
@@ -242,7 +270,7 @@ final class DrivenNode {
     }
 
     long number(String field) {
-        return isUp() && state.get(field) instanceof Long number ? number : 0;
+        return isUp() ? number(state, field) : 0;
     }
 
     // ---------------------------------------------------------------------------------------------------------- events
@@ -251,7 +279,8 @@ final class DrivenNode {
         Emitter current = emitter();
         current.log(log);
         current.flushed();
-        current.restarted(tracedState(after));
+        current.restarted(tracedState(after, null));
+        tracedTerm = number(after.map(), "currentTerm");
         lastState = after;
     }
 
@@ -273,7 +302,8 @@ final class DrivenNode {
                 StateFields itsState = deed instanceof Stepped stepped ? stepped.state() : lastState;
                 List<Deed> step = deeds.subList(from, k);
                 if (crash != null && (crash.deeds() <= k || k == deeds.size())) {
-                    traceCrashedStep(step, Math.min(crash.deeds(), k) - from, crash.kept(), itsState, handles);
+                    traceCrashedStep(
+                            step, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept(), itsState, handles);
                     return;
                 }
                 step(step, itsState, handles);
@@ -303,10 +333,26 @@ final class DrivenNode {
 
     /**
      * The fields of a state that go into the trace: voters only if they change in this run, otherwise matchIndex. The
-     * trace format cannot express that a leader drops the matchIndex of a removed server.
+     * trace format cannot express that a leader drops the matchIndex of a removed server. The validator then derives
+     * matchIndex from acknowledgements, so it is only traced where a refusal raises it.
+     *
+     * @param input the message that the server handled since {@link #lastState}; null if none
      */
-    private StateFields tracedState(StateFields reported) {
-        return reported.without(changesVoters ? "matchIndex" : TraceEvent.VOTERS);
+    private StateFields tracedState(StateFields reported, @Nullable MessageFields input) {
+        if (!changesVoters) {
+            return reported.without(TraceEvent.VOTERS);
+        }
+        boolean countsRefusal = input != null
+                && Boolean.FALSE.equals(input.map().get("success"))
+                && matchOfSender(reported, input) > matchOfSender(lastState, input);
+        return countsRefusal ? reported : reported.without("matchIndex");
+    }
+
+    private static long matchOfSender(StateFields state, MessageFields message) {
+        return state.map().get("matchIndex") instanceof Map<?, ?> matches
+                        && matches.get(String.valueOf(message.map().get("from"))) instanceof Long index
+                ? index
+                : 0;
     }
 
     private void begin(@Nullable MessageFields input) {
@@ -319,21 +365,31 @@ final class DrivenNode {
 
     /** Takes note of a complete step, and traces it once it may matter to others. */
     private void step(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
-        int before = disk.size();
+        carryOut(deeds);
+        untraced.add(new Step(withoutLateMessages(deeds, after), tracedState(after, input), input));
+        lastState = after;
+        boolean tracesAll = disk.isSynced() || deeds.stream().anyMatch(DrivenNode::isVisible);
+        while (tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) {
+            traceNextStep();
+        }
+    }
+
+    /** Passes writes and syncs to the disk, and sends the messages that the spec does not have. */
+    private void carryOut(List<Deed> deeds) {
         for (Deed deed : deeds) {
             if (deed instanceof Written written) {
                 write(written);
-            } else if (deed instanceof Synced) {
-                synced = disk.size();
+            } else if (deed instanceof Synced synced) {
+                disk.sync(synced.file());
             } else if (deed instanceof Sent sent && sent.is == null) {
                 sender.accept(sent);
             }
         }
-        lastState = after;
-        untraced.add(new Step(withoutLateMessages(deeds, after), after, input, before));
-        if (synced == disk.size() || deeds.stream().anyMatch(DrivenNode::isVisible)) {
-            traceSteps();
-        }
+    }
+
+    /** Whether a step that is not traced yet has a write that would survive a crash. */
+    private boolean hasUntracedOnDisk() {
+        return untraced.stream().flatMap(step -> step.writes().stream()).anyMatch(disk::isDurable);
     }
 
     /**
@@ -357,17 +413,24 @@ final class DrivenNode {
         return rest;
     }
 
+    /** Whether no crash can undo the steps before this action. */
     private static boolean isVisible(Deed deed) {
-        return deed instanceof Synced || deed instanceof Told || (deed instanceof Sent sent && sent.is != null);
+        return (deed instanceof Synced synced && synced.file() == null)
+                || deed instanceof Told
+                || (deed instanceof Sent sent && sent.is != null);
     }
 
     /** Traces all steps so far. */
     void traceSteps() {
         while (!untraced.isEmpty()) {
-            Step step = untraced.remove();
-            trace(step, step.deeds.size(), false);
-            traceReads(step.deeds);
+            traceNextStep();
         }
+    }
+
+    private void traceNextStep() {
+        Step step = untraced.remove();
+        trace(step, step.deeds.size(), false);
+        traceReads(step.deeds);
     }
 
     /**
@@ -386,7 +449,7 @@ final class DrivenNode {
                 emitter().flushed();
             } else if (deed instanceof Sent sent && sent.is != null && (k < end || isStored)) {
                 boolean leaves = k < end;
-                emitter().send(sent.is, () -> {
+                traceSend(step, sent.is, () -> {
                     if (leaves) {
                         sender.accept(sent);
                     }
@@ -396,8 +459,52 @@ final class DrivenNode {
         if (isStored) {
             emitter().flushed();
         }
-        emitter().state(tracedState(step.after));
+        traceMissingResponse(step);
+        emitter().state(step.after);
         emitter().end();
+        tracedTerm = number(step.after.map(), "currentTerm");
+    }
+
+    /**
+     * Traces a message of a step. A response to a request of an earlier step has an event of its own if the server's term
+     * has changed since, unless it repeats another response.
+     */
+    private void traceSend(Step step, MessageFields message, Runnable transmit) {
+        Map<String, Object> fields = message.map();
+        if (isResponse(message)
+                && responses.add(fields)
+                && number(fields, "term") < tracedTerm
+                && !step.isAnsweredBy(message)) {
+            TraceAction handler = isVote(message) ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
+            Map<String, Object> request = Map.of("from", String.valueOf(fields.get("to")));
+            specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));
+            transmit.run();
+        } else {
+            emitter().send(message, transmit);
+        }
+    }
+
+    private static long number(Map<String, Object> fields, String name) {
+        return fields.get(name) instanceof Long number ? number : 0;
+    }
+
+    /**
+     * Traces that a follower acknowledges nothing while it waits for its disk. Without a response in the event, the
+     * validator would have to consider every response that the follower might have sent.
+     */
+    private void traceMissingResponse(Step step) {
+        MessageFields input = step.input;
+        if (input != null
+                && !isVote(input)
+                && !isResponse(input)
+                && !specChecker.isStrict()
+                && (!disk.isSynced() || !step.writes().isEmpty())
+                && !step.hasResponse()
+                && step.deeds.stream().noneMatch(Synced.class::isInstance)
+                && step.after.map().get("currentTerm") instanceof Long term) {
+            String leader = String.valueOf(input.map().get("from"));
+            emitter().send(MessageFields.appendEntriesResponse(term, name, leader, true, 0), () -> {});
+        }
     }
 
     /** Traces events of reads. They change no state, so they come after the step. */
@@ -417,18 +524,8 @@ final class DrivenNode {
      */
     private void traceCrashedStep(
             List<Deed> deeds, int end, int kept, StateFields after, @Nullable MessageFields input) {
-        int before = disk.size();
-        for (Deed deed : deeds.subList(0, end)) {
-            if (deed instanceof Written written) {
-                write(written);
-            } else if (deed instanceof Synced) {
-                synced = disk.size();
-            } else if (deed instanceof Sent sent && sent.is == null) {
-                sender.accept(sent);
-            }
-        }
-        int left = Math.min(disk.size(), synced + kept);
-        synced = left;
+        carryOut(deeds.subList(0, end));
+        disk.syncOldest(kept);
         boolean isSeen = deeds.subList(0, end).stream().anyMatch(DrivenNode::isVisible);
         List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
         boolean hasSent = completed.stream().anyMatch(deed -> deed instanceof Sent sent && sent.is != null);
@@ -437,21 +534,23 @@ final class DrivenNode {
         }
         List<Deed> last = new ArrayList<>(completed);
         last.addAll(deeds.subList(end, deeds.size()));
-        untraced.add(new Step(last, after, input, before));
+        untraced.add(new Step(last, tracedState(after, input), input));
         // Other servers may have messages of the last step. Otherwise, the steps up to the last write on disk remain.
-        while (!untraced.isEmpty()
-                && (hasSent || untraced.stream().anyMatch(step -> step.writes() > 0 && step.before < left))) {
+        while (!untraced.isEmpty() && (hasSent || hasUntracedOnDisk())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
-            boolean isStored = step.before + step.writes() <= left;
-            if ((hasSent && isLast) || isStored) {
-                trace(step, isLast ? completed.size() : step.deeds.size(), isStored && step.writes() > 0);
+            List<Written> writes = step.writes();
+            boolean isStored = writes.stream().allMatch(disk::isDurable);
+            if ((hasSent && isLast) || isStored || hasUntracedOnDisk()) {
+                trace(step, isLast ? completed.size() : step.deeds.size(), isStored && !writes.isEmpty());
                 traceReads(isLast ? completed : step.deeds);
             } else {
                 begin(step.input);
-                for (Written written : disk.subList(step.before, left)) {
-                    traceWrite(written);
-                    emitter().flushed();
+                for (Written written : writes) {
+                    if (disk.isDurable(written)) {
+                        traceWrite(written);
+                        emitter().flushed();
+                    }
                 }
                 break;
             }
@@ -473,11 +572,11 @@ final class DrivenNode {
     void crash() {
         emitter().crash();
         stop();
-        disk.subList(synced, disk.size()).clear();
+        disk.crash();
         log.clear();
         log.addAll(initialLog);
         snapshotEnd = 0;
-        disk.forEach(this::applyToLog);
+        disk.records().forEach(this::applyToLog);
     }
 
     /** Writes a record to the simulated disk. */
@@ -489,7 +588,7 @@ final class DrivenNode {
                     name + " wrote log entries from index " + change.from() + " on, but its log has only " + log.size()
                             + " entries");
         }
-        disk.add(written);
+        disk.write(written);
         applyToLog(written);
     }
 

@@ -83,11 +83,13 @@ final class StepDescription implements StepRecord {
             return "applies " + JsonFields.shorten(applied.value());
         } else if (deed instanceof Told read) {
             return read.event().label() + " " + JsonFields.shorten(read.read());
-        }
-        if (deed instanceof Deeds.Handles handles) {
+        } else if (deed instanceof Deeds.Handles handles) {
             return "handles " + JsonFields.shorten(String.valueOf(handles.message()));
+        } else if (deed instanceof Deeds.Synced synced) {
+            String file = synced.file();
+            return file == null ? "syncs" : "syncs " + JsonFields.shorten(file);
         }
-        return deed instanceof Deeds.Synced ? "syncs" : deed instanceof Deeds.Ended ? "stops by itself" : "";
+        return deed instanceof Deeds.Ended ? "stops by itself" : "";
     }
 
     @Override

@@ -48,6 +48,15 @@ class AnswerLineTest {
         assertEquals(null, ((Sent) did.get(3)).is);
     }
 
+    @Test
+    void readsFilesThatAreSyncedSeparately() throws ProtocolException {
+        List<Deed> did = read("""
+            {"did":[{"write":1,"file":"wal"},{"sync":"wal"},{"sync":true}],\
+            "state":{"currentTerm":1,"role":"Follower","commitIndex":0}}""");
+        assertEquals("wal", ((Written) did.get(0)).file);
+        assertEquals(List.of(new Deeds.Synced("wal"), new Deeds.Synced(null)), did.subList(1, 3));
+    }
+
     private static String unquoted(Sent sent) {
         String text = String.valueOf(sent.message);
         return text.substring(1, text.length() - 1);

@@ -9,8 +9,12 @@ import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
+import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceEvent;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
@@ -83,6 +87,47 @@ class ExistingRunTest {
         fails(
                 "n1 AdvanceCommitIndex",
                 (input, did) -> did.stepped(STATE.without("commitIndex").commitIndex(4)));
+    }
+
+    /** Runs with changes of members do not trace matchIndex in other steps. */
+    @Test
+    void leaderCountsEntryThatRefusalNames() {
+        Schedule schedule = Schedule.parse("""
+            nodes 5
+            voters 5
+            timeout n1
+            deliver n1 n2 RequestVote 1
+            deliver n2 n1 RequestVoteResponse 1
+            deliver n1 n3 RequestVote 1
+            deliver n3 n1 RequestVoteResponse 1
+            deliver n1 n2 AppendEntries 1
+            deliver n2 n1 AppendEntriesResponse 1
+            deliver n1 n3 AppendEntries 1
+            deliver n3 n1 AppendEntriesResponse 1
+            """);
+        ConformReport report = Conformance.redrive(RefusingServer::new, ConformOptions.DEFAULT, schedule);
+        List<TraceEvent> events = report.mustConform().events();
+        assertTrue(events.stream()
+                .anyMatch(event -> Long.valueOf(1).equals(event.state().get("commitIndex"))));
+    }
+
+    /** The core, with each acknowledgement described as a refusal that names the last entry. */
+    private static final class RefusingServer extends SlowServer {
+        RefusingServer() {
+            super(0, true);
+        }
+
+        @Override
+        public List<String> abilities() {
+            return List.of("members");
+        }
+
+        @Override
+        MessageFields describe(Message message) {
+            return message instanceof AppendEntriesResponse m
+                    ? MessageFields.appendEntriesResponse(m.term(), m.from(), m.to(), false, m.matchIndex())
+                    : super.describe(message);
+        }
     }
 
     /** A server's own snapshot has no more than it has applied; one from another server may. */

@@ -1,28 +1,118 @@
 package dev.checkedraft.existing;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
+import dev.checkedraft.schedule.Schedule;
+import java.util.List;
+import java.util.function.Supplier;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks a correct server whose effects come later than its answers. */
 class SlowDiskTest {
+    private static final ConformOptions OPTIONS =
+            ConformOptions.DEFAULT.withRuns(Integer.getInteger("raft.runs", 60), 200);
+
     @ParameterizedTest
     @CsvSource({"0, true", "1, true", "5, true", "1, false", "5, false"})
     void acceptsLateEffects(int slowest, boolean waits) {
-        ConformOptions options = ConformOptions.DEFAULT.withRuns(60, 200).withSeed(slowest);
+        ConformOptions options = OPTIONS.withSeed(slowest);
         Conformance.drive(() -> new SlowServer(slowest, waits), options).mustConform();
+    }
+
+    /** The server crashes after the effects of one input, before it handles a message that has waited. */
+    @Test
+    void acceptsCrashBeforeLateMessageIsHandled() {
+        Schedule schedule = Schedule.parse("""
+            nodes 4
+            timeout n3
+            timeout n3
+            timeout n1
+            deliver n3 n1 RequestVote 1
+            timeout n1 crash-after-deeds 5
+            """);
+        ConformReport report = Conformance.redrive(() -> new SlowServer(1, true), OPTIONS, schedule)
+                .mustConform();
+        assertTrue(report.schedule().get(4).contains("crashes before it handles RequestVote"), report::text);
+    }
+
+    @Test
+    void acceptsOneAcknowledgementForSeveralMessages() {
+        Supplier<RaftServer> servers = () -> new SlowServer(5, false) {
+            @Override
+            boolean sends(Message message, List<Message> all) {
+                return !(message instanceof AppendEntriesResponse one && one.success())
+                        || all.stream()
+                                .noneMatch(other -> other instanceof AppendEntriesResponse later
+                                        && later.success()
+                                        && later.term() == one.term()
+                                        && later.matchIndex() > one.matchIndex());
+            }
+        };
+        Conformance.drive(servers, OPTIONS).mustConform();
+    }
+
+    /**
+     * A server that syncs its term and vote at once, and its log later.
+     *
+     * @param unsynced the file that it never syncs, as a bug; empty if none
+     */
+    private static RaftServer withTwoFiles(int slowest, String unsynced) {
+        return new SlowServer(slowest, false) {
+            @Override
+            void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
+                if (hardState != null) {
+                    record(hardState, null, deeds).file("meta");
+                    sync("meta", deeds);
+                }
+                if (log != null) {
+                    record(null, log, deeds).file("wal");
+                }
+            }
+
+            @Override
+            void sync(Deeds deeds) {
+                sync("wal", deeds);
+            }
+
+            private void sync(String file, Deeds deeds) {
+                if (!file.equals(unsynced)) {
+                    deeds.synced(file);
+                }
+            }
+        };
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 5})
+    void acceptsFilesThatAreSyncedSeparately(int slowest) {
+        ConformReport report = Conformance.drive(() -> withTwoFiles(slowest, ""), OPTIONS);
+        assertFalse(report.mustConform().text().contains("undecided"), report::text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"meta, 'Restart: currentTerm'", "wal, 'Restart: log'"})
+    void findsFileThatIsNeverSynced(String file, String failure) {
+        ConformReport report = Conformance.drive(() -> withTwoFiles(0, file), OPTIONS);
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
+        assertTrue(report.text().contains(failure), report.text());
     }
 
     @Test
     void findsMessagesSentBeforeDiskIsReady() {
-        ConformReport report =
-                Conformance.drive(() -> new SlowServer(5, false, true), ConformOptions.DEFAULT.withRuns(60, 200));
+        ConformReport report = Conformance.drive(() -> new SlowServer(5, false, true), OPTIONS);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
         assertTrue(report.text().contains("Restart: "), report.text());
     }

@@ -81,8 +81,10 @@ class SlowServer implements RaftServer {
     public void tick() {
         boolean isReady = (!pending.isEmpty() || isHasty) && --ticksToWait <= 0;
         if (isReady) {
-            did.synced();
-            pending.forEach(this::finish);
+            sync(did);
+            List<Message> all =
+                    pending.stream().flatMap(ready -> ready.messages().stream()).toList();
+            pending.forEach(ready -> finish(ready, all));
             pending.clear();
         }
         if (!waits || (pending.isEmpty() && !isReady)) {
@@ -128,25 +130,43 @@ class SlowServer implements RaftServer {
         }
         Ready ready = input.get();
         if (ready.mustPersist()) {
-            Deeds.Written written = did.wrote(new Stored(ready.hardState(), ready.log()));
-            if (ready.hardState() != null) {
-                written.term(ready.hardState().currentTerm(), ready.hardState().votedFor());
-            }
-            if (ready.log() != null) {
-                written.log(ready.log().from(), ready.log().entries());
-            }
+            write(ready.hardState(), ready.log(), did);
             if (pending.isEmpty()) {
                 ticksToWait = rng.below(slowest + 1);
                 if (ticksToWait == 0) {
-                    did.synced();
+                    sync(did);
                 }
             }
         }
         if (ticksToWait > 0 && !isHasty) {
             pending.add(ready);
         } else {
-            finish(ready);
+            finish(ready, List.of());
         }
+    }
+
+    /** Writes what a step has changed; null for a part that it has not. */
+    void write(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
+        record(hardState, log, deeds);
+    }
+
+    /** Writes one record. */
+    static Deeds.Written record(@Nullable HardState hardState, @Nullable LogChange log, Deeds deeds) {
+        Deeds.Written written = deeds.wrote(new Stored(hardState, log));
+        if (hardState != null) {
+            written.term(hardState.currentTerm(), hardState.votedFor());
+        }
+        return log == null ? written : written.log(log.from(), log.entries());
+    }
+
+    /** Makes all writes durable. */
+    void sync(Deeds deeds) {
+        deeds.synced();
+    }
+
+    /** The message in terms of the trace format. */
+    MessageFields describe(Message message) {
+        return MessageFields.of(message);
     }
 
     /** The message as it goes over the network. */
@@ -158,8 +178,15 @@ class SlowServer implements RaftServer {
         return (Message) message;
     }
 
-    private void finish(Ready ready) {
-        ready.messages().forEach(message -> did.sent(pack(message), MessageFields.of(message)));
+    /** Whether to send a message, out of all that have waited for the disk. */
+    boolean sends(Message message, List<Message> all) {
+        return true;
+    }
+
+    private void finish(Ready ready, List<Message> all) {
+        ready.messages().stream()
+                .filter(message -> sends(message, all))
+                .forEach(message -> did.sent(pack(message), describe(message)));
         long index = ready.committedFrom();
         for (Entry entry : ready.committed()) {
             did.applied(index++, entry.value());
