@@ -5,7 +5,11 @@
 
 main() ->
     ra_env:configure_logger(port),
-    loop(open_port({fd, 0, 1}, [binary, eof, {line, 1 bsl 20}]), [], #{}).
+    try loop(open_port({fd, 0, 1}, [binary, eof, {line, 1 bsl 20}]), [], #{})
+    catch Class:Reason:Stack -> % Erlang would print this to stdout, where it would be taken for an answer
+        io:format(standard_error, "~p:~0p in ~0p~n", [Class, Reason, [{M, F, Where} || {M, F, _, Where} <- Stack]]),
+        halt(1)
+    end.
 
 loop(Port, Part, Servers) ->
     receive
@@ -27,28 +31,17 @@ disk() -> get(disk).
 write({log, Es} = R) ->
     [{F, _, _} | _] = Es,
     put(wal, get(wal) ++ [{I, T} || {I, T, _} <- Es]),
-    did(#{write => pack(R), is => #{log => #{from => F, entries => entries(Es)}}});
+    did(#{write => pack(R), file => wal, is => #{log => #{from => F, entries => entries(Es)}}});
 write({meta, #{current_term := T, voted_for := V} = M}) ->
-    %% Ra's pre-vote overwrites the vote of the current term with one for the server itself. That one is never sent, so report the vote that was given.
-    %% A candidate forgets its vote once it hears from the leader of its term. No other candidate can win that term any more, so this is safe.
-    Vote = case get(vote) of
-               {T, null} -> case is_me(V) of true -> null; false -> name(V) end;
-               {T, Given} -> Given;
-               _ -> name(V)
-           end,
-    put(vote, {T, Vote}),
-    did(#{write => pack({meta, M#{vote => {T, Vote}}}), is => #{currentTerm => T, votedFor => Vote}});
-write(R) -> did(#{write => pack(R)}).
-
-begin_(Name, Records) ->
-    put(disk, Records), put(did, []), put(wal, []), put(me, id(Name)),
-    put(vote, lists:foldl(fun ({meta, #{vote := V}}, _) -> V; (_, V) -> V end, {0, null}, Records)).
+    did(#{write => pack({meta, M}), file => meta, is => #{currentTerm => T, votedFor => vote(T, V)}});
+write(R) -> did(#{write => pack(R), file => meta}).
 
 pack(Term) -> base64:encode(term_to_binary(Term)).
 unpack(Text) -> binary_to_term(base64:decode(Text)).
-is_me(V) -> V =:= get(me).
 name(undefined) -> null;
 name({N, _}) -> N.
+vote(0, _) -> null; % term 0 has no election, only pre-votes
+vote(_, V) -> name(V).
 id(Name) -> {binary_to_atom(Name), binary_to_atom(<<Name/binary, "@host">>)}.
 
 entries(Es) -> [entry(C, #{term => T}) || {_, T, C} <- Es].
@@ -69,20 +62,20 @@ input(#{<<"start">> := #{<<"disk">> := Disk} = Start}, _) ->
     #{<<"id">> := Name, <<"servers">> := Names, <<"seed">> := Seed, <<"minElectionTimeout">> := Min, <<"maxElectionTimeout">> := Max,
       <<"heartbeatInterval">> := Beat, <<"maxEntries">> := Batch, <<"voters">> := [Voters]} = Start,
     Records = [unpack(R) || R <- Disk],
-    begin_(Name, Records),
+    put(disk, Records), put(did, []), put(wal, []),
     Boot = 1 + length([b || boot <- Records]),
     write(boot), did(#{sync => true}),
     Ra = ra_server:recover(ra_server:init(#{id => id(Name), uid => Name, cluster_name => c, initial_members => [id(N) || N <- Voters],
                                             max_append_entries_rpc_batch_size => Batch,
                                             log_init_args => #{}, machine => {module, port, #{}},
                                             system_config => #{names => #{log_meta => meta}}})),
-    S = #{ra => Ra, fsm => recovered, me => id(Name), others => [id(N) || N <- Names, N =/= Name], boot => Boot, heard => #{}, gone => none, acks => #{}, now => 0,
+    S = #{ra => Ra, fsm => recovered, me => id(Name), others => [id(N) || N <- Names, N =/= Name], boot => Boot, heard => #{}, gone => none, now => 0,
           min => Min, max => Max, beat => Beat, timer => none, voters => [binary_to_atom(V) || V <- Voters], rand => rand:seed_s(exsss, {Seed, erlang:phash2(Name), Boot}),
           sync => case Seed rem 3 of 0 -> 0.7; 1 -> 0.2; 2 -> 0.05 end},
     answer(enter(follower, S));
 input(#{<<"start">> := _}, _) -> {#{protocol => 3, reuse => true, many => true, with => [members], votersTakeEffect => appended, links => ordered}, none};
 input(In, S) ->
-    put(did, []), [put(K, maps:get(K, S)) || K <- [wal, me, vote]],
+    put(did, []), put(wal, maps:get(wal, S)),
     answer(flush(case In of
                      #{<<"tick">> := _} -> tick(S);
                      #{<<"electionTimeout">> := _} -> case member(S) of true -> step([{cast, election_timeout}], S); false -> S end;
@@ -91,15 +84,14 @@ input(In, S) ->
                      #{<<"propose">> := #{<<"value">> := V}} -> propose(V, S)
                  end)).
 
-answer(S) -> {#{did => lists:reverse(get(did)), state => state(S)}, S#{wal => get(wal), vote => get(vote)}}.
+answer(S) -> {#{did => lists:reverse(get(did)), state => state(S)}, S#{wal => get(wal)}}.
 
 %% A follower's commit_index may go back to that of a new leader; last_applied does not.
-state(#{ra := #{current_term := T, last_applied := C, cluster := Cluster, cluster_index_term := {CI, _}}, fsm := Fsm, others := Others, acks := Acks,
-        voters := Voters}) ->
+state(#{ra := #{current_term := T, voted_for := Vote, last_applied := C, cluster := Cluster, cluster_index_term := {CI, _}},
+        fsm := Fsm, me := Me, others := Others, voters := Voters}) ->
     Role = case Fsm of leader -> 'Leader'; candidate -> 'Candidate'; _ -> 'Follower' end,
-    %% Ra's leader also learns match indexes from refusals, and forgets them again. This has only those that were acknowledged.
-    Matches = maps:from_list([{name(P), maps:get({T, P}, Acks, 0)} || P <- Others, Role =:= 'Leader']),
-    #{currentTerm => T, votedFor => element(2, get(vote)), role => Role, commitIndex => C, matchIndex => Matches,
+    Matches = #{name(P) => I || P := #{match_index := I} <- Cluster, P =/= Me, Role =:= 'Leader'},
+    #{currentTerm => T, votedFor => vote(T, Vote), role => Role, commitIndex => C, matchIndex => maps:merge(#{name(P) => 0 || P <- Others}, Matches),
       voters => [case CI of 0 -> Voters; _ -> names(Cluster) end]}.
 
 %% Ra adds or removes one member at a time
@@ -127,7 +119,7 @@ flush(S0) ->
     S = S0#{rand => Rand},
     case get(wal) of
         [_ | _] = Wal when R < Often ->
-            put(wal, []), did(#{sync => true}),
+            put(wal, []), did(#{sync => wal}),
             flush(lists:foldl(fun (E, A) -> did(#{state => state(A)}), step([{info, {ra_log_event, E}}], A) end, S, written(Wal, [])));
         _ -> S
     end.
@@ -221,7 +213,7 @@ beat(#{ra := Ra0} = S) ->
 
 send(To, Kind, M, #{me := Me, boot := Boot} = S) ->
     D = #{send => [word(M), pack({Me, Boot, Kind, M})], to => name(To)},
-    did(case is(M) of none -> D; Is -> D#{is => gives_vote(acknowledges(M, To =:= ra_server:leader_id(maps:get(ra, S)), Is), To)} end),
+    did(case is(M) of none -> D; Is -> D#{is => Is} end),
     S.
 
 receive_({From, Boot, Kind, M}, #{heard := Heard, now := Now} = S0) ->
@@ -235,18 +227,7 @@ receive_({From, Boot, Kind, M}, #{heard := Heard, now := Now} = S0) ->
     end.
 
 take(From, call, M, S) -> step([{{call, From}, M}], S);
-take(_, _, M, S) -> step([{cast, M}], acked(M, S)).
-
-%% Ra's refusal also has the last entry on disk. If that is of the leader's term, it acknowledges it.
-acknowledges({_, #append_entries_reply{term = T, last_index = I, last_term = T}}, true, Is) -> Is#{success => true, matchIndex => I};
-acknowledges(_, _, Is) -> Is.
-
-acked({P, #append_entries_reply{term = T, success = S, last_index = I, last_term = LT}}, #{acks := Acks} = St) when S; T =:= LT ->
-    St#{acks => Acks#{{T, P} => max(I, maps:get({T, P}, Acks, 0))}};
-acked(_, St) -> St.
-
-gives_vote(#{type := 'RequestVoteResponse', term := T, voteGranted := true} = Is, To) -> Is#{voteGranted => get(vote) =:= {T, name(To)}};
-gives_vote(Is, _) -> Is.
+take(_, _, M, S) -> step([{cast, M}], S).
 
 word({_, M}) -> word(M);
 word(M) when is_tuple(M) -> element(1, M);
@@ -265,5 +246,5 @@ is(#request_vote_result{term = T, vote_granted = G}) -> #{type => 'RequestVoteRe
 is(#append_entries_rpc{term = T, leader_commit = C, prev_log_index = I, prev_log_term = PT, entries = Es}) ->
     #{type => 'AppendEntries', term => T, prevLogIndex => I, prevLogTerm => PT, entries => entries(Es), leaderCommit => C};
 is({_, #append_entries_reply{term = T, success = S, last_index = I}}) ->
-    #{type => 'AppendEntriesResponse', term => T, success => S, matchIndex => case S of true -> I; false -> 0 end};
+    #{type => 'AppendEntriesResponse', term => T, success => S, matchIndex => I};
 is(_) -> none.

@@ -234,11 +234,6 @@ func (s *server) RequestVote(id raft.ServerID, _ raft.ServerAddress, a *raft.Req
 	return call(s, id, a, r)
 }
 func (s *server) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raft.AppendEntriesRequest, r *raft.AppendEntriesResponse) error {
-	// Goroutines of an ended leadership may still send, even entries that the next leader has written meanwhile. This is harmless, but
-	// AnyRaft.tla has no such step.
-	if s.raft.State() != raft.Leader || s.number("CurrentTerm") != a.Term {
-		return errors.New("lost")
-	}
 	return call(s, id, a, r)
 }
 func (s *server) TimeoutNow(id raft.ServerID, _ raft.ServerAddress, a *raft.TimeoutNowRequest, r *raft.TimeoutNowResponse) error {
@@ -272,7 +267,7 @@ func (s *server) Describe(request, response any) conform.Fields {
 		if a := request.(*raft.AppendEntriesRequest); r.Success {
 			match = a.PrevLogEntry + uint64(len(a.Entries))
 		}
-		return conform.Fields{"type": "AppendEntriesResponse", "term": r.Term, "success": match > 0, "matchIndex": match}
+		return conform.Fields{"type": "AppendEntriesResponse", "term": r.Term, "success": r.Success, "matchIndex": match}
 	case nil:
 		switch a := request.(type) {
 		case *raft.RequestVoteRequest:

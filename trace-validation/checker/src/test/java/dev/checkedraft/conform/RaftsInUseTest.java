@@ -26,6 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftsInUseTest {
     private static final Path PORTS = PortingKit.MODULE.resolve("ports");
     private static final Path HASHICORP = Path.of("/usr/share/gocode/src/github.com/hashicorp/raft");
+    /** The failures of its bugs that take more than one line to correct. */
+    private static final Set<String> HASHICORP_RACES = Set.of(
+            "SendAppendEntries: not allowed",
+            "SendAppendEntries: msg.term",
+            "Ignore: log",
+            "HandleRequestVoteResponse: role, log");
+
     /** A version with testing/synctest. */
     private static final Path GO = Path.of(System.getenv().getOrDefault("RAFT_GO", "/usr/lib/go-1.25/bin/go"));
 
@@ -103,6 +110,8 @@ class RaftsInUseTest {
         diverges(port, schedules.resolve("uncommitted.schedule"), "HandleAppendEntries: commitIndex: spec 1, trace 2");
         diverges(port, schedules.resolve("old-vote.schedule"), "HandleRequestVote: votedFor: spec n3, trace n2");
         diverges(port, schedules.resolve("deposed.schedule"), "log: spec 2 entries, the last no-op@2, trace 3 entries");
+        diverges(port, schedules.resolve("two-leaders.schedule"), "role: spec Follower, trace Leader");
+        diverges(port, schedules.resolve("successor.schedule"), "n3 SendAppendEntries: requires role[i] = Leader");
     }
 
     /** Random runs, which need the corrections of two of these bugs. */
@@ -122,7 +131,9 @@ class RaftsInUseTest {
         assertEquals(text.length() + lastNew.length() - "r.getLastIndex()".length(), corrected.length());
         Files.writeString(raft.resolve("raft.go"), corrected);
         Path port = hashicorp();
-        new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS.withExtras(Set.of(Extra.TRANSFER)))
+        new Conformance(
+                        () -> PortProcess.start(List.of(port.toString())),
+                        OPTIONS.withExtras(Set.of(Extra.TRANSFER)).withKnown(HASHICORP_RACES))
                 .check(totals -> {})
                 .mustConform();
     }
