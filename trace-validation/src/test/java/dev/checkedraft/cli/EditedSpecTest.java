@@ -57,6 +57,18 @@ class EditedSpecTest {
         assertFalse(run.out().contains("obligations"), run.out());
     }
 
+    /** Several actions may clear a vote, so the step's effect does not show which one it was. */
+    @Test
+    void counterexampleNamesTheActionAndItsMessage() throws IOException {
+        String text = Files.readString(SPEC.resolve("Raft.tla"));
+        String right = "IF newer THEN Nil ELSE @]";
+        assertTrue(text.contains(right));
+        Files.writeString(dir.resolve("Raft.tla"), text.replace(right, "Nil]"));
+        CommandRun run = raft("prove", "--spec=" + dir, "--module=Raft");
+        assertEquals(1, run.exit(), run.out() + run.err());
+        assertTrue(run.out().matches("(?s).*HandleAppendEntries at s\\d: AppendEntries from s\\d.*"), run.out());
+    }
+
     @Test
     void proveNamesTheActionWithoutTlc() {
         CommandRun run = raft("prove", "--spec=" + dir, "--module=Raft", "--conjunct=MatchAcked");
