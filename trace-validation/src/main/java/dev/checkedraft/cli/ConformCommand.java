@@ -10,6 +10,7 @@ import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
@@ -327,6 +328,11 @@ final class ConformCommand implements Callable<Integer> {
     }
 
     private Set<Extra> extras() {
+        if (with.contains(PortCapabilities.SLICES)) {
+            throw new WrongUsage(
+                    "leave out --with slices: if a port lists them in its first answer, they are sent in all"
+                            + " runs without changes of members");
+        }
         Set<Extra> extras = Extra.named(with);
         if (members) {
             extras.add(Extra.MEMBERS);
