@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -45,7 +46,8 @@ final class DiskFaults implements Closeable {
         Files.delete(control);
     }
 
-    void failingDisk(String id, String how) throws IOException, InterruptedException, ProcessFaults.Violation {
+    void failingDisk(String id, String how)
+            throws IOException, InterruptedException, ProcessFaults.Violation, TimeoutException {
         counts.add("failing disk", id + ": " + how);
         if (nodes.awaitServing(id)) {
             Path control = Files.createFile(nodes.directory(id).resolve(how));
@@ -55,7 +57,7 @@ final class DiskFaults implements Closeable {
         nodes.start(id);
     }
 
-    void fullDisk(String id) throws IOException, InterruptedException, ProcessFaults.Violation {
+    void fullDisk(String id) throws IOException, InterruptedException, ProcessFaults.Violation, TimeoutException {
         SmallDisk nodeDisk = disk != null && disk.isAt(nodes.directory(id)) ? disk : null;
         counts.add("full disk", "the disk of " + id + " is full" + (nodeDisk == null ? ": no file may grow" : ""));
         if (nodes.awaitServing(id)) {
@@ -73,15 +75,17 @@ final class DiskFaults implements Closeable {
     }
 
     /** Checks that a node that cannot write stops, and answers nothing more. */
-    private void checkStops(String id) throws InterruptedException, ProcessFaults.Violation {
-        // The node has to write when clients do. If no client can write, isolate the node: then it has to save a new
-        // term to stand for election.
-        ProcessFaults.await(() -> !nodes.process(id).isAlive());
-        for (String other : nodes.ids()) {
-            nodes.cut(other, id, true);
+    private void checkStops(String id) throws InterruptedException, ProcessFaults.Violation, TimeoutException {
+        // The node has to write once there is a leader, which may take long after the previous fault.
+        long end = System.nanoTime() + Torture.RECOVERY.toNanos();
+        while (nodes.process(id).isAlive()) {
+            if (System.nanoTime() > end) {
+                throw new TimeoutException(
+                        id + " still runs " + Torture.RECOVERY.toSeconds() + " s after its disk has failed");
+            }
+            Thread.sleep(10);
         }
         int exit = nodes.process(id).await();
-        nodes.restoreNetwork();
         if (exit != ExitCode.FAULT) {
             throw new ProcessFaults.Violation(
                     id + " ended with exit code " + exit + " when it could not write, expected " + ExitCode.FAULT);
