@@ -27,7 +27,11 @@ public final class ProgressCheck {
     /** How often a message may be answered at once after the cluster has settled. */
     private static final int MAX_EXCHANGES = 100;
 
+    /** How many more messages than at the start may be in flight, besides a few for each entry and node. */
+    private static final int MAX_IN_FLIGHT = 2_000;
+
     private final Cluster cluster;
+    private final int inFlightAtStart;
     private final int nodes;
     private final Consumer<Decision> steps;
 
@@ -36,6 +40,7 @@ public final class ProgressCheck {
         this.cluster = cluster;
         this.nodes = cluster.setup().nodes();
         this.steps = steps;
+        this.inFlightAtStart = cluster.links().inFlight().size();
     }
 
     /** Restores all links, and restarts the nodes that are down. */
@@ -60,6 +65,10 @@ public final class ProgressCheck {
     public @Nullable String settle(int most, String since) {
         for (int ticks = 0; ticks < most && !isSettled(); ticks++) {
             round();
+            String flood = flood();
+            if (flood != null) {
+                return flood;
+            }
         }
         String missing = missing();
         return missing == null ? null : missing + ", " + most + " ticks " + since;
@@ -78,6 +87,10 @@ public final class ProgressCheck {
     public @Nullable String endlessMessages() {
         for (int k = 0; k < MAX_EXCHANGES && !cluster.links().inFlight().isEmpty(); k++) {
             deliverAll();
+            String flood = flood();
+            if (flood != null) {
+                return flood;
+            }
         }
         if (cluster.links().inFlight().isEmpty()) {
             return null;
@@ -85,6 +98,30 @@ public final class ProgressCheck {
         Packet<?> packet = cluster.links().inFlight().get(0);
         return "the nodes exchange messages without end, though no clock ticks and nothing is proposed: "
                 + NodeIds.name(packet.from()) + " still sends " + packet.kind().label() + " to "
+                + NodeIds.name(packet.to());
+    }
+
+    /**
+     * Checks that messages do not multiply, as they do if each response makes a leader send several. They would soon
+     * take all memory.
+     *
+     * @return who sends what; null if the number of messages in flight is plausible
+     */
+    public @Nullable String flood() {
+        int more = cluster.links().inFlight().size() - inFlightAtStart;
+        if (more <= MAX_IN_FLIGHT) {
+            return null;
+        }
+        long longestLog = IntStream.rangeClosed(1, nodes)
+                .mapToLong(cluster::lastIndex)
+                .max()
+                .orElse(0);
+        if (more <= MAX_IN_FLIGHT + 4 * longestLog * nodes) {
+            return null;
+        }
+        Packet<?> packet = cluster.links().inFlight().get(more / 2);
+        return "messages multiply without end after the last fault: more than " + MAX_IN_FLIGHT
+                + " are in flight, such as " + packet.kind().label() + " from " + NodeIds.name(packet.from()) + " to "
                 + NodeIds.name(packet.to());
     }
 

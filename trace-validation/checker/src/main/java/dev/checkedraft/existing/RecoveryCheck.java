@@ -47,6 +47,10 @@ final class RecoveryCheck {
                 return progress.endlessMessages();
             }
             progress.round();
+            String flood = progress.flood();
+            if (flood != null) {
+                return flood;
+            }
         }
         return missing + ", " + ticks + " ticks after the last fault";
     }

@@ -89,6 +89,18 @@ class ExistingRunTest {
                 (input, did) -> did.stepped(STATE.without("commitIndex").commitIndex(4)));
     }
 
+    /** Each message is answered by two, so that the run would soon need all memory. */
+    @Test
+    void reportsMessagesThatMultiply() {
+        ConformReport report = run("recover 600\n", (input, did) -> {
+            String other = input.equals("n1") ? "n2" : "n1";
+            did.sent(other, other);
+            did.sent(other, other);
+        });
+        assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
+        assertTrue(report.text().contains("messages multiply without end"), report.text());
+    }
+
     /** Runs with changes of members do not trace matchIndex in other steps. */
     @Test
     void leaderCountsEntryThatRefusalNames() {
