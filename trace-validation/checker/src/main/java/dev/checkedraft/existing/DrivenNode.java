@@ -76,10 +76,13 @@ final class DrivenNode {
     private record Step(
             List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
         List<Written> writes() {
-            return deeds.stream()
-                    .filter(Written.class::isInstance)
-                    .map(Written.class::cast)
-                    .toList();
+            List<Written> writes = new ArrayList<>();
+            for (Deed deed : deeds) {
+                if (deed instanceof Written written) {
+                    writes.add(written);
+                }
+            }
+            return writes;
         }
 
         /** Whether this step may have caused a message that is sent later. */
