@@ -309,11 +309,35 @@ final class DrivenNode {
                             step, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept(), itsState, handles);
                     return;
                 }
-                step(step, itsState, handles);
+                if (commitsAndStepsDown(step, itsState)) {
+                    step(step, itsState.without("matchIndex").role("Leader"), handles);
+                    step(List.of(), itsState, null);
+                } else {
+                    step(step, itsState, handles);
+                }
                 handles = deed instanceof Handles next ? find(next) : null;
                 from = k + 1;
             }
         }
+    }
+
+    /**
+     * Whether a leader commits, sends its new commit index, and then steps down in the same term, as it may when it has
+     * removed itself. The messages then belong neither before the step nor after it.
+     */
+    private boolean commitsAndStepsDown(List<Deed> deeds, StateFields after) {
+        if (!"Follower".equals(after.map().get("role"))) {
+            return false;
+        }
+        Map<String, Object> before = lastState.map();
+        return "Leader".equals(before.get("role"))
+                && number(before, "currentTerm") == number(after.map(), "currentTerm")
+                && deeds.stream().anyMatch(deed -> leaderCommit(deed) > number(before, "commitIndex"));
+    }
+
+    private static long leaderCommit(Deed deed) {
+        MessageFields message = deed instanceof Sent sent ? sent.is : null;
+        return message == null ? 0 : number(message.map(), "leaderCommit");
     }
 
     /** The server receives a message. */

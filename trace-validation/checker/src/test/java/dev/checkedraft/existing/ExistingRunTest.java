@@ -14,6 +14,7 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -121,6 +122,52 @@ class ExistingRunTest {
         List<TraceEvent> events = report.mustConform().events();
         assertTrue(events.stream()
                 .anyMatch(event -> Long.valueOf(1).equals(event.state().get("commitIndex"))));
+    }
+
+    /** The leader reports no state between its commit, a message with the new commit index, and its step down. */
+    @Test
+    void leaderCommitsSendsAndStepsDownInOneAnswer() {
+        Schedule schedule = Schedule.parse("""
+            nodes 3
+            timeout n1
+            deliver n1 n2 RequestVote 1
+            deliver n2 n1 RequestVoteResponse 1
+            deliver n1 n2 AppendEntries 1
+            deliver n2 n1 AppendEntriesResponse 1
+            """);
+        ConformReport report = Conformance.redrive(ResigningServer::new, ConformOptions.DEFAULT, schedule);
+        List<TraceEvent> events = report.mustConform().events();
+        assertEquals(TraceAction.STEP_DOWN, events.get(events.size() - 1).action());
+    }
+
+    /** The core, which sends its first commit index at once, and is a follower from then on. */
+    private static final class ResigningServer extends SlowServer {
+        private Deeds deeds = new Deeds();
+
+        ResigningServer() {
+            super(0, true);
+        }
+
+        @Override
+        public void start(Config config, List<String> with, List<?> disk, Deeds did) {
+            super.start(config, with, disk, did);
+            deeds = did;
+        }
+
+        @Override
+        public void receive(Object message) {
+            super.receive(message);
+            if (message instanceof AppendEntriesResponse) {
+                deeds.sent("commit", MessageFields.appendEntries(1, "n1", "n2", 1, 1, List.of(), 1));
+            }
+        }
+
+        @Override
+        public StateFields state() {
+            StateFields state = super.state();
+            boolean hasCommitted = Long.valueOf(1).equals(state.map().get("commitIndex"));
+            return hasCommitted ? state.without("matchIndex").role("Follower") : state;
+        }
     }
 
     /** The core, with each acknowledgement described as a refusal that names the last entry. */
