@@ -312,6 +312,9 @@ final class DrivenNode {
                 if (commitsAndStepsDown(step, itsState)) {
                     step(step, itsState.without("matchIndex").role("Leader"), handles);
                     step(List.of(), itsState, null);
+                } else if (handles != null && forgetsMatchAtRefusal(handles, itsState)) {
+                    step(List.of(), lastState, handles);
+                    step(step, itsState, null);
                 } else {
                     step(step, itsState, handles);
                 }
@@ -333,6 +336,14 @@ final class DrivenNode {
         return "Leader".equals(before.get("role"))
                 && number(before, "currentTerm") == number(after.map(), "currentTerm")
                 && deeds.stream().anyMatch(deed -> leaderCommit(deed) > number(before, "commitIndex"));
+    }
+
+    /** Whether a leader lowers the matchIndex of a follower that refuses. In AnyRaft.tla, that is a separate step. */
+    private boolean forgetsMatchAtRefusal(MessageFields input, StateFields after) {
+        return Boolean.FALSE.equals(input.map().get("success"))
+                && !specChecker.isStrict()
+                && "Leader".equals(after.map().get("role"))
+                && matchOfSender(after, input) < matchOfSender(lastState, input);
     }
 
     private static long leaderCommit(Deed deed) {

@@ -17,6 +17,7 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 
@@ -138,6 +139,58 @@ class ExistingRunTest {
         ConformReport report = Conformance.redrive(ResigningServer::new, ConformOptions.DEFAULT, schedule);
         List<TraceEvent> events = report.mustConform().events();
         assertEquals(TraceAction.STEP_DOWN, events.get(events.size() - 1).action());
+    }
+
+    @Test
+    void leaderLowersMatchIndexAtRefusal() {
+        Schedule schedule = Schedule.parse("""
+            nodes 2
+            timeout n1
+            deliver n1 n2 RequestVote 1
+            deliver n2 n1 RequestVoteResponse 1
+            deliver n1 n2 AppendEntries 1
+            deliver n2 n1 AppendEntriesResponse 1
+            tick n2
+            deliver n2 n1 AppendEntriesResponse 2
+            """);
+        ConformReport report = Conformance.redrive(ForgettingServer::new, ConformOptions.DEFAULT, schedule);
+        List<TraceEvent> events = report.mustConform().events();
+        assertEquals(Map.of("n2", 0L), events.get(events.size() - 1).state().get("matchIndex"));
+    }
+
+    /** The core. A follower sends a refusal at each tick, and its leader then reports that it matches nothing. */
+    private static final class ForgettingServer extends SlowServer {
+        private Deeds deeds = new Deeds();
+        private boolean wasRefused = false;
+
+        ForgettingServer() {
+            super(0, true);
+        }
+
+        @Override
+        public void start(Config config, List<String> with, List<?> disk, Deeds did) {
+            super.start(config, with, disk, did);
+            deeds = did;
+        }
+
+        @Override
+        public void tick() {
+            deeds.sent("refusal", MessageFields.appendEntriesResponse(1, "n2", "n1", false, 0));
+        }
+
+        @Override
+        public void receive(Object message) {
+            if (message.equals("refusal")) {
+                wasRefused = true;
+            } else {
+                super.receive(message);
+            }
+        }
+
+        @Override
+        public StateFields state() {
+            return wasRefused ? super.state().matchIndex(Map.of("n2", 0L)) : super.state();
+        }
     }
 
     /** The core, which sends its first commit index at once, and is a follower from then on. */
