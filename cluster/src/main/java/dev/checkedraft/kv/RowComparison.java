@@ -31,6 +31,10 @@ public final class RowComparison {
         if (first == null || (first.node.equals(node) && first.digest == store.digest())) {
             return "";
         }
+        if (first.node.equals(node)) {
+            return node + " has other keys or sessions after " + store.applied() + " entries than it had before:"
+                    + " it has applied entries twice, skipped some, or loaded another state";
+        }
         compared++;
         return first.digest == store.digest()
                 ? ""
