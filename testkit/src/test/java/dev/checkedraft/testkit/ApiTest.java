@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -52,9 +53,12 @@ class ApiTest {
 
     @Test
     void publicSignaturesStay() throws IOException, ClassNotFoundException {
-        Set<String> current = signatures(listed());
+        Set<String> current = signatures(listed(), Class::getDeclaredMethods);
         Set<String> golden = new TreeSet<>(Files.readAllLines(GOLDEN));
         Set<String> removed = without(golden, current);
+        // Compiled programs still work with a method that has moved to a supertype, or has been given a body.
+        Set<String> callable = signatures(listed(), Class::getMethods);
+        removed.removeIf(line -> callable.contains(line.replace(" abstract ", " ")));
         assertEquals(
                 Set.of(),
                 removed,
@@ -68,7 +72,8 @@ class ApiTest {
                 newObligations,
                 "new abstract methods of an interface that users implement: give them a default");
         if (Boolean.getBoolean("raft.rewrite")) {
-            Files.write(GOLDEN, current);
+            golden.addAll(added);
+            Files.write(GOLDEN, golden);
         } else {
             assertEquals(Set.of(), added, "new in the public API: add them with -Draft.rewrite=true");
         }
@@ -115,7 +120,7 @@ class ApiTest {
     }
 
     /** The signatures of these classes, and of all classes in their signatures. */
-    private static Set<String> signatures(Set<Class<?>> listed) {
+    private static Set<String> signatures(Set<Class<?>> listed, Function<Class<?>, Method[]> methods) {
         Set<String> lines = new TreeSet<>();
         Set<Class<?>> seen = new HashSet<>(listed);
         Deque<Class<?>> queue = new ArrayDeque<>(listed);
@@ -123,7 +128,7 @@ class ApiTest {
             Class<?> type = queue.remove();
             Set<Class<?>> used = new HashSet<>();
             lines.add(name(type) + ' ' + kind(type, used));
-            for (Member member : members(type)) {
+            for (Member member : members(type, methods.apply(type))) {
                 Set<Class<?>> inSignature = new HashSet<>();
                 String signature = signature(member, inSignature);
                 if (!INTERNAL.matcher(signature).find()
@@ -152,12 +157,13 @@ class ApiTest {
         return kind + (above.isEmpty() ? "" : " of " + list(above.toArray(Type[]::new)));
     }
 
-    private static List<Member> members(Class<?> type) {
+    private static List<Member> members(Class<?> type, Method[] methods) {
         return Stream.<Member>concat(
                         Stream.concat(
                                 Arrays.stream(type.getDeclaredConstructors()), Arrays.stream(type.getDeclaredFields())),
-                        Arrays.stream(type.getDeclaredMethods()))
-                .filter(member -> !member.isSynthetic())
+                        Arrays.stream(methods))
+                .filter(member -> !member.isSynthetic()
+                        && member.getDeclaringClass().getName().startsWith(OURS))
                 .filter(member -> Modifier.isPublic(member.getModifiers())
                         || (Modifier.isProtected(member.getModifiers()) && !Modifier.isFinal(type.getModifiers())))
                 .toList();
