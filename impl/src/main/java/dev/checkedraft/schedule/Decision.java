@@ -1,17 +1,21 @@
 package dev.checkedraft.schedule;
 
 import java.util.List;
-import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A decision of the scheduler, the network or a client. A decision that does not apply in the current state, such as a
  * tick of a node that is down, changes nothing, so any subsequence of a schedule is a valid schedule. Nodes are
  * numbered 1 to {@value NodeIds#MOST}.
+ *
+ * <p>A component that is a node must be called {@code node}, {@code from} or {@code to}, and a list must be one of
+ * nodes: the text form and the renumbering of nodes are derived from the components.
  */
 public sealed interface Decision {
     /** The decision's line in a schedule's text form. */
-    String text();
+    default String text() {
+        return DecisionComponents.text(this);
+    }
 
     /** The node whose state the decision may change; 0 if none. */
     default int node() {
@@ -32,8 +36,9 @@ public sealed interface Decision {
      * The same decision for a cluster without the given node, whose later nodes are renumbered; null if it is
      * meaningless there.
      */
-    @Nullable
-    Decision without(int missing);
+    default @Nullable Decision without(int missing) {
+        return DecisionComponents.without(this, missing);
+    }
 
     /** A decision that is an input to a node. */
     sealed interface Input extends Decision {
@@ -47,24 +52,15 @@ public sealed interface Decision {
         }
 
         @Override
-        @Nullable
-        Input without(int missing);
+        default @Nullable Input without(int missing) {
+            return (Input) Decision.super.without(missing);
+        }
     }
 
     /** The node's clock ticks. */
     record Tick(int node) implements Input {
         public Tick {
             NodeIds.check(node);
-        }
-
-        @Override
-        public String text() {
-            return "tick " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Tick(NodeIds.without(node, missing));
         }
     }
 
@@ -73,32 +69,12 @@ public sealed interface Decision {
         public Timeout {
             NodeIds.check(node);
         }
-
-        @Override
-        public String text() {
-            return "timeout " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Timeout(NodeIds.without(node, missing));
-        }
     }
 
     /** The node's heartbeat is due, regardless of its clock. Applies only to a leader. */
     record Heartbeat(int node) implements Input {
         public Heartbeat {
             NodeIds.check(node);
-        }
-
-        @Override
-        public String text() {
-            return "heartbeat " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Heartbeat(NodeIds.without(node, missing));
         }
     }
 
@@ -118,16 +94,6 @@ public sealed interface Decision {
                 throw new IllegalArgumentException("a value is one word without '#', not \"" + value + "\"");
             }
         }
-
-        @Override
-        public String text() {
-            return "propose " + NodeIds.name(node) + " " + value;
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Propose(NodeIds.without(node, missing), value);
-        }
     }
 
     /**
@@ -143,16 +109,6 @@ public sealed interface Decision {
             if (count < 1) {
                 throw new IllegalArgumentException("the number of entries is 1 or more, not " + count);
             }
-        }
-
-        @Override
-        public String text() {
-            return "append " + NodeIds.name(node) + " " + value + " " + count;
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Append(NodeIds.without(node, missing), value, count);
         }
     }
 
@@ -178,17 +134,8 @@ public sealed interface Decision {
         }
 
         @Override
-        public String text() {
-            return "change-voters " + NodeIds.name(node) + " " + String.join(" ", names());
-        }
-
-        @Override
         public @Nullable Input without(int missing) {
-            List<Integer> left = voters.stream()
-                    .filter(voter -> voter != missing)
-                    .map(voter -> NodeIds.without(voter, missing))
-                    .toList();
-            return node == missing || left.isEmpty() ? null : new ChangeVoters(NodeIds.without(node, missing), left);
+            return voters.equals(List.of(missing)) ? null : Input.super.without(missing);
         }
     }
 
@@ -205,18 +152,6 @@ public sealed interface Decision {
             NodeIds.check(node);
             NodeIds.check(to);
         }
-
-        @Override
-        public String text() {
-            return "transfer " + NodeIds.name(node) + " " + NodeIds.name(to);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing || to == missing
-                    ? null
-                    : new Transfer(NodeIds.without(node, missing), NodeIds.without(to, missing));
-        }
     }
 
     /** A client reads the replicated state from the node. */
@@ -224,32 +159,12 @@ public sealed interface Decision {
         public Read {
             NodeIds.check(node);
         }
-
-        @Override
-        public String text() {
-            return "read " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Read(NodeIds.without(node, missing));
-        }
     }
 
     /** The node is asked to replace all entries that it has applied by a snapshot. */
     record Compact(int node) implements ForPorts {
         public Compact {
             NodeIds.check(node);
-        }
-
-        @Override
-        public String text() {
-            return "compact " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing ? null : new Compact(NodeIds.without(node, missing));
         }
     }
 
@@ -273,18 +188,6 @@ public sealed interface Decision {
                 throw new IllegalArgumentException("an index or number of entries must not be negative");
             }
         }
-
-        @Override
-        public String text() {
-            return "send " + NodeIds.name(node) + " " + NodeIds.name(to) + " " + after + " " + count + " " + commit;
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            return node == missing || to == missing
-                    ? null
-                    : new Send(NodeIds.without(node, missing), NodeIds.without(to, missing), after, count, commit);
-        }
     }
 
     /**
@@ -298,19 +201,8 @@ public sealed interface Decision {
         }
 
         @Override
-        public String text() {
-            return "deliver " + message.text();
-        }
-
-        @Override
         public Input about(MessageRef other) {
             return new Deliver(other);
-        }
-
-        @Override
-        public @Nullable Input without(int missing) {
-            MessageRef left = message.without(missing);
-            return left == null ? null : new Deliver(left);
         }
     }
 
@@ -352,12 +244,6 @@ public sealed interface Decision {
         public Decision about(MessageRef other) {
             return new CrashDuring(input.about(other), sent);
         }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            Input left = input.without(missing);
-            return left == null ? null : new CrashDuring(left, sent);
-        }
     }
 
     /**
@@ -395,49 +281,21 @@ public sealed interface Decision {
         public Decision about(MessageRef other) {
             return new CrashWithin(input.about(other), deeds, kept);
         }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            Input left = input.without(missing);
-            return left == null ? null : new CrashWithin(left, deeds, kept);
-        }
     }
 
     /** A message in flight is lost. */
     record Drop(MessageRef message) implements Decision {
         @Override
-        public String text() {
-            return "drop " + message.text();
-        }
-
-        @Override
         public Decision about(MessageRef other) {
             return new Drop(other);
-        }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            MessageRef left = message.without(missing);
-            return left == null ? null : new Drop(left);
         }
     }
 
     /** Another copy of a message is in flight. */
     record Duplicate(MessageRef message) implements Decision {
         @Override
-        public String text() {
-            return "duplicate " + message.text();
-        }
-
-        @Override
         public Decision about(MessageRef other) {
             return new Duplicate(other);
-        }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            MessageRef left = message.without(missing);
-            return left == null ? null : new Duplicate(left);
         }
     }
 
@@ -447,18 +305,6 @@ public sealed interface Decision {
             NodeIds.check(from);
             NodeIds.check(to);
         }
-
-        @Override
-        public String text() {
-            return "cut " + NodeIds.name(from) + " " + NodeIds.name(to);
-        }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            return from == missing || to == missing
-                    ? null
-                    : new Cut(NodeIds.without(from, missing), NodeIds.without(to, missing));
-        }
     }
 
     /** Restores a link. */
@@ -466,18 +312,6 @@ public sealed interface Decision {
         public Heal {
             NodeIds.check(from);
             NodeIds.check(to);
-        }
-
-        @Override
-        public String text() {
-            return "heal " + NodeIds.name(from) + " " + NodeIds.name(to);
-        }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            return from == missing || to == missing
-                    ? null
-                    : new Heal(NodeIds.without(from, missing), NodeIds.without(to, missing));
         }
     }
 
@@ -491,19 +325,6 @@ public sealed interface Decision {
             side = List.copyOf(side);
             side.forEach(NodeIds::check);
         }
-
-        @Override
-        public String text() {
-            return "partition " + side.stream().map(NodeIds::name).collect(Collectors.joining(" "));
-        }
-
-        @Override
-        public Decision without(int missing) {
-            return new Partition(side.stream()
-                    .filter(member -> member != missing)
-                    .map(member -> NodeIds.without(member, missing))
-                    .toList());
-        }
     }
 
     /** Restores all links. */
@@ -512,11 +333,6 @@ public sealed interface Decision {
         public String text() {
             return "heal";
         }
-
-        @Override
-        public Decision without(int missing) {
-            return this;
-        }
     }
 
     /** A node crashes between two inputs, and loses everything that is not durable. */
@@ -524,32 +340,12 @@ public sealed interface Decision {
         public Crash {
             NodeIds.check(node);
         }
-
-        @Override
-        public String text() {
-            return "crash " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            return node == missing ? null : new Crash(NodeIds.without(node, missing));
-        }
     }
 
     /** A node that is down restarts from its durable state. */
     record Restart(int node) implements Decision {
         public Restart {
             NodeIds.check(node);
-        }
-
-        @Override
-        public String text() {
-            return "restart " + NodeIds.name(node);
-        }
-
-        @Override
-        public @Nullable Decision without(int missing) {
-            return node == missing ? null : new Restart(NodeIds.without(node, missing));
         }
     }
 
@@ -565,16 +361,6 @@ public sealed interface Decision {
             if (ticks < 0) {
                 throw new IllegalArgumentException("the number of ticks must not be negative: " + ticks);
             }
-        }
-
-        @Override
-        public String text() {
-            return "recover " + ticks;
-        }
-
-        @Override
-        public Decision without(int missing) {
-            return this;
         }
     }
 }

@@ -70,71 +70,35 @@ public record Setup(
     /** A cluster whose servers have no optional features. */
     public Setup(
             int nodes,
-            int minElectionTimeout,
-            int maxElectionTimeout,
-            int heartbeatInterval,
+            int minTimeout,
+            int maxTimeout,
+            int heartbeat,
             int maxEntries,
             long seed,
             long baseTerm,
             int baseLog,
             List<String> names,
             int voters) {
-        this(
-                nodes,
-                minElectionTimeout,
-                maxElectionTimeout,
-                heartbeatInterval,
-                maxEntries,
-                seed,
-                baseTerm,
-                baseLog,
-                names,
-                voters,
-                List.of());
+        this(nodes, minTimeout, maxTimeout, heartbeat, maxEntries, seed, baseTerm, baseLog, names, voters, List.of());
     }
 
     /** A cluster whose voters never change: all nodes vote. */
     public Setup(
             int nodes,
-            int minElectionTimeout,
-            int maxElectionTimeout,
-            int heartbeatInterval,
+            int minTimeout,
+            int maxTimeout,
+            int heartbeat,
             int maxEntries,
             long seed,
             long baseTerm,
             int baseLog,
             List<String> names) {
-        this(
-                nodes,
-                minElectionTimeout,
-                maxElectionTimeout,
-                heartbeatInterval,
-                maxEntries,
-                seed,
-                baseTerm,
-                baseLog,
-                names,
-                0);
+        this(nodes, minTimeout, maxTimeout, heartbeat, maxEntries, seed, baseTerm, baseLog, names, 0);
     }
 
     /** A cluster whose nodes have never run. */
-    public Setup(
-            int nodes,
-            int minElectionTimeout,
-            int maxElectionTimeout,
-            int heartbeatInterval,
-            int maxEntries,
-            long seed) {
-        this(
-                nodes,
-                minElectionTimeout,
-                maxElectionTimeout,
-                heartbeatInterval,
-                maxEntries,
-                seed,
-                0,
-                0,
-                NodeIds.names(nodes));
+    public Setup(int nodes, int minTimeout, int maxTimeout, int heartbeat, int maxEntries, long seed) {
+        this(nodes, minTimeout, maxTimeout, heartbeat, maxEntries, seed, 0, 0, NodeIds.names(nodes));
     }
 
     /**
@@ -149,18 +113,9 @@ public record Setup(
      * names are dropped.
      */
     public Setup with(int newNodes, int newMaxEntries) {
-        return new Setup(
-                newNodes,
-                minElectionTimeout,
-                maxElectionTimeout,
-                heartbeatInterval,
-                newMaxEntries,
-                seed,
-                baseTerm,
-                baseLog,
-                newNodes <= nodes ? names.subList(0, newNodes) : NodeIds.names(newNodes),
-                Math.min(voters, newNodes),
-                options);
+        List<String> newNames = newNodes <= nodes ? names.subList(0, newNodes) : NodeIds.names(newNodes);
+        return new Setup(newNodes, minElectionTimeout, maxElectionTimeout, heartbeatInterval, newMaxEntries, seed)
+                .with(baseTerm, baseLog, newNames, Math.min(voters, newNodes), options);
     }
 
     private Setup with(

@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DecisionTextTest {
     private static final Map<String, String> TEXTS = new TreeMap<>(Map.ofEntries(
@@ -63,5 +65,42 @@ class DecisionTextTest {
         assertEquals(
                 kinds(Decision.class).sorted(byName).toList(),
                 described.stream().sorted(byName).toList());
+    }
+
+    @Test
+    void printsEveryDecisionAsItIsParsed() {
+        assertEquals(
+                List.copyOf(TEXTS.keySet()),
+                TEXTS.keySet().stream().map(line -> parse(line).text()).toList());
+    }
+
+    /** Later nodes are renumbered, but no other numbers. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "tick n1|tick n1",
+                "tick n2|",
+                "append n3 x 3|append n2 x 3",
+                "send n3 n1 2 2 3|send n2 n1 2 2 3",
+                "transfer n1 n2|",
+                "cut n3 n1|cut n2 n1",
+                "heal n2 n1|",
+                "change-voters n3 n1 n2 n3|change-voters n2 n1 n2",
+                "change-voters n1 n2|",
+                "partition n2 n3|partition n2",
+                "drop n1 n3 RequestVote 3|drop n1 n2 RequestVote 3",
+                "deliver n1 n3 crash-after-sending 2|deliver n1 n2 crash-after-sending 2",
+                "timeout n2 crash-after-deeds 3 2|",
+                "recover 2|recover 2",
+                "heal|heal"
+            })
+    void renumbersNodesIfTheSecondIsRemoved(String line, String expected) {
+        Decision left = parse(line).without(2);
+        assertEquals(expected, left == null ? null : left.text());
+    }
+
+    private static Decision parse(String line) {
+        return Schedule.parse("nodes 3\n" + line).decisions().get(0);
     }
 }
