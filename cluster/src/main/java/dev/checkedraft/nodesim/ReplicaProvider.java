@@ -16,7 +16,7 @@ public final class ReplicaProvider implements ServerProvider {
 
     static final String FILES = "files";
 
-    /** The option for runs in which one of the nodes loses its saved keys. */
+    /** The option for runs in which n1 loses its saved keys; it has no effect with {@value #FILES}. */
     static final String LOST_KEYS = "lost-keys";
 
     @Override

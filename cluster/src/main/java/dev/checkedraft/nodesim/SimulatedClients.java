@@ -29,6 +29,10 @@ final class SimulatedClients {
     private static final String LOCK = "lock";
 
     private static final String FREE = "free";
+
+    /** The only node whose keys are removed, since a majority has to keep them. */
+    private static final String FAULTY_NODE = "n1";
+
     private static final Pattern NUMBER = Pattern.compile("\\d+");
 
     private final List<Client> clients = new ArrayList<>();
@@ -42,13 +46,10 @@ final class SimulatedClients {
     /** The number of writes by clients without a session. */
     private int otherWrites = 0;
 
-    /** The only node whose keys are removed, since a majority has to keep them; empty if there is none yet. */
-    private String faultyNode = "";
-
-    /** Whether this node has other rows than the rest. */
+    /** Whether {@link #FAULTY_NODE} has other rows than the rest. */
     private boolean isFaulty = false;
 
-    /** @param removesKeys whether one of the nodes loses its saved keys at each restart */
+    /** @param removesKeys whether {@link #FAULTY_NODE} loses its saved keys at each restart */
     SimulatedClients(boolean removesKeys) {
         this.removesKeys = removesKeys;
         for (int k = 0; k < CLIENTS; k++) {
@@ -95,16 +96,14 @@ final class SimulatedClients {
      */
     Map<String, String> savedRows(String node, Map<String, String> saved) {
         Map<String, String> rows = new HashMap<>(saved);
-        boolean isChosen = removesKeys && (faultyNode.isEmpty() || faultyNode.equals(node));
-        if (isChosen && rows.keySet().removeIf(name -> name.startsWith("key "))) {
-            faultyNode = node;
-            isFaulty = true;
+        if (removesKeys && node.equals(FAULTY_NODE)) {
+            isFaulty |= rows.keySet().removeIf(name -> name.startsWith("key "));
         }
         return rows;
     }
 
     boolean isFaulty(String node) {
-        return isFaulty && faultyNode.equals(node);
+        return isFaulty && node.equals(FAULTY_NODE);
     }
 
     /** Checks a node's state machine after a turn. Returns whether it was repaired. */

@@ -19,9 +19,12 @@ import java.util.List;
 /**
  * Short sequences of decisions that lead to states in which bugs of options and snapshots tend to show: a read from a
  * deposed leader, a follower that returns after the leader has compacted the entries it lacks, a transfer of leadership
- * while links are cut, and changes of voters on both sides of a partition.
+ * while links are cut, changes of voters on both sides of a partition, and a leader whose disk has lost keys.
  */
 final class OptionMoves {
+    /** Nodes compare their keys once a leader has lasted for 20 ticks; the repair takes a few more. */
+    private static final int CALM_TICKS = 30;
+
     private final RandomSchedules run;
     private final Rng rng;
     private final int nodes;
@@ -35,6 +38,10 @@ final class OptionMoves {
     /** Makes a random move. */
     void move() {
         int leader = oldestLeader();
+        if (run.cluster.setup().options().contains(RunPart.LOST_KEYS) && rng.chance(0.3)) {
+            compareKeysAfterRestart(leader);
+            return;
+        }
         switch (rng.below(10)) {
             case 0, 1 -> read(leader);
             case 2, 3 -> compact(rng.chance(0.5) ? leader : run.anyUp());
@@ -184,6 +191,33 @@ final class OptionMoves {
         compact(next);
         run.step(new HealAll());
         replicate(next, 3);
+    }
+
+    /**
+     * Node 1 restarts without the keys of its snapshot, and may be elected. Then the leader lasts until the nodes have
+     * compared their keys, which it rarely does between other moves.
+     */
+    private void compareKeysAfterRestart(int leader) {
+        if (leader == 0) {
+            return;
+        }
+        run.step(new HealAll());
+        compact(leader);
+        replicate(leader, 4);
+        run.step(new Crash(1));
+        run.step(new Restart(1));
+        replicate(leader, 2);
+        if (rng.chance(0.7)) {
+            elect(1);
+        }
+        for (int tick = 0; tick < CALM_TICKS; tick++) {
+            for (int node = 1; node <= nodes; node++) {
+                if (run.cluster.isUp(node)) {
+                    run.input(new Tick(node));
+                }
+            }
+            run.deliverAll();
+        }
     }
 
     /** Voters change on both sides of a cut, and before and after a snapshot. */

@@ -309,10 +309,15 @@ public final class RandomSchedules {
     void exchange(int leader, int rounds) {
         for (int round = 0; round < rounds; round++) {
             heartbeat(leader);
-            List<Packet<?>> arriving = new ArrayList<>(cluster.links().inFlight());
-            arriving.sort(Comparator.comparingLong(Packet::age));
-            arriving.forEach(this::deliver);
+            deliverAll();
         }
+    }
+
+    /** Delivers the messages that are in flight now, the oldest first. */
+    void deliverAll() {
+        List<Packet<?>> arriving = new ArrayList<>(cluster.links().inFlight());
+        arriving.sort(Comparator.comparingLong(Packet::age));
+        arriving.forEach(this::deliver);
     }
 
     /** Whether servers send heartbeats and start elections only when their clocks tick. */

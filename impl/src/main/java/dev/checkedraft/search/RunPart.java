@@ -54,6 +54,9 @@ public enum RunPart {
      */
     static final String NODE = "node";
 
+    /** The option with which the first of these nodes loses its saved keys whenever it restarts. */
+    static final String LOST_KEYS = "lost-keys";
+
     private final int runs;
 
     RunPart(int runs) {
@@ -110,14 +113,15 @@ public enum RunPart {
     private static Plan nodes(Rng rng) {
         int nodes = rng.oneOf(1, 2, 3, 3, 3, 4, 5);
         List<String> options = new ArrayList<>(List.of(NODE));
-        if (rng.chance(0.1)) {
+        boolean hasFiles = rng.chance(0.1);
+        if (hasFiles) {
             options.add("files");
         }
         int voters = rng.oneOf(0, 0, 1, nodes / 2 + 1, nodes / 2 + 1);
         boolean hasDiskFaults = voters == 0 && nodes > 2;
-        boolean losesKeys = hasDiskFaults && rng.chance(0.5);
+        boolean losesKeys = hasDiskFaults && !hasFiles && rng.chance(0.5);
         if (hasDiskFaults) {
-            options.add(losesKeys ? "lost-keys" : "new-disks");
+            options.add(losesKeys ? LOST_KEYS : "new-disks");
         }
         Setup setup = setup(rng, nodes).voting(voters).doing(options);
         if (losesKeys) {
@@ -270,7 +274,7 @@ public enum RunPart {
                         Milestone.VOTERS_CHANGED, 50,
                         Milestone.QUORUM_LOST, 10,
                         Milestone.DISK_REPLACED, 6,
-                        Milestone.MACHINE_REPAIRED, 4);
+                        Milestone.MACHINE_REPAIRED, 20);
         };
     }
 
