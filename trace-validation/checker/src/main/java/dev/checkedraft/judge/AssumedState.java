@@ -10,23 +10,18 @@ import dev.checkedraft.tlc.TlcValues;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateField;
-import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.SetEnumValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
-import tlc2.value.impl.ValueExcept;
-import util.UniqueString;
 
 /**
  * The assumed state after an event that no step of the spec explains. Reported fields have their reported values. All
@@ -36,14 +31,6 @@ import util.UniqueString;
  * @param sent the messages sent, as far as they are known
  */
 public record AssumedState(TLCState state, List<PackedMessage> sent) {
-    /** The actions of a leader. */
-    private static final Set<TraceAction> LEADER_ACTIONS = Set.of(
-            TraceAction.PROPOSE,
-            TraceAction.CHANGE_VOTERS,
-            TraceAction.SEND_APPEND_ENTRIES,
-            TraceAction.SEND_HEARTBEAT,
-            TraceAction.ADVANCE_COMMIT_INDEX);
-
     private static final Value NO_SERVERS = SetEnumValue.EmptySet;
 
     /** The maximum number of unknown entries assumed in a log. A larger reported length is ignored. */
@@ -70,52 +57,40 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
             boolean whole = field.type() != StateField.Type.LOG && field.type() != StateField.Type.INDEXES;
             Value known = whole ? agreement.known(values, before, field.label()) : null;
             if (known != null) {
-                put(state, field.label(), node, known);
+                Variables.set(state, field.label(), node, known);
             }
         }
-        if (LEADER_ACTIONS.contains(values.event.action())
-                && !values.event.state().containsKey("role")
-                && !sendsInEarlierTerm(values, state)) {
-            put(state, "role", node, new StringValue("Leader")); // the event of its election may be missing
+        if (values.isOfLeader() && !values.event.state().containsKey("role") && !sendsInEarlierTerm(values, state)) {
+            Variables.set(state, "role", node, Variables.LEADER); // the event of its election may be missing
         }
-        String role = ((StringValue) Variables.valueAt(state, "role", node)).val.toString();
-        if (!role.equals("Follower") && Variables.numberAt(state, "currentTerm", node) == 0) {
-            put(state, "currentTerm", node, IntValue.gen(1)); // the first term with an election
+        Value role = Variables.role(state, node);
+        if (!role.equals(Variables.FOLLOWER) && Variables.term(state, node) == 0) {
+            Variables.set(state, "currentTerm", node, IntValue.gen(1)); // the first term with an election
         }
-        if (!role.equals("Candidate")) {
-            put(state, "votesGranted", node, NO_SERVERS);
-            put(state, "votesRefused", node, NO_SERVERS);
+        if (!role.equals(Variables.CANDIDATE)) {
+            Variables.set(state, "votesGranted", node, NO_SERVERS);
+            Variables.set(state, "votesRefused", node, NO_SERVERS);
         }
         putLog(state, agreement, values, before);
-        putMatches(spec.cluster(), state, values, role.equals("Leader"));
+        putMatches(spec.cluster(), state, values, role.equals(Variables.LEADER));
         return new AssumedState(state, sent(spec, state, values, handled));
     }
 
     /** Whether the event sends a message of an earlier term, which says nothing about the server's role now. */
     private static boolean sendsInEarlierTerm(EventValues values, TLCState state) {
         Map<String, Object> msg = values.event.msg();
-        return msg != null
-                && msg.get("term") instanceof Long term
-                && term < Variables.numberAt(state, "currentTerm", values.node);
-    }
-
-    private static void put(TLCState state, String variable, Value server, Value value) {
-        Value all = Variables.value(state, variable);
-        state.bind(UniqueString.uniqueStringOf(variable), all.takeExcept(new ValueExcept(new Value[] {server}, value)));
+        return msg != null && msg.get("term") instanceof Long term && term < Variables.term(state, values.node);
     }
 
     private static void putMatches(TlcValues cluster, TLCState state, EventValues values, boolean leads) {
-        Value matches = Variables.valueAt(state, "matchIndex", values.node);
         Map<?, ?> reported = values.event.state().get("matchIndex") instanceof Map<?, ?> map ? map : Map.of();
         for (String server : cluster.servers()) {
-            Value name = cluster.name(server);
-            int known = reported.get(server) instanceof Long index
-                    ? index.intValue()
-                    : ((IntValue) Variables.at(matches, name)).val;
-            Value possible = IntValue.gen(leads ? known : 0);
-            matches = matches.takeExcept(new ValueExcept(new Value[] {name}, possible));
+            if (!leads) {
+                Variables.setMatchIndex(state, values.node, cluster.name(server), 0);
+            } else if (reported.get(server) instanceof Long index) {
+                Variables.setMatchIndex(state, values.node, cluster.name(server), index.intValue());
+            }
         }
-        put(state, "matchIndex", values.node, matches);
     }
 
     private static void putLog(TLCState state, Agreement agreement, EventValues values, TLCState before) {
@@ -136,33 +111,28 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         int stored = values.event.state().get(TraceEvent.STORED) instanceof Long index
                 ? (int) Math.min(index, LogValue.length(log))
                 : LogValue.commonPrefix(log, disk);
-        put(state, "log", node, log);
-        put(state, TraceEvent.STORED, node, prefix(log, stored));
-        int commit = Math.min(Variables.numberAt(state, "commitIndex", node), LogValue.length(log));
-        put(state, "commitIndex", node, IntValue.gen(commit));
+        Variables.set(state, "log", node, log);
+        Variables.set(state, TraceEvent.STORED, node, LogValue.prefix(log, stored));
+        int commit = Math.min(Variables.commitIndex(state, node), LogValue.length(log));
+        Variables.set(state, "commitIndex", node, IntValue.gen(commit));
     }
 
     /** A log of this size, truncated or extended with unknown entries; the same log if the size is not credible. */
     private static Value withSize(Value log, LogSize size, TLCState state, Value node) {
         int length = (int) size.length();
-        int term = size.lastTerm() == LogSize.UNKNOWN
-                ? Math.max(1, Variables.numberAt(state, "currentTerm", node))
-                : (int) size.lastTerm();
+        int term =
+                size.lastTerm() == LogSize.UNKNOWN ? Math.max(1, Variables.term(state, node)) : (int) size.lastTerm();
         int kept = Math.min(length, LogValue.length(log));
         if (kept == length && kept > 0 && size.lastTerm() != LogSize.UNKNOWN && !hasLastTerm(log, kept, term)) {
             kept--;
         }
         return length - kept > MAX_UNKNOWN_ENTRIES
                 ? log
-                : LogValue.extended(prefix(log, kept), Entries.omitted(term), length - kept);
+                : LogValue.extended(LogValue.prefix(log, kept), Entries.omitted(term), length - kept);
     }
 
     private static boolean hasLastTerm(Value log, int length, int term) {
-        return Entries.lastTerm(prefix(log, length)) == term;
-    }
-
-    private static Value prefix(Value log, int length) {
-        return LogValue.subSeq(log, IntValue.gen(1), IntValue.gen(length));
+        return Entries.lastTerm(LogValue.prefix(log, length)) == term;
     }
 
     // -------------------------------------------------------------------------------------------------------- messages
@@ -210,7 +180,7 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         Value node = values.node;
         Value log = Variables.log(state, node);
         Map<String, Object> fields = new HashMap<>();
-        fields.put("term", (long) Variables.numberAt(state, "currentTerm", node));
+        fields.put("term", (long) Variables.term(state, node));
         fields.put("from", values.event.node());
         switch (kind) {
             case REQUEST_VOTE -> {
@@ -222,8 +192,7 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
                 fields.put("success", false);
                 fields.put("matchIndex", 0L);
             }
-            case APPEND_ENTRIES, HEARTBEAT ->
-                fields.put("leaderCommit", (long) Variables.numberAt(state, "commitIndex", node));
+            case APPEND_ENTRIES, HEARTBEAT -> fields.put("leaderCommit", (long) Variables.commitIndex(state, node));
         }
         return fields;
     }
@@ -234,11 +203,10 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         if (!(fields.get("prevLogIndex") instanceof Long previous) || previous > length) {
             return;
         }
-        fields.putIfAbsent("prevLogTerm", (long) Entries.lastTerm(prefix(log, previous.intValue())));
+        fields.putIfAbsent("prevLogTerm", (long) Entries.lastTerm(LogValue.prefix(log, previous.intValue())));
         long count = fields.get("entries") instanceof LogSize size ? size.length() : length - previous;
         if (!(fields.get("entries") instanceof List<?>) && previous + count <= length) {
-            Value slice =
-                    LogValue.subSeq(log, IntValue.gen(previous.intValue() + 1), IntValue.gen((int) (previous + count)));
+            Value slice = LogValue.subSeq(log, previous.intValue() + 1, (int) (previous + count));
             fields.put("entries", Entries.list(slice));
         }
     }

@@ -80,32 +80,22 @@ public final class DiskVariables {
     private static @Nullable TLCState withCommitFlush(
             SpecEvaluator spec, EventValues values, TLCState before, TLCState after, @Nullable RecordValue message) {
         Value node = values.node;
-        Value commit = Variables.valueAt(after, "commitIndex", node);
-        if (commit.equals(Variables.valueAt(before, "commitIndex", node))) {
+        int commit = Variables.commitIndex(after, node);
+        if (commit == Variables.commitIndex(before, node)) {
             return after;
         }
         if (values.event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE) && message != null) {
             // Read matchIndex before the step: a leader that steps down with this commit has reset it.
-            Value from = Variables.field(message, "from");
-            IntValue known = (IntValue) Variables.at(Variables.valueAt(before, "matchIndex", node), from);
-            IntValue acknowledged = (IntValue) Variables.field(message, "matchIndex");
-            Value matches = known.val > acknowledged.val ? known : acknowledged;
-            if (spec.anyRaftStep(
-                            "HandleAppendEntriesResponse",
-                            before,
-                            message,
-                            node,
-                            message,
-                            matches,
-                            commit,
-                            BoolValue.ValTrue)
-                    != null) {
+            int known = Variables.matchIndex(before, node, Variables.field(message, "from"));
+            int matches = Math.max(known, ((IntValue) Variables.field(message, "matchIndex")).val);
+            Value[] arguments = {node, message, IntValue.gen(matches), IntValue.gen(commit), BoolValue.ValTrue};
+            if (spec.anyRaftStep("HandleAppendEntriesResponse", before, message, arguments) != null) {
                 return after;
             }
         }
         if (!spec.hasMajorities()) {
             return null;
         }
-        return AnySteps.flushed(spec, after, node, ((IntValue) commit).val);
+        return AnySteps.flushed(spec, after, node, commit);
     }
 }

@@ -26,20 +26,15 @@ public final class EarlierStates {
     }
 
     /** The earlier states after a step of {@code node}. */
-    @SuppressWarnings("ReferenceEquality") // a fast path: most steps change neither terms nor roles
     public EarlierStates afterStep(Value node, TLCState before, TLCState after) {
-        boolean isSame = true;
-        for (String variable : new String[] {"currentTerm", "role"}) {
-            isSame &= Variables.value(before, variable) == Variables.value(after, variable)
-                    || Variables.valueAt(before, variable, node).equals(Variables.valueAt(after, variable, node));
-        }
-        if (isSame) {
+        if (Variables.term(before, node) == Variables.term(after, node)
+                && Variables.role(before, node).equals(Variables.role(after, node))) {
             return this;
         }
         List<TLCState> known = new ArrayList<>(List.of(before));
         int sameRole = 1;
         for (TLCState state : of(node)) {
-            boolean isSameRole = leads(state, node) == leads(before, node);
+            boolean isSameRole = Variables.leads(state, node) == Variables.leads(before, node);
             sameRole += isSameRole ? 1 : 0;
             if (!isSameRole || sameRole <= MAX_STATES) {
                 known.add(state);
@@ -48,10 +43,6 @@ public final class EarlierStates {
         Map<Value, List<TLCState>> all = new HashMap<>(states);
         all.put(node, List.copyOf(known));
         return new EarlierStates(all);
-    }
-
-    private static boolean leads(TLCState state, Value server) {
-        return Variables.valueAt(state, "role", server).equals(Variables.LEADER);
     }
 
     /** A server's earlier states, most recent first. */

@@ -24,7 +24,7 @@ final class ForgottenMatches {
         if (!(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)
                 || reported.isEmpty()
                 || !"Leader".equals(values.event.state().getOrDefault("role", "Leader"))
-                || !Variables.valueAt(before, "role", values.node).equals(Variables.LEADER)) {
+                || !Variables.leads(before, values.node)) {
             return before;
         }
         Value matches = Variables.valueAt(before, "matchIndex", values.node);

@@ -15,13 +15,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
-import tlc2.value.impl.ValueExcept;
-import util.UniqueString;
 
 /** Creates the initial state of a trace: that of the spec, changed as the trace's header says. */
 public final class InitialState {
@@ -36,10 +33,10 @@ public final class InitialState {
             for (Map.Entry<String, Object> field : fields.entrySet()) {
                 if (field.getKey().equals("log")) {
                     Value log = logs.getOrDefault(server, TupleValue.EmptyTuple);
-                    put(state, "log", name, log);
-                    put(state, TraceEvent.STORED, name, prefix(log, stored(header, server)));
+                    Variables.set(state, "log", name, log);
+                    Variables.set(state, TraceEvent.STORED, name, prefix(log, stored(header, server)));
                 } else if (!Set.of("matchIndex", TraceEvent.STORED).contains(field.getKey())) {
-                    put(state, field.getKey(), name, spec.cluster().value(field.getKey(), field.getValue()));
+                    Variables.set(state, field.getKey(), name, spec.cluster().value(field.getKey(), field.getValue()));
                 }
             }
         });
@@ -74,7 +71,7 @@ public final class InitialState {
     }
 
     private static Value prefix(Value log, int length) {
-        return length >= LogValue.length(log) ? log : LogValue.subSeq(log, IntValue.gen(1), IntValue.gen(length));
+        return length >= LogValue.length(log) ? log : LogValue.prefix(log, length);
     }
 
     /**
@@ -90,7 +87,6 @@ public final class InitialState {
         TLCState state = before.copy();
         Value name = spec.cluster().name(leader);
         Value log = Variables.log(state, name);
-        Value matches = Variables.valueAt(state, "matchIndex", name);
         for (String server : spec.cluster().servers()) {
             Value other = spec.cluster().name(server);
             if (!server.equals(leader)) {
@@ -109,12 +105,10 @@ public final class InitialState {
                     }
                     index = LogValue.commonPrefix(log, disk);
                 }
-                matches = matches.takeExcept(new ValueExcept(new Value[] {other}, IntValue.gen(index)));
+                Variables.setMatchIndex(state, name, other, index);
             }
         }
-        put(state, "matchIndex", name, matches);
-        put(state, "role", name, Variables.LEADER);
-        return state;
+        return Variables.set(state, "role", name, Variables.LEADER);
     }
 
     /** A state in which a server is a candidate, which has counted the votes of these servers. */
@@ -122,9 +116,8 @@ public final class InitialState {
         TLCState state = before.copy();
         Value granted = new SetEnumValue(voters.toArray(Value[]::new), false);
         granted.deepNormalize();
-        put(state, "votesGranted", candidate, granted);
-        put(state, "role", candidate, Variables.CANDIDATE);
-        return state;
+        Variables.set(state, "votesGranted", candidate, granted);
+        return Variables.set(state, "role", candidate, Variables.CANDIDATE);
     }
 
     /**
@@ -182,10 +175,5 @@ public final class InitialState {
             }
         }
         return LogValue.extended(prefix(best, shared), Entries.omitted(term), length - shared);
-    }
-
-    private static void put(TLCState state, String variable, Value server, Value value) {
-        Value all = Variables.value(state, variable);
-        state.bind(UniqueString.uniqueStringOf(variable), all.takeExcept(new ValueExcept(new Value[] {server}, value)));
     }
 }

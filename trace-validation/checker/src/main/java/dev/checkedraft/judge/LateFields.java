@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -38,7 +37,7 @@ public final class LateFields {
         for (String field : fields) {
             Object value = reported.get(field);
             if (field.equals("matchIndex") && value instanceof Map<?, ?> indexes) {
-                reported.put(field, changed(indexes, Variables.valueAt(before, field, values.node)));
+                reported.put(field, changed(indexes, before, values.node));
             } else if (value != null
                     && Variables.valueAt(before, field, values.node).equals(values.state[index(field)])) {
                 reported.remove(field);
@@ -51,11 +50,11 @@ public final class LateFields {
         return TraceEvent.STATE_FIELDS.indexOf(field);
     }
 
-    private Map<String, Object> changed(Map<?, ?> value, Value before) {
+    private Map<String, Object> changed(Map<?, ?> value, TLCState before, Value leader) {
         Map<String, Object> changed = new LinkedHashMap<>();
         value.forEach((server, index) -> {
             String name = String.valueOf(server);
-            if (index instanceof Long number && number != ((IntValue) Variables.at(before, cluster.name(name))).val) {
+            if (index instanceof Long number && number != Variables.matchIndex(before, leader, cluster.name(name))) {
                 changed.put(name, number);
             }
         });

@@ -142,11 +142,8 @@ final class ParameterCandidates {
             all.add(length);
             all.add(length + 1);
             all.add(matches);
-            for (String server : spec.cluster().servers()) {
-                all.add(((IntValue) Variables.at(
-                                Variables.valueAt(before, "matchIndex", node),
-                                spec.cluster().name(server)))
-                        .val);
+            for (Value server : spec.cluster().names()) {
+                all.add(Variables.matchIndex(before, node, server));
             }
         }
         int least = current("commitIndex");
@@ -224,13 +221,9 @@ final class ParameterCandidates {
     }
 
     private List<Value> others() {
-        List<Value> others = new ArrayList<>();
-        for (String server : spec.cluster().servers()) {
-            if (!server.equals(values.event.node())) {
-                others.add(spec.cluster().name(server));
-            }
-        }
-        return others;
+        return spec.cluster().names().stream()
+                .filter(server -> !server.equals(node))
+                .toList();
     }
 
     /** Whether a leader remains one after an acknowledgement or, at a newer term, steps down only after adopting it. */
@@ -327,11 +320,8 @@ final class ParameterCandidates {
      * the first entry that differs.
      */
     List<Value[]> removeConflictArguments() {
-        Object reported = values.event.state().get("log");
-        long left = reported instanceof LogChange change
-                ? change.from() - 1 + change.entries().size()
-                : reported instanceof LogSize size ? size.length() : length();
-        if (left >= length()) {
+        Integer left = values.logLength();
+        if (left == null || left >= length()) {
             return List.of();
         }
         Map<String, Object> sent = values.event.sent();
@@ -343,12 +333,7 @@ final class ParameterCandidates {
         int conflict = previous + LogValue.commonPrefix(here, entries) + 1;
         return List.of(previous, conflict).stream()
                 .map(index -> new Value[] {
-                    node,
-                    handled(),
-                    IntValue.gen(index),
-                    IntValue.gen((int) left),
-                    BoolValue.ValFalse,
-                    IntValue.gen(matches)
+                    node, handled(), IntValue.gen(index), IntValue.gen(left), BoolValue.ValFalse, IntValue.gen(matches)
                 })
                 .toList();
     }
@@ -376,12 +361,12 @@ final class ParameterCandidates {
         if (reported instanceof LogChange change) {
             Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
             if (entries != null && change.from() <= LogValue.length(log) + 1) {
-                all.add(LogValue.concat(prefix(log, (int) change.from() - 1), entries));
+                all.add(LogValue.concat(LogValue.prefix(log, (int) change.from() - 1), entries));
             }
         } else if (reported instanceof LogSize size) {
             for (Value whole : List.of(log, disk)) {
                 if (size.length() <= LogValue.length(whole)) {
-                    all.add(prefix(whole, (int) size.length()));
+                    all.add(LogValue.prefix(whole, (int) size.length()));
                 }
             }
         } else {
@@ -391,10 +376,6 @@ final class ParameterCandidates {
             }
         }
         return all;
-    }
-
-    private static Value prefix(Value log, int length) {
-        return LogValue.subSeq(log, IntValue.gen(1), IntValue.gen(length));
     }
 
     // ---------------------------------------------------------------------------------------------------------- state

@@ -1,7 +1,6 @@
 package dev.checkedraft.judge;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.core.LogChange;
 import dev.checkedraft.judge.AnySteps.AnyStep;
 import dev.checkedraft.judge.AnySteps.SentMessages;
 import dev.checkedraft.tlc.Agreement;
@@ -9,7 +8,6 @@ import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
-import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -137,9 +135,7 @@ public final class RareSteps {
         }
         List<Value> senders = message != null
                 ? List.of(Variables.field(message, "from"))
-                : spec.cluster().servers().stream()
-                        .<Value>map(spec.cluster()::name)
-                        .toList();
+                : spec.cluster().names();
         for (Value sender : senders) {
             for (TLCState then : statesOf(sender)) {
                 RecordValue told = sentBy("SendCommitIndex", then, sender, node, IntValue.gen(commit));
@@ -205,7 +201,7 @@ public final class RareSteps {
     // ----------------------------------------------------------------------------------------------------------- logs
 
     private void storeFirstEntries() {
-        Integer length = reportedLength();
+        Integer length = values.logLength();
         if (message == null || length == null) {
             return;
         }
@@ -231,7 +227,7 @@ public final class RareSteps {
     }
 
     private void removeExtraEntries() {
-        Integer length = reportedLength();
+        Integer length = values.logLength();
         if (message == null || length == null || length >= LogValue.length(Variables.log(before, node))) {
             return;
         }
@@ -243,17 +239,6 @@ public final class RareSteps {
                     step("RemoveExtra", follows, node, Variables.field(message, "from"), IntValue.gen(length), FALSE),
                     "a follower removes entries that its leader lacks");
         }
-    }
-
-    /** The length of the log after the event; null if the event does not report it. */
-    private @Nullable Integer reportedLength() {
-        Object log = values.event.state().get("log");
-        return log instanceof LogSize size
-                ? Integer.valueOf((int) size.length())
-                : log instanceof LogChange change
-                        ? Integer.valueOf(
-                                (int) change.from() - 1 + change.entries().size())
-                        : null;
     }
 
     /** Tries to count the entry that a refusal names as acknowledged, if the leader has the same entry. */

@@ -13,7 +13,6 @@ import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -42,20 +41,20 @@ public final class MessagesBefore {
         }
         Value from = cluster.name(known.get(PackedMessage.FROM));
         Value to = cluster.name(known.get(PackedMessage.TO));
-        long lastTerm = Variables.numberAt(initial.get(), "currentTerm", from);
+        long lastTerm = Variables.term(initial.get(), from);
         Map<String, Object> fields = cluster.known(known);
         long term = number(fields, "term", lastTerm);
         if (term < 1 || term > lastTerm) {
             return null;
         }
         // How a server voted in an earlier term is unknown.
-        String vote = ((StringValue) Variables.valueAt(initial.get(), "votedFor", from)).val.toString();
-        boolean votedForItself = term < lastTerm || vote.equals(name(from));
+        Value vote = Variables.valueAt(initial.get(), "votedFor", from);
+        boolean votedForItself = term < lastTerm || vote.equals(from);
         boolean isPossible = switch (known.kind.message) {
             case REQUEST_VOTE -> votedForItself && hadEntry(fields, from, "lastLogIndex", "lastLogTerm");
             case REQUEST_VOTE_RESPONSE -> {
                 boolean isGranted = fields.putIfAbsent("voteGranted", true) != Boolean.FALSE;
-                yield !isGranted || term < lastTerm || vote.equals(name(to));
+                yield !isGranted || term < lastTerm || vote.equals(to);
             }
             case APPEND_ENTRIES -> votedForItself && hadEntries(fields, from, known.size());
             case APPEND_ENTRIES_RESPONSE -> {
@@ -104,8 +103,8 @@ public final class MessagesBefore {
 
     /** Whether a server's log still has all entries that it had when it sent the message. */
     private boolean isUnchanged(Map<String, Object> fields, Value server) {
-        return Variables.valueAt(initial.get(), "role", server).equals(Variables.LEADER)
-                && number(fields, "term", 0) == Variables.numberAt(initial.get(), "currentTerm", server);
+        return Variables.leads(initial.get(), server)
+                && number(fields, "term", 0) == Variables.term(initial.get(), server);
     }
 
     private boolean hadEntries(Map<String, Object> fields, Value leader, @Nullable LogSize size) {
@@ -137,12 +136,8 @@ public final class MessagesBefore {
     }
 
     private boolean hadCommitted(Map<String, Object> fields, Value leader, long most) {
-        long commit = Variables.numberAt(initial.get(), "commitIndex", leader);
+        long commit = Variables.commitIndex(initial.get(), leader);
         // A server that restarted since may not know what it knew.
         return number(fields, "leaderCommit", Math.min(commit, most)) <= commit || !isUnchanged(fields, leader);
-    }
-
-    private static String name(Value server) {
-        return ((StringValue) server).val.toString();
     }
 }

@@ -21,7 +21,6 @@ import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.SetEnumValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -95,19 +94,19 @@ public final class UnloggedSends {
         static final Matches NONE = new Matches(List.of(), true);
     }
 
-    /** A server's leadership in a term. */
-    public record Leadership(String leader, int term) {}
+    /** A server's leadership in a term. The server is given by its index. */
+    public record Leadership(int leader, int term) {}
 
     /** The past leaderships after a step of {@code node}, each with its last state. */
     public Map<Leadership, TLCState> leadershipsAfter(
-            Map<Leadership, TLCState> past, String node, TLCState before, TLCState after) {
+            Map<Leadership, TLCState> past, Value node, TLCState before, TLCState after) {
         if (!omitsHeartbeats
-                || !leads(before, node)
-                || (leads(after, node) && term(before, node) == term(after, node))) {
+                || !Variables.leads(before, node)
+                || (Variables.leads(after, node) && Variables.term(before, node) == Variables.term(after, node))) {
             return past;
         }
         Map<Leadership, TLCState> longer = new LinkedHashMap<>(past);
-        longer.put(new Leadership(node, term(before, node)), before);
+        longer.put(new Leadership(cluster.indexOf(node), Variables.term(before, node)), before);
         if (longer.size() > MAX_LEADERSHIPS) {
             longer.remove(longer.keySet().iterator().next());
         }
@@ -129,8 +128,8 @@ public final class UnloggedSends {
         boolean isComplete = leaderships.size() < MAX_LEADERSHIPS;
         Set<PackedMessage> found = new LinkedHashSet<>();
         long bytes = 0;
-        for (String server : cluster.servers()) {
-            if (leads(vars, server)) {
+        for (Value server : cluster.names()) {
+            if (Variables.leads(vars, server)) {
                 long added = addSendable(found, vars, server, pattern);
                 isComplete &= added != TOO_MANY;
                 bytes += added;
@@ -141,7 +140,8 @@ public final class UnloggedSends {
                 isComplete = false;
                 break;
             }
-            long added = addSendable(found, past.getValue(), past.getKey().leader(), pattern);
+            long added = addSendable(
+                    found, past.getValue(), cluster.name(past.getKey().leader()), pattern);
             isComplete &= added != TOO_MANY;
             bytes += added;
         }
@@ -149,10 +149,10 @@ public final class UnloggedSends {
     }
 
     /** Adds the messages that a leader could have sent in a state; returns their memory, or {@link #TOO_MANY}. */
-    private long addSendable(Set<PackedMessage> found, TLCState state, String leader, PackedMessage pattern) {
+    private long addSendable(Set<PackedMessage> found, TLCState state, Value leader, PackedMessage pattern) {
         int index = cluster.indexOf(leader);
         if (!isUnknownOr(pattern.get(PackedMessage.FROM), index)
-                || !isUnknownOr(pattern.get(PackedMessage.TERM), term(state, leader))
+                || !isUnknownOr(pattern.get(PackedMessage.TERM), Variables.term(state, leader))
                 || pattern.get(PackedMessage.TO) == index) {
             return 0;
         }
@@ -168,7 +168,7 @@ public final class UnloggedSends {
         if (!canList(state, leader, known)) {
             return TOO_MANY;
         }
-        Listing listing = new Listing(ServerState.of(state, cluster.name(leader)), pattern);
+        Listing listing = new Listing(ServerState.of(state, leader), pattern);
         List<PackedMessage> sendable = listed.get(listing);
         if (sendable == null) {
             sendable = sendable(state, leader, known, pattern);
@@ -179,7 +179,7 @@ public final class UnloggedSends {
     }
 
     /** The message that the leader could have sent, if only its commit index is unknown; otherwise null. */
-    private @Nullable PackedMessage sendWithHighestCommit(TLCState state, String leader, PackedMessage pattern) {
+    private @Nullable PackedMessage sendWithHighestCommit(TLCState state, Value leader, PackedMessage pattern) {
         Value entries = pattern.entries;
         LogSize size = pattern.size();
         int previous = pattern.get(PackedMessage.PREV_LOG_INDEX);
@@ -189,11 +189,11 @@ public final class UnloggedSends {
         }
         long count = size != null ? size.length() : entries == null ? 0 : LogValue.length(entries);
         Value[] arguments = {
-            cluster.name(leader),
+            leader,
             cluster.name(pattern.get(PackedMessage.TO)),
             IntValue.gen(previous),
             IntValue.gen((int) count),
-            commit == PackedMessage.UNKNOWN ? at(state, "commitIndex", leader) : IntValue.gen(commit)
+            IntValue.gen(commit == PackedMessage.UNKNOWN ? Variables.commitIndex(state, leader) : commit)
         };
         TLCState after = spec.anyRaftStep(Action.SEND_APPEND_ENTRIES.label(), state, null, arguments);
         if (after == null) {
@@ -221,9 +221,10 @@ public final class UnloggedSends {
     }
 
     private List<PackedMessage> sendable(
-            TLCState state, String leader, Map<String, Object> known, PackedMessage pattern) {
+            TLCState state, Value leader, Map<String, Object> known, PackedMessage pattern) {
         List<PackedMessage> sendable = new ArrayList<>();
-        TraceEvent send = new TraceEvent(Action.SEND_APPEND_ENTRIES, leader, known, null, null, Map.of());
+        TraceEvent send =
+                new TraceEvent(Action.SEND_APPEND_ENTRIES, Variables.text(leader), known, null, null, Map.of());
         TLCState before = Variables.bind(state, cluster.event(send, nothingObserved, true), SetEnumValue.EmptySet);
         for (TLCState after : spec.enumeratedSteps(Action.SEND_APPEND_ENTRIES.label(), before)) {
             for (PackedMessage packet : cluster.packets(after)) {
@@ -242,12 +243,12 @@ public final class UnloggedSends {
     /** Whether a partly known AppendEntries has few enough possibilities to list them all. */
     public boolean canList(TLCState state, TraceEvent send) {
         Map<String, Object> known = send.msg();
-        return canList(state, send.node(), known == null ? Map.of() : known);
+        return canList(state, cluster.name(send.node()), known == null ? Map.of() : known);
     }
 
     /** Whether the number of messages that TLC would list is within the limits. */
-    private boolean canList(TLCState state, String leader, Map<String, Object> known) {
-        long length = 1L + LogValue.length(at(state, "log", leader));
+    private boolean canList(TLCState state, Value leader, Map<String, Object> known) {
+        long length = 1L + LogValue.length(Variables.log(state, leader));
         long choices = known.containsKey("to") ? 1 : cluster.servers().size();
         if (!known.containsKey("prevLogIndex")) {
             choices *= length;
@@ -256,25 +257,9 @@ public final class UnloggedSends {
             choices *= length;
         }
         if (!known.containsKey("leaderCommit")) {
-            choices *= 1L + number(state, "commitIndex", leader);
+            choices *= 1L + Variables.commitIndex(state, leader);
         }
         long entries = known.get("entries") instanceof List<?> list ? list.size() : length / 2;
         return choices <= MAX_MESSAGES && choices * entries <= MAX_ENTRIES;
-    }
-
-    private boolean leads(TLCState state, String server) {
-        return ((StringValue) at(state, "role", server)).val.toString().equals("Leader");
-    }
-
-    private int term(TLCState state, String server) {
-        return number(state, "currentTerm", server);
-    }
-
-    private int number(TLCState state, String variable, String server) {
-        return Variables.numberAt(state, variable, cluster.name(server));
-    }
-
-    private Value at(TLCState state, String variable, String server) {
-        return Variables.valueAt(state, variable, cluster.name(server));
     }
 }

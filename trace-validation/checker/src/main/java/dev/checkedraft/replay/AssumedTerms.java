@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
@@ -85,7 +84,7 @@ final class AssumedTerms {
                 && length <= known.end
                 && Entries.get(entries, length).value().equals(Entries.OMITTED)) {
             // A whole log, which may be too long to be copied.
-            return message.with(LogValue.subSeq(log, IntValue.gen(1), IntValue.gen(length)));
+            return message.with(LogValue.prefix(log, length));
         }
         List<Entry> corrected = Entries.list(entries);
         for (int k = 0; k < corrected.size() && previous + k < known.end; k++) {
@@ -125,9 +124,10 @@ final class AssumedTerms {
         KnownTerms ownTerms = logs.get(node);
         if (ownTerms != null) {
             Object log = values.event.state().get("log");
+            Integer length = values.logLength();
             boolean isTruncated = !succeeds
-                    && length(log)
-                            < LogValue.length(Variables.log(corrected.get(0).vars(), values.node));
+                    && length != null
+                    && length < LogValue.length(Variables.log(corrected.get(0).vars(), values.node));
             corrected = log instanceof LogChange change
                     ? correctEntries(
                             node,
@@ -161,35 +161,21 @@ final class AssumedTerms {
         for (String leader : spec.cluster().servers()) {
             Value name = spec.cluster().name(leader);
             Object reported = header.initial().getOrDefault(leader, Map.of()).get("matchIndex");
-            if (!Variables.valueAt(assumed, "role", name).equals(Variables.LEADER)) {
+            if (!Variables.leads(assumed, name)) {
                 continue;
             }
             for (String server : spec.cluster().servers()) {
                 Value other = spec.cluster().name(server);
-                int match = match(vars, name, other);
-                int common = match == 0 || match != match(assumed, name, other)
+                int match = name.equals(other) ? 0 : Variables.matchIndex(vars, name, other);
+                int common = match == 0 || match != Variables.matchIndex(assumed, name, other)
                         ? match
                         : LogValue.commonPrefix(Variables.log(vars, name), Variables.log(vars, other));
                 if (common < match && !(reported instanceof Map<?, ?> indexes && indexes.containsKey(server))) {
-                    vars = Variables.match(vars, name, other, common);
+                    vars = Variables.setMatchIndex(vars.copy(), name, other, common);
                 }
             }
         }
         return vars == state.vars() ? state : new SpecState(vars, state.onlyHere(), state.leaderships());
-    }
-
-    private static int match(TLCState state, Value leader, Value other) {
-        return leader.equals(other)
-                ? 0
-                : ((IntValue) Variables.at(Variables.valueAt(state, "matchIndex", leader), other)).val;
-    }
-
-    private static long length(@Nullable Object log) {
-        return log instanceof LogSize size
-                ? size.length()
-                : log instanceof LogChange change
-                        ? change.from() - 1 + change.entries().size()
-                        : Integer.MAX_VALUE;
     }
 
     /**
@@ -258,11 +244,8 @@ final class AssumedTerms {
         Value disk = Variables.stored(state.vars(), server);
         int onDisk = LogValue.length(disk);
         boolean isPrefix = onDisk > 0 && LogValue.commonPrefix(log, disk) == onDisk;
-        TLCState vars = Variables.replace(
-                state.vars(),
-                server,
-                whole,
-                isPrefix ? LogValue.subSeq(whole, IntValue.gen(1), IntValue.gen(onDisk)) : disk);
+        TLCState vars = Variables.set(state.vars().copy(), "log", server, whole);
+        Variables.flush(vars, server, isPrefix ? LogValue.prefix(whole, onDisk) : disk);
         return new SpecState(vars, state.onlyHere(), state.leaderships());
     }
 

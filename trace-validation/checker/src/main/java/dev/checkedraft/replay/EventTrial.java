@@ -327,7 +327,7 @@ final class EventTrial {
                     from,
                     after,
                     sent,
-                    inputs.unloggedSends.leadershipsAfter(from.leaderships(), values.event.node(), from.vars(), after));
+                    inputs.unloggedSends.leadershipsAfter(from.leaderships(), values.node, from.vars(), after));
         }
     }
 

@@ -47,7 +47,9 @@ final class RemovedTails {
         return states.stream()
                 .filter(state -> Variables.stored(state.vars(), values.node).equals(tail.disk))
                 .map(state -> new SpecState(
-                        Variables.store(state.vars(), values.node, tail.log), state.onlyHere(), state.leaderships()))
+                        Variables.flush(state.vars().copy(), values.node, tail.log),
+                        state.onlyHere(),
+                        state.leaderships()))
                 .collect(Collectors.toList());
     }
 }

@@ -104,7 +104,6 @@ final class ResumedStates {
         return new SpecState(
                 vars,
                 Set.copyOf(onlyHere),
-                unloggedSends.leadershipsAfter(
-                        from.leaderships(), divergence.event().node(), from.vars(), vars));
+                unloggedSends.leadershipsAfter(from.leaderships(), values.node, from.vars(), vars));
     }
 }

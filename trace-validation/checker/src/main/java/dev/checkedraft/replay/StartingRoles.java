@@ -6,7 +6,6 @@ import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
-import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,13 +21,6 @@ import tlc2.value.impl.Value;
  * voted for itself, and the first event that shows its role is one that only a leader or a candidate has.
  */
 final class StartingRoles {
-    private static final Set<TraceAction> LEADER_ACTIONS = Set.of(
-            TraceAction.PROPOSE,
-            TraceAction.CHANGE_VOTERS,
-            TraceAction.SEND_APPEND_ENTRIES,
-            TraceAction.SEND_HEARTBEAT,
-            TraceAction.ADVANCE_COMMIT_INDEX);
-
     private final SpecEvaluator spec;
     private final TraceHeader header;
 
@@ -52,7 +44,7 @@ final class StartingRoles {
                 || ("Candidate".equals(values.event.state().get("role"))
                         && !values.event.action().is(Action.START_ELECTION)
                         && !values.event.action().is(Action.RESTART));
-        if (!unknown.contains(node) || !(stands || LEADER_ACTIONS.contains(values.event.action()))) {
+        if (!unknown.contains(node) || !(stands || values.isOfLeader())) {
             return states;
         }
         Map<String, Object> initial = header.initial().getOrDefault(node, Map.of());
@@ -69,7 +61,7 @@ final class StartingRoles {
             TLCState vars = state.vars();
             boolean hasLeader = spec.cluster().servers().stream()
                     .map(server -> spec.cluster().name(server))
-                    .anyMatch(server -> Variables.valueAt(vars, "role", server).equals(Variables.LEADER)
+                    .anyMatch(server -> Variables.leads(vars, server)
                             && Variables.valueAt(vars, "currentTerm", server)
                                     .equals(Variables.valueAt(vars, "currentTerm", values.node)));
             leading.add(
@@ -91,15 +83,14 @@ final class StartingRoles {
         TLCState vars = states.get(0).vars();
         Map<String, Object> initial = header.initial().getOrDefault(values.event.node(), Map.of());
         if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
-                || !Variables.valueAt(vars, "role", values.node).equals(Variables.CANDIDATE)
-                || !Long.valueOf(Variables.numberAt(vars, "currentTerm", values.node))
-                        .equals(initial.get("currentTerm"))) {
+                || !Variables.role(vars, values.node).equals(Variables.CANDIDATE)
+                || !Long.valueOf(Variables.term(vars, values.node)).equals(initial.get("currentTerm"))) {
             return List.of();
         }
         List<Value> voters = new ArrayList<>(List.of(values.node));
         header.initial().forEach((server, state) -> {
             long term = state.get("currentTerm") instanceof Long known ? known : 0;
-            long itsTerm = Variables.numberAt(vars, "currentTerm", values.node);
+            long itsTerm = Variables.term(vars, values.node);
             // How a server voted in an earlier term is unknown.
             boolean mayHaveVoted = term > itsTerm
                     || (term == itsTerm && Optional.of(values.event.node()).equals(state.get("votedFor")));
@@ -122,7 +113,7 @@ final class StartingRoles {
     void afterEvent(EventValues values, TLCState after) {
         if (!unknown.isEmpty()) {
             silent.remove(values.event.node());
-            if (showsRole(values, Variables.numberAt(after, "currentTerm", values.node))) {
+            if (showsRole(values, Variables.term(after, values.node))) {
                 unknown.remove(values.event.node());
             }
         }

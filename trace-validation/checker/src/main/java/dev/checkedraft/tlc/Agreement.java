@@ -174,7 +174,7 @@ public final class Agreement {
                 || change.from() > ((IntValue) LogValue.len(before)).val + 1) {
             return false;
         }
-        Value kept = LogValue.subSeq(before, IntValue.gen(1), IntValue.gen((int) change.from() - 1));
+        Value kept = LogValue.prefix(before, (int) change.from() - 1);
         return LogValue.concat(kept, entries).equals(after);
     }
 

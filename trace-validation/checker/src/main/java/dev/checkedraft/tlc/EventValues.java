@@ -2,7 +2,9 @@ package dev.checkedraft.tlc;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
@@ -130,6 +132,23 @@ public final class EventValues {
     /** Whether the event does not name the message that it handled. The server may have acted without one. */
     public boolean mayHandleNoMessage() {
         return handled != null && event.msg() == null;
+    }
+
+    /** The length of the server's log after the event; null if the event does not report it. */
+    public @Nullable Integer logLength() {
+        Object log = event.state().get("log");
+        if (log instanceof LogChange change) {
+            return (int) change.from() - 1 + change.entries().size();
+        }
+        return log instanceof LogSize size ? Integer.valueOf((int) size.length()) : null;
+    }
+
+    /** Whether only a leader has such an event. */
+    public boolean isOfLeader() {
+        return switch (event.action()) {
+            case PROPOSE, CHANGE_VOTERS, SEND_APPEND_ENTRIES, SEND_HEARTBEAT, ADVANCE_COMMIT_INDEX -> true;
+            default -> false;
+        };
     }
 
     public boolean reportsCommit() {

@@ -11,7 +11,6 @@ import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
-import tlc2.value.impl.ValueExcept;
 import util.UniqueString;
 
 /**
@@ -71,8 +70,7 @@ public final class ServerState {
         for (int k = 0; k < values.length; k++) {
             UniqueString variable = VARIABLES.get(k);
             if (!at(cluster, variable, server).equals(values[k])) {
-                Value function = (Value) cluster.lookup(variable);
-                state.bind(variable, function.takeExcept(new ValueExcept(new Value[] {server}, values[k])));
+                Variables.set(state, variable, server, values[k]);
             }
         }
         return state;

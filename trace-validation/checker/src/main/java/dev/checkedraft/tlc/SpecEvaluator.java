@@ -321,7 +321,7 @@ public final class SpecEvaluator {
         }
         Set<Voters> voters = new LinkedHashSet<>();
         for (int index : new int[] {last, LogValue.lastConfig(log, Math.max(last, 1) - 1)}) {
-            if (index <= Variables.numberAt(state, "commitIndex", node)) {
+            if (index <= Variables.commitIndex(state, node)) {
                 voters.add(votersAt(log, index));
             }
         }
@@ -344,7 +344,7 @@ public final class SpecEvaluator {
         }
         Value log = Variables.log(state, node);
         Set<Voters> reported = new LinkedHashSet<>(inUse);
-        reported.add(votersAt(log, LogValue.lastConfig(log, Variables.numberAt(state, "commitIndex", node))));
+        reported.add(votersAt(log, LogValue.lastConfig(log, Variables.commitIndex(state, node))));
         return reported;
     }
 

@@ -92,6 +92,11 @@ public final class TlcValues {
         return servers;
     }
 
+    /** The servers' names as values, in the same order. */
+    public List<Value> names() {
+        return List.of(names);
+    }
+
     @SuppressWarnings("ReferenceEquality") // the reader creates each name once, which avoids most look-ups
     public int indexOf(String server) {
         for (int k = 0; k < names.length; k++) {
@@ -382,7 +387,7 @@ public final class TlcValues {
         return packets;
     }
 
-    private int indexOf(Value name) {
+    public int indexOf(Value name) {
         for (int k = 0; k < names.length; k++) {
             if (names[k].equals(name)) {
                 return k;

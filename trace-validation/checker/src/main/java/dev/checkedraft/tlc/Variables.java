@@ -16,6 +16,10 @@ public final class Variables {
     private static final UniqueString MESSAGES = UniqueString.uniqueStringOf("messages");
     private static final UniqueString LOG = UniqueString.uniqueStringOf("log");
     static final UniqueString STORED = UniqueString.uniqueStringOf("stored");
+    private static final UniqueString TERM = UniqueString.uniqueStringOf("currentTerm");
+    private static final UniqueString ROLE = UniqueString.uniqueStringOf("role");
+    private static final UniqueString COMMIT_INDEX = UniqueString.uniqueStringOf("commitIndex");
+    private static final UniqueString MATCH_INDEX = UniqueString.uniqueStringOf("matchIndex");
 
     public static final Value FOLLOWER = new StringValue("Follower");
     public static final Value CANDIDATE = new StringValue("Candidate");
@@ -65,13 +69,21 @@ public final class Variables {
     }
 
     @SuppressWarnings("ReferenceEquality") // names in a program are interned; others are looked up
-    public static Value value(TLCState state, String variable) {
+    private static UniqueString named(String variable) {
         for (int k = 0; k < NAMES.length; k++) {
             if (NAMES[k] == variable) {
-                return (Value) state.lookup(VARIABLES[k]);
+                return VARIABLES[k];
             }
         }
-        return (Value) state.lookup(UniqueString.uniqueStringOf(variable));
+        return UniqueString.uniqueStringOf(variable);
+    }
+
+    public static Value value(TLCState state, String variable) {
+        return (Value) state.lookup(named(variable));
+    }
+
+    public static Value valueAt(TLCState state, String variable, Value server) {
+        return at(value(state, variable), server);
     }
 
     public static Value log(TLCState state, Value server) {
@@ -83,41 +95,53 @@ public final class Variables {
         return at((Value) state.lookup(STORED), server);
     }
 
-    /** Changes a server's log on disk in this state, and returns it. */
-    public static TLCState flush(TLCState state, Value server, Value entries) {
-        Value all = (Value) state.lookup(STORED);
-        state.bind(STORED, Functions.with(all, server, entries));
-        return state;
+    public static int term(TLCState state, Value server) {
+        return ((IntValue) at((Value) state.lookup(TERM), server)).val;
     }
 
-    /** A copy of a state with another log on a server's disk. */
-    public static TLCState store(TLCState state, Value server, Value entries) {
-        return flush(state.copy(), server, entries);
+    public static Value role(TLCState state, Value server) {
+        return at((Value) state.lookup(ROLE), server);
     }
 
-    /** A copy of a state with another log of a server, in memory and on disk. */
-    public static TLCState replace(TLCState state, Value server, Value log, Value disk) {
-        TLCState replaced = store(state, server, disk);
-        replaced.bind(LOG, Functions.with((Value) state.lookup(LOG), server, log));
-        return replaced;
+    public static boolean leads(TLCState state, Value server) {
+        return role(state, server).equals(LEADER);
     }
 
-    /** A copy of a state with another {@code matchIndex} of a leader for a server. */
-    public static TLCState match(TLCState state, Value leader, Value server, int index) {
-        Value all = value(state, "matchIndex");
-        TLCState changed = state.copy();
-        changed.bind(
-                UniqueString.uniqueStringOf("matchIndex"),
-                Functions.with(all, leader, Functions.with(at(all, leader), server, IntValue.gen(index))));
-        return changed;
+    public static int commitIndex(TLCState state, Value server) {
+        return ((IntValue) at((Value) state.lookup(COMMIT_INDEX), server)).val;
     }
 
-    public static Value valueAt(TLCState state, String variable, Value server) {
-        return at(value(state, variable), server);
+    public static int matchIndex(TLCState state, Value leader, Value server) {
+        return ((IntValue) at(at((Value) state.lookup(MATCH_INDEX), leader), server)).val;
     }
 
     public static int numberAt(TLCState state, String variable, Value server) {
         return ((IntValue) valueAt(state, variable, server)).val;
+    }
+
+    /** Changes a server's variable in this state, and returns the state. */
+    public static TLCState set(TLCState state, String variable, Value server, Value value) {
+        return set(state, named(variable), server, value);
+    }
+
+    static TLCState set(TLCState state, UniqueString variable, Value server, Value value) {
+        return state.bind(variable, Functions.with((Value) state.lookup(variable), server, value));
+    }
+
+    /** Changes a server's log on disk in this state, and returns the state. */
+    public static TLCState flush(TLCState state, Value server, Value entries) {
+        return set(state, STORED, server, entries);
+    }
+
+    /** Changes a leader's {@code matchIndex} for a server in this state, and returns the state. */
+    public static TLCState setMatchIndex(TLCState state, Value leader, Value server, int index) {
+        Value matches = at((Value) state.lookup(MATCH_INDEX), leader);
+        return set(state, MATCH_INDEX, leader, Functions.with(matches, server, IntValue.gen(index)));
+    }
+
+    /** The text of a string, such as a server's name. */
+    public static String text(Value string) {
+        return ((StringValue) string).val.toString();
     }
 
     public static Value field(RecordValue record, String name) {

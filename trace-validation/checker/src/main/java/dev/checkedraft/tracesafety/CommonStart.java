@@ -10,9 +10,7 @@ import java.util.HashSet;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
@@ -41,14 +39,13 @@ final class CommonStart {
 
     CommonStart(TlcValues cluster, TLCState state) {
         long stored = 0;
-        for (int k = 0; k < cluster.servers().size(); k++) {
-            stored += LogValue.length(Variables.log(state, cluster.name(k)));
+        for (Value server : cluster.names()) {
+            stored += LogValue.length(Variables.log(state, server));
         }
         entries = stored <= MOST_STORED ? TupleValue.EmptyTuple : committable(cluster, state);
         length = LogValue.length(entries);
         long after = 0;
-        for (int k = 0; k < cluster.servers().size(); k++) {
-            Value server = cluster.name(k);
+        for (Value server : cluster.names()) {
             record(server, state);
             if (!behind.contains(server)) {
                 after += LogValue.length(Variables.log(state, server)) - length;
@@ -60,12 +57,11 @@ final class CommonStart {
     private static Value committable(TlcValues cluster, TLCState state) {
         Value longest = longestOfMajority(cluster, state);
         int length = LogValue.length(longest);
-        for (int k = 0; k < cluster.servers().size(); k++) {
-            Value server = cluster.name(k);
+        for (Value server : cluster.names()) {
             int same = LogValue.commonPrefix(Variables.log(state, server), longest);
-            length = same < Variables.numberAt(state, "commitIndex", server) ? Math.min(length, same) : length;
+            length = same < Variables.commitIndex(state, server) ? Math.min(length, same) : length;
         }
-        return LogValue.subSeq(longest, IntValue.gen(1), IntValue.gen(length));
+        return LogValue.prefix(longest, length);
     }
 
     private static Value longestOfMajority(TlcValues cluster, TLCState state) {
@@ -80,7 +76,7 @@ final class CommonStart {
             Arrays.sort(shared);
             int ofMajority = shared[(servers - 1) / 2];
             if (ofMajority > LogValue.length(longest)) {
-                longest = LogValue.subSeq(log, IntValue.gen(1), IntValue.gen(ofMajority));
+                longest = LogValue.prefix(log, ofMajority);
             }
         }
         return longest;
@@ -97,7 +93,7 @@ final class CommonStart {
             behind.add(server);
         } else {
             behind.remove(server);
-            committed = Math.max(committed, Math.min(length, Variables.numberAt(state, "commitIndex", server)));
+            committed = Math.max(committed, Math.min(length, Variables.commitIndex(state, server)));
         }
     }
 
@@ -111,7 +107,7 @@ final class CommonStart {
             return false;
         }
         int same = same(server, state);
-        return committed <= same && same < Variables.numberAt(state, "commitIndex", server);
+        return committed <= same && same < Variables.commitIndex(state, server);
     }
 
     /** A violation by a server that lacks some of these entries; null if there is none. */
@@ -121,15 +117,15 @@ final class CommonStart {
             return null;
         }
         if (behind.contains(server)) {
-            String name = name(server);
+            String name = Variables.text(server);
             int same = same(server, state);
-            if (same < committed && leads(server, state)) {
+            if (same < committed && Variables.leads(state, server)) {
                 return violation(
                         Property.LEADER_COMPLETENESS,
-                        name + " leads term " + term(server, state) + " and lacks the entry at index " + (same + 1)
-                                + ", which is committed");
+                        name + " leads term " + Variables.term(state, server) + " and lacks the entry at index "
+                                + (same + 1) + ", which is committed");
             }
-            int commit = Variables.numberAt(state, "commitIndex", server);
+            int commit = Variables.commitIndex(state, server);
             if (same < Math.min(commit, committed)) {
                 return violation(
                         Property.STATE_MACHINE_SAFETY,
@@ -159,29 +155,19 @@ final class CommonStart {
     }
 
     private @Nullable SafetyViolation checkMatch(Value leader, Value follower, TLCState state) {
-        if (leader.equals(follower) || !leads(leader, state) || term(leader, state) != term(follower, state)) {
+        if (leader.equals(follower)
+                || !Variables.leads(state, leader)
+                || Variables.term(state, leader) != Variables.term(state, follower)) {
             return null;
         }
-        int match = ((IntValue) Variables.at(Variables.valueAt(state, "matchIndex", leader), follower)).val;
+        int match = Variables.matchIndex(state, leader, follower);
         return match > length
                         || match <= LogValue.commonPrefix(Variables.log(state, leader), Variables.log(state, follower))
                 ? null
                 : violation(
                         Property.MATCH_INDEX_IS_TRUE,
-                        name(leader) + " has matchIndex " + match + " for " + name(follower)
+                        Variables.text(leader) + " has matchIndex " + match + " for " + Variables.text(follower)
                                 + ", but their logs differ there or before");
-    }
-
-    private static boolean leads(Value server, TLCState state) {
-        return Variables.valueAt(state, "role", server).equals(Variables.LEADER);
-    }
-
-    private static int term(Value server, TLCState state) {
-        return Variables.numberAt(state, "currentTerm", server);
-    }
-
-    private static String name(Value server) {
-        return ((StringValue) server).val.toString();
     }
 
     private static SafetyViolation violation(Property property, String what) {

@@ -103,9 +103,7 @@ public final class ReadSafety {
         isCommitLate = header.late().contains(COMMIT_INDEX);
         hasConfirmations = !header.omits().contains(TraceAction.CONFIRM_READ.label());
         for (String server : header.servers()) {
-            recordCommit(
-                    server,
-                    Variables.numberAt(initial, COMMIT_INDEX, spec.cluster().name(server)));
+            recordCommit(server, Variables.commitIndex(initial, spec.cluster().name(server)));
         }
     }
 
@@ -211,7 +209,7 @@ public final class ReadSafety {
 
     private static Set<Integer> terms(EventValues values, List<TLCState> states) {
         Set<Integer> terms = new HashSet<>();
-        states.forEach(state -> terms.add(Variables.numberAt(state, "currentTerm", values.node)));
+        states.forEach(state -> terms.add(Variables.term(state, values.node)));
         return terms;
     }
 
@@ -245,9 +243,9 @@ public final class ReadSafety {
      */
     private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, TLCState state) {
         String node = values.event.node();
-        int term = Variables.numberAt(state, "currentTerm", values.node);
-        int commit = Variables.numberAt(state, COMMIT_INDEX, values.node);
-        if (!Variables.valueAt(state, "role", values.node).equals(Variables.LEADER)) {
+        int term = Variables.term(state, values.node);
+        int commit = Variables.commitIndex(state, values.node);
+        if (!Variables.leads(state, values.node)) {
             return node + " is not the leader";
         }
         if (commit == 0

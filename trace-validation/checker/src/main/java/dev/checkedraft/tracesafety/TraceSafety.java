@@ -11,6 +11,7 @@ import dev.checkedraft.tlc.Entries;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.TlcValues;
 import dev.checkedraft.tlc.Variables;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -19,9 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -99,8 +98,8 @@ public final class TraceSafety {
 
     private void checkInitial(TLCState state, String server, boolean commits) {
         Value name = cluster.name(server);
-        String vote = string(Variables.valueAt(state, "votedFor", name));
-        long term = number(Variables.valueAt(state, "currentTerm", name));
+        String vote = Variables.text(Variables.valueAt(state, "votedFor", name));
+        long term = Variables.term(state, name);
         Value log = Variables.log(state, name);
         long lastTerm = Entries.lastTerm(log);
         if (lastTerm > term) {
@@ -116,7 +115,7 @@ public final class TraceSafety {
                         term,
                         vote.isEmpty() ? null : vote,
                         false,
-                        commits ? number(Variables.valueAt(state, "commitIndex", name)) : 0,
+                        commits ? Variables.commitIndex(state, name) : 0,
                         List.of(),
                         commits || entries.isEmpty() ? null : new LogChange(start.length + 1L, entries),
                         null));
@@ -131,17 +130,16 @@ public final class TraceSafety {
         if (values.event.action().is(Action.SEND_APPEND_ENTRIES)) {
             return null; // changes no server
         }
-        Value role = Variables.valueAt(after, "role", values.node);
-        boolean leads = ((StringValue) role).val.equals("Leader");
-        String vote = string(Variables.valueAt(after, "votedFor", values.node));
+        boolean leads = Variables.leads(after, values.node);
+        String vote = Variables.text(Variables.valueAt(after, "votedFor", values.node));
         Observation seen = new Observation(
                 values.nodeIndex + 1,
                 values.event.action().is(Action.RESTART),
-                number(Variables.valueAt(after, "currentTerm", values.node)),
+                Variables.term(after, values.node),
                 vote.isEmpty() ? null : vote,
                 leads,
-                number(Variables.valueAt(after, "commitIndex", values.node)),
-                leads ? matchIndex(Variables.valueAt(after, "matchIndex", values.node)) : List.of(),
+                Variables.commitIndex(after, values.node),
+                leads ? matchIndexes(after, values.node) : List.of(),
                 change(values, before, after),
                 null);
         start.record(values.node, after);
@@ -168,12 +166,12 @@ public final class TraceSafety {
         return new SafetyViolation(violation.property(), violation.step(), violation.what() + why, violation);
     }
 
-    private List<Long> matchIndex(Value match) {
+    private List<Long> matchIndexes(TLCState state, Value leader) {
         Long[] indexes = new Long[cluster.servers().size()];
         for (int k = 0; k < indexes.length; k++) {
-            indexes[k] = number(Variables.at(match, cluster.name(k)));
+            indexes[k] = (long) Variables.matchIndex(state, leader, cluster.name(k));
         }
-        return List.of(indexes);
+        return Arrays.asList(indexes);
     }
 
     /**
@@ -188,8 +186,8 @@ public final class TraceSafety {
         if (start.length == 0 && values.event.state().get("log") instanceof LogChange reported) {
             return reported;
         }
-        Value old = Variables.valueAt(before, "log", values.node);
-        Value now = Variables.valueAt(after, "log", values.node);
+        Value old = Variables.log(before, values.node);
+        Value now = Variables.log(after, values.node);
         if (now.equals(old)) {
             return null;
         }
@@ -202,14 +200,6 @@ public final class TraceSafety {
     }
 
     private static List<Entry> entriesAfter(Value log, int index) {
-        return Entries.list(LogValue.subSeq(log, IntValue.gen(index + 1), IntValue.gen(LogValue.length(log))));
-    }
-
-    private static long number(Value value) {
-        return ((IntValue) value).val;
-    }
-
-    private static String string(Value value) {
-        return ((StringValue) value).val.toString();
+        return Entries.list(LogValue.subSeq(log, index + 1, LogValue.length(log)));
     }
 }

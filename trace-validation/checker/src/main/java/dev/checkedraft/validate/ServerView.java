@@ -9,7 +9,6 @@ import java.util.List;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /** A server's variables in the only state of the spec that explains the trace so far. */
@@ -39,11 +38,11 @@ public final class ServerView {
     }
 
     public boolean leads() {
-        return value("role") instanceof StringValue role && role.val.equals("Leader");
+        return Variables.leads(state, server);
     }
 
     public long currentTerm() {
-        return baseTerm + number("currentTerm");
+        return baseTerm + Variables.term(state, server);
     }
 
     /** Whether it voted in its current term. */
@@ -53,11 +52,11 @@ public final class ServerView {
 
     /** The server that it voted for in its current term; empty if none. */
     public String votedFor() {
-        return value("votedFor") instanceof StringValue vote ? vote.val.toString() : "";
+        return Variables.text(value("votedFor"));
     }
 
     public int commitIndex() {
-        int known = number("commitIndex");
+        int known = Variables.commitIndex(state, server);
         return known == 0 ? 0 : baseLog + known;
     }
 
@@ -76,8 +75,8 @@ public final class ServerView {
         for (int index = after + 1; index <= Math.min(baseLog, after + count); index++) {
             entries.add(Entry.noOp(1));
         }
-        IntValue first = IntValue.gen(Math.max(0, after - baseLog) + 1);
-        IntValue last = IntValue.gen(Math.max(0, after + count - baseLog));
+        int first = Math.max(0, after - baseLog) + 1;
+        int last = Math.max(0, after + count - baseLog);
         for (Entry entry : Entries.list(LogValue.subSeq(value("log"), first, last))) {
             entries.add(entry.in(baseTerm + entry.term()));
         }
@@ -86,13 +85,8 @@ public final class ServerView {
 
     /** The index of the last configuration in its log; 0 if there is none. */
     public int votersIndex() {
-        Value log = value("log");
-        for (int index = LogValue.length(log); index > 0; index--) {
-            if (Entries.get(log, index).voters() != null) {
-                return baseLog + index;
-            }
-        }
-        return 0;
+        int index = LogValue.lastConfig(value("log"), Integer.MAX_VALUE);
+        return index == 0 ? 0 : baseLog + index;
     }
 
     /** The configuration that the server uses, in a cluster that started with {@code first}. */
@@ -111,10 +105,6 @@ public final class ServerView {
 
     public boolean hasLogOf(ServerView other) {
         return value("log").equals(other.value("log"));
-    }
-
-    private int number(String variable) {
-        return Variables.numberAt(state, variable, server);
     }
 
     private Value value(String variable) {

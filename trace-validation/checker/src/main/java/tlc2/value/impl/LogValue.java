@@ -152,8 +152,10 @@ public final class LogValue extends Value implements Applicable {
 
     /** {@code SubSeq(s, m, n)}. */
     public static Value subSeq(Value s, Value m, Value n) {
-        int first = ((IntValue) m).val;
-        int last = ((IntValue) n).val;
+        return subSeq(s, ((IntValue) m).val, ((IntValue) n).val);
+    }
+
+    public static Value subSeq(Value s, int first, int last) {
         if (first > last) {
             return TupleValue.EmptyTuple;
         }
@@ -236,8 +238,9 @@ public final class LogValue extends Value implements Applicable {
         return least;
     }
 
-    private static Value prefix(Value s, int length) {
-        return subSeq(s, IntValue.gen(1), IntValue.gen(length));
+    /** {@code SubSeq(s, 1, length)}. */
+    public static Value prefix(Value s, int length) {
+        return subSeq(s, 1, length);
     }
 
     /** {@code Len(s)} as an int. */

@@ -47,7 +47,7 @@ class VotersInUseTest {
         Set<Set<Voters>> seen = new HashSet<>();
         for (int k = 0; k < 2000; k++) {
             Value log = Entries.of(entries(random));
-            TLCState state = Variables.replace(spec.initial(), node, log, log).copy();
+            TLCState state = Variables.flush(Variables.set(spec.initial().copy(), "log", node, log), node, log);
             Value commitIndex = IntValue.gen(random.nextInt(LogValue.length(log) + 1));
             state.bind(
                     UniqueString.uniqueStringOf("commitIndex"),
