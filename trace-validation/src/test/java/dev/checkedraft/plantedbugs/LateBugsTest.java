@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that exploration makes no assumptions about the core under test. Each bug here is a wrong reaction to a
@@ -64,6 +66,24 @@ class LateBugsTest {
             assertNull(both.get(1), bug.id());
             assertEquals(List.of(0L, 0L), both.subList(5, 7), "server states and steps that only one exploration has");
         }
+    }
+
+    /** Otherwise the spec would refuse the wrong step before any property fails. */
+    @ParameterizedTest
+    @CsvSource({
+        "match-not-max, MatchIndexNeverGoesBack",
+        "match-on-refusal, MatchIndexIsTrue",
+        "prev-zero-blind, LogMatching",
+        "truncate-always, CommittedEntriesSurvive"
+    })
+    void explorationChecksThePropertiesItself(String id, String property) throws Exception {
+        Bug bug = Bug.catalogue().stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElseThrow();
+        Class<?> explorer =
+                PlantedCore.loader(PlantedCore.compile(bug)).loadClass("dev.checkedraft.explore.ExplorerComparison");
+        assertEquals(property, explorer.getMethod("violationWithoutSpec").invoke(null));
     }
 
     private static Bug late(String id) throws IOException {

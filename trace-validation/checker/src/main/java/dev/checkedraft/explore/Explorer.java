@@ -4,6 +4,7 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.SplitMix64;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.explore.LocalSteps.LocalStep;
+import dev.checkedraft.schedule.Setup;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,8 +25,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * facts of the network in ascending order.
  */
 public final class Explorer {
-    private static final String NONE = "";
-
     /**
      * Receives inputs that a server can handle in its state, with the number of a cluster state in which they apply.
      */
@@ -37,6 +36,8 @@ public final class Explorer {
     private record Violation(String what, int node, int input) {}
 
     private final Bounds bounds;
+    private final Setup setup;
+    private final int[] initial;
     private final int nodes;
     private final List<String> servers;
     private final List<Renaming> renamings;
@@ -44,10 +45,11 @@ public final class Explorer {
     final ReceivableMessages network;
     private final Interner<GlobalHistory> histories;
     private final PairTable<Integer> historySteps = new PairTable<>();
-    private final PairTable<Integer> heldBy = new PairTable<>();
-    private final PairTable<String> pairs = new PairTable<>();
     private final Consumer<List<NodeState>> visitor;
     private final Fingerprints seen = new Fingerprints();
+    /** The states whose safety was checked, without their network, on which it does not depend. */
+    private final Fingerprints checked = new Fingerprints();
+
     private final ArrayDeque<int[]> queue = new ArrayDeque<>();
     private InputListener inputListener = (at, node, state, inputs) -> {};
     private int explored = 0;
@@ -71,6 +73,7 @@ public final class Explorer {
         this.visitor = visitor;
         this.bounds = bounds;
         this.nodes = bounds.nodes();
+        this.setup = Setup.of(nodes, 0).voting(bounds.voters());
         this.servers = bounds.servers();
         Voters voters = bounds.firstVoters();
         List<Renaming> all = Renaming.all(servers).stream()
@@ -80,6 +83,11 @@ public final class Explorer {
         this.local = new LocalSteps(bounds, renamings, check);
         this.network = new ReceivableMessages(local, renamings);
         this.histories = new Interner<>(renamings, Renaming::of);
+        this.initial = new int[nodes + 2];
+        for (int node = 0; node < nodes; node++) {
+            initial[node] = local.initial(servers.get(node));
+        }
+        initial[nodes] = histories.of(GlobalHistory.EMPTY);
     }
 
     /** Sets the listener for all steps that a server can take. Some are reported more than once. */
@@ -96,10 +104,9 @@ public final class Explorer {
     public Exploration run(long maxStates, BiConsumer<Long, Long> progress) {
         long start = System.nanoTime();
         int depth = 0;
-        int[] initial = initial();
         seen.add(fingerprint(initial));
         visitor.accept(serversOf(initial));
-        queue.add(initial);
+        queue.add(initial());
         int levelEnd = 1;
         while (!queue.isEmpty() && seen.size() <= maxStates) {
             if (explored == levelEnd) {
@@ -174,7 +181,18 @@ public final class Explorer {
         recordVisit(seen.size() - 1, explored, node, input);
         visitor.accept(serversOf(next));
         queue.add(next);
-        return violatedIn(next, node);
+        return checked.add(fingerprint(Arrays.copyOf(next, nodes + 2))) ? violatedOnPathTo(seen.size() - 1) : null;
+    }
+
+    private @Nullable String violatedOnPathTo(int state) {
+        int[] now = initial();
+        List<NodeState> run = new ArrayList<>();
+        for (long step : path(state)) {
+            int node = (int) (step >>> 32);
+            now[node] = local.step(now[node], (int) step).next();
+            run.add(local.states.get(now[node]));
+        }
+        return SafetyCheck.ofRun(setup, run);
     }
 
     private List<NodeState> serversOf(int[] state) {
@@ -182,12 +200,7 @@ public final class Explorer {
     }
 
     int[] initial() {
-        int[] state = new int[nodes + 2];
-        for (int node = 0; node < nodes; node++) {
-            state[node] = local.initial(servers.get(node));
-        }
-        state[nodes] = histories.of(GlobalHistory.EMPTY);
-        return state;
+        return initial.clone();
     }
 
     /**
@@ -263,73 +276,6 @@ public final class Explorer {
             least = Math.min(least, SplitMix64.mix(sum));
         }
         return least;
-    }
-
-    // ---------------------------------------------------------------------------------------------------------------
-
-    /** The name of the property of {@code spec/RaftProperties.tla} that a state violates; null if none. */
-    private @Nullable String violatedIn(int[] state, int changed) {
-        GlobalHistory history = histories.get(state[nodes]);
-        int[] held = new int[nodes];
-        for (int node = 0; node < nodes; node++) {
-            held[node] = held(state[node], state[nodes]);
-            NodeState server = local.states.get(state[node]);
-            if (held[node] < server.commitIndex()) {
-                return "StateMachineSafety";
-            }
-            if (server.isLeader()
-                    && held[node] < history.committed().size()
-                    && history.committed().get(held[node]).term() <= server.currentTerm()) {
-                return "LeaderCompleteness";
-            }
-        }
-        if (!survives(history, held)) {
-            return "CommittedEntriesSurvive";
-        }
-        for (int node = 0; node < nodes; node++) {
-            if (node != changed) {
-                String violation = pairViolation(state[changed], state[node]);
-                if (violation != null) {
-                    return violation;
-                }
-            }
-        }
-        return null;
-    }
-
-    /** Whether a majority has all committed entries or, if voters change, no quorum lacks one. */
-    private boolean survives(GlobalHistory history, int[] held) {
-        int committed = history.committed().size();
-        if (bounds.voters() > 0) {
-            List<String> lacking = new ArrayList<>();
-            for (int node = 0; node < nodes; node++) {
-                if (held[node] < committed) {
-                    lacking.add(servers.get(node));
-                }
-            }
-            return !history.voters(bounds.firstVoters()).isQuorum(lacking);
-        }
-        Arrays.sort(held);
-        return committed == 0 || held[(nodes - 1) / 2] >= committed;
-    }
-
-    private int held(int nodeState, int history) {
-        Integer known = heldBy.get(nodeState, history);
-        if (known == null) {
-            known = histories.get(history).committedIn(local.states.get(nodeState));
-            heldBy.put(nodeState, history, known);
-        }
-        return known;
-    }
-
-    private @Nullable String pairViolation(int a, int b) {
-        String known = pairs.get(a, b);
-        if (known == null) {
-            String violation = PairProperties.violated(local.states.get(a), local.states.get(b));
-            known = violation == null ? NONE : violation;
-            pairs.put(a, b, known);
-        }
-        return known.equals(NONE) ? null : known;
     }
 
     // ---------------------------------------------------------------------------------------------------------------

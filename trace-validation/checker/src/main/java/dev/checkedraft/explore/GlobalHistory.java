@@ -1,7 +1,6 @@
 package dev.checkedraft.explore;
 
 import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.Voters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -10,7 +9,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The history variables of {@code spec/RaftProperties.tla}, to which the safety properties refer. No server stores
- * them.
+ * them, but states with different histories must not be merged.
  *
  * @param leaders the leader of each term that had one
  * @param committed all entries ever committed, by index, each with the term of the first server to know of it
@@ -46,26 +45,5 @@ record GlobalHistory(SortedMap<Long, String> leaders, List<Committed> committed)
             all = List.copyOf(all);
         }
         return ledBy == leaders && all == committed ? this : new GlobalHistory(ledBy, all);
-    }
-
-    /** The voters of the last committed change; {@code initial} if there is none. */
-    Voters voters(Voters initial) {
-        Voters last = initial;
-        for (Committed each : committed) {
-            Voters changed = each.entry().voters();
-            last = changed == null ? last : changed;
-        }
-        return last;
-    }
-
-    /** The index up to which a server's log agrees with the committed entries. */
-    int committedIn(NodeState state) {
-        int held = 0;
-        while (held < committed.size()
-                && held < state.log().size()
-                && committed.get(held).entry().equals(state.log().get(held))) {
-            held++;
-        }
-        return held;
     }
 }

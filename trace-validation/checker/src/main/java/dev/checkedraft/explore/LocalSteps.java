@@ -315,7 +315,7 @@ final class LocalSteps {
             RaftNode before, int input, @Nullable Message message, RaftNode after, CoreStep coreStep) {
         String failure = check.mismatch(before, input == PROPOSE ? VALUE : null, message, after, coreStep.ready());
         if (failure == null) {
-            failure = StepProperties.violated(before, after, coreStep.ready());
+            failure = SafetyCheck.ofStep(before, after, coreStep.ready());
         }
         if (failure == null && !states.has(NodeState.of(after))) {
             failure = check.neglected(after);

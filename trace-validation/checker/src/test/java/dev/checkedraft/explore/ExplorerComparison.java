@@ -47,6 +47,13 @@ public final class ExplorerComparison {
                 missing(plainSteps.steps, explorerSteps.steps) + missing(explorerSteps.steps, plainSteps.steps));
     }
 
+    /** The violation that the explorer finds for two servers if it does not compare their steps with the spec. */
+    public static @Nullable String violationWithoutSpec() {
+        return new Explorer(new Bounds(2, 2, 2, 1), StepCheck.NONE)
+                .run(Long.MAX_VALUE, (s, t) -> {})
+                .violation();
+    }
+
     private static long missing(Set<?> of, Set<?> in) {
         return of.stream().filter(it -> !in.contains(it)).count();
     }

@@ -156,13 +156,13 @@ class ExplorerTest {
         RaftNode before = RaftNode.restart(Config.of("n1", List.of("n1"), 0), DurableState.INITIAL);
         RaftNode after = before.copy();
         Ready ready = after.startElection();
-        assertNull(StepProperties.violated(before, after, ready));
+        assertNull(SafetyCheck.ofStep(before, after, ready));
         Ready noVote = new Ready(ready.action(), null, ready.log(), List.of(), 1, ready.committed());
-        assertEquals("Persisted", StepProperties.violated(before, after, noVote));
+        assertEquals("Persisted", SafetyCheck.ofStep(before, after, noVote));
         Ready noEntry = new Ready(ready.action(), ready.hardState(), null, List.of(), 1, ready.committed());
-        assertEquals("Persisted", StepProperties.violated(before, after, noEntry));
+        assertEquals("Persisted", SafetyCheck.ofStep(before, after, noEntry));
         Ready notApplied = new Ready(ready.action(), ready.hardState(), ready.log(), List.of(), 1, List.of());
-        assertEquals("StateMachineSafety", StepProperties.violated(before, after, notApplied));
+        assertEquals("StateMachineSafety", SafetyCheck.ofStep(before, after, notApplied));
     }
 
     @Test
