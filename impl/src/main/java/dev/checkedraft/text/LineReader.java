@@ -2,7 +2,6 @@ package dev.checkedraft.text;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.Arrays;
 
 /**
  * Splits a stream into lines of bounded length without copying them: a line is a range of {@link #buffer()}. Blank
@@ -56,11 +55,10 @@ public final class LineReader {
     private boolean nextLine() throws IOException {
         int searched = next;
         while (true) {
-            for (int i = searched; i < filled; i++) {
-                if (buffer[i] == '\n') {
-                    setLine(i, i + 1);
-                    return true;
-                }
+            int lineEnd = findLineEnd(buffer, searched, filled);
+            if (lineEnd < filled) {
+                setLine(lineEnd, lineEnd + 1);
+                return true;
             }
             searched = filled;
             // The longest line may be followed by a CR, hence one byte more.
@@ -77,6 +75,15 @@ public final class LineReader {
             }
             searched -= shift;
         }
+    }
+
+    /** The index of the first LF in a range; {@code to} if there is none. */
+    private static int findLineEnd(byte[] bytes, int from, int to) {
+        int k = from;
+        while (k < to && bytes[k] != '\n') {
+            k++;
+        }
+        return k;
     }
 
     /**
@@ -146,10 +153,5 @@ public final class LineReader {
     /** The line's number, starting at 1. */
     public long number() {
         return number;
-    }
-
-    @Override
-    public String toString() {
-        return number + ": " + Arrays.toString(Arrays.copyOfRange(buffer, start, end));
     }
 }

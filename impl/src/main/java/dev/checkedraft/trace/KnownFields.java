@@ -1,56 +1,47 @@
 package dev.checkedraft.trace;
 
 import java.util.AbstractMap;
-import java.util.AbstractSet;
-import java.util.ArrayList;
-import java.util.Iterator;
-import java.util.List;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import org.checkerframework.checker.nullness.qual.NonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The reported fields of a message as a compact map, because a trace may have millions of messages. Ordered as in
- * {@link TraceMessage#fields}.
+ * The reported fields of an object as a compact map, because a trace may have millions of messages. Ordered as in the
+ * object's {@link ObjectFormat}.
  */
 public final class KnownFields extends AbstractMap<String, Object> {
-    private final TraceMessage kind;
+    private final ObjectFormat<?> format;
     private final @Nullable Object[] values;
-    private int size = 0;
 
-    KnownFields(TraceMessage kind) {
-        this.kind = kind;
-        values = new @Nullable Object[kind.fields().size()];
+    KnownFields(ObjectFormat<?> format, @Nullable Object[] values) {
+        this.format = format;
+        this.values = values;
     }
 
-    public TraceMessage kind() {
-        return kind;
+    /** Whether these are fields of this kind of message. */
+    public boolean areOf(TraceMessage kind) {
+        return format == EventParser.MESSAGES.get(kind);
     }
 
-    /** The value of the field at this position of {@link TraceMessage#fields}; null if it was not reported. */
+    /** The value of the field at this position, such as one of {@link TraceMessage#fields}; null if not reported. */
     public @Nullable Object at(int position) {
         return values[position];
     }
 
-    /** Adds a field; returns false if it is already present. */
-    boolean add(int position, Object value) {
-        if (values[position] != null) {
-            return false;
-        }
-        values[position] = value;
-        size++;
-        return true;
-    }
-
-    @Override
-    public int size() {
-        return size;
-    }
-
     @Override
     public @Nullable Object get(@Nullable Object name) {
-        int position = name instanceof String field ? kind.position(field) : -1;
+        int position = name instanceof String field ? format.position(field) : -1;
         return position < 0 ? null : values[position];
+    }
+
+    /** The value of a field, or {@code absent} if it was not reported. */
+    @SuppressWarnings("unchecked") // the object's format fixes the type of each field
+    <T extends @NonNull Object> T get(String name, T absent) {
+        Object value = get(name);
+        return value == null ? absent : (T) value;
     }
 
     @Override
@@ -60,25 +51,20 @@ public final class KnownFields extends AbstractMap<String, Object> {
     }
 
     @Override
-    @SuppressWarnings("keyfor:override.return") // the checker does not see that these are the keys
+    @SuppressWarnings("keyfor") // the checker does not see that these are the keys
     public Set<Map.Entry<String, Object>> entrySet() {
-        List<Map.Entry<String, Object>> known = new ArrayList<>(size);
+        return Collections.unmodifiableSet(copy().entrySet());
+    }
+
+    /** The fields as an ordinary map, which is faster to iterate. */
+    Map<String, Object> copy() {
+        Map<String, Object> copy = new LinkedHashMap<>();
         for (int position = 0; position < values.length; position++) {
             Object value = values[position];
             if (value != null) {
-                known.add(Map.entry(kind.fields().get(position), value));
+                copy.put(format.name(position), value);
             }
         }
-        return new AbstractSet<>() {
-            @Override
-            public Iterator<Map.Entry<String, Object>> iterator() {
-                return known.iterator();
-            }
-
-            @Override
-            public int size() {
-                return known.size();
-            }
-        };
+        return copy;
     }
 }

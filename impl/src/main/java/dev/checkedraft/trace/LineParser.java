@@ -10,12 +10,21 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import dev.checkedraft.text.LineDiagnosis;
 import dev.checkedraft.text.LineReader;
-import dev.checkedraft.text.LineStream;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.text.TextInput;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -38,14 +47,18 @@ abstract class LineParser {
      */
     private static final Set<String> NULL_IS_A_VALUE = Set.of("votedFor", "entries", "votesGranted", "votesRefused");
 
+    private static final OutputStream NOWHERE = OutputStream.nullOutputStream();
+
     private final LineReader lines;
     private final String name;
     private final JsonFactory json;
     private final LineStream stream = new LineStream();
-    private final LineStream.BlankCheck rest = new LineStream.BlankCheck();
 
     /** The parser shared by all lines; null before the first line and after a line with an error. */
-    private @Nullable JsonParser sharedParser;
+    private @Nullable JsonParser shared;
+
+    /** The version of the trace's format. */
+    int version = TraceHeader.VERSION;
 
     JsonParser in;
 
@@ -62,53 +75,63 @@ abstract class LineParser {
                         .build())
                 // Accept NaN and the like as values, so that the error can say what was expected.
                 .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+                .disable(JsonFactory.Feature.CHARSET_DETECTION)
                 .build();
     }
 
-    /** Parses the content of an object. */
-    interface Body<T> {
+    /** Reads the value at the parser's position. */
+    interface Value<T> {
         T read() throws IOException;
     }
 
-    /**
-     * Parses the current line as an object. Valid lines share one parser. A line with an error is parsed again with a
-     * parser of its own, which can report the position within the line.
-     */
-    <T> T object(String what, Body<T> body) throws IOException {
-        T read = objectShared(body);
-        return read != null ? read : objectAlone(what, body);
+    /** Reads the value at the parser's position, which belongs to a key. */
+    interface KeyedValue<K, T> {
+        T read(K key) throws IOException;
     }
 
-    private <T> @Nullable T objectShared(Body<T> body) throws IOException {
-        byte[] buffer = lines.buffer();
-        int start = lines.start();
-        // objectAlone reports anything else, and a 0 byte, from which Jackson would guess an encoding.
-        if (buffer[start] != '{' || lines.length() < 2 || buffer[start + 1] == 0) {
-            return null;
+    /** One line at a time as a stream, which lets one parser read many lines. */
+    private static final class LineStream extends ByteArrayInputStream {
+        LineStream() {
+            super(new byte[0]);
         }
-        stream.begin(lines);
-        JsonParser parser = sharedParser;
-        if (parser == null) {
-            parser = json.createParser((InputStream) stream);
-            sharedParser = parser;
+
+        /** Continues with the current line of this reader, if it begins and ends like an object. */
+        boolean begin(LineReader lines) {
+            buf = lines.buffer();
+            pos = lines.start();
+            count = pos + lines.length();
+            return buf[pos] == '{' && buf[count - 1] == '}';
         }
-        try {
+
+        boolean isAtEnd() {
+            return pos == count;
+        }
+    }
+
+    /**
+     * Parses the current line, which must be one object. Valid lines share one parser, for speed. A line with an error
+     * is parsed again with a parser of its own, which can report the position within the line.
+     */
+    <T> T line(String what, Value<T> object) throws IOException {
+        if (stream.begin(lines)) {
+            JsonParser parser = shared == null ? json.createParser(stream) : shared;
+            shared = null;
             in = parser;
-            if (parser.nextToken() == JsonToken.START_OBJECT) {
-                T result = body.read();
-                parser.releaseBuffered(rest);
-                if (rest.takeIsBlank() && stream.isAtEnd()) {
+            try {
+                parser.nextToken();
+                T result = object.read();
+                if (parser.releaseBuffered(NOWHERE) == 0 && stream.isAtEnd()) {
+                    shared = parser;
                     return result;
                 }
+            } catch (IOException e) {
+                // lineAlone throws it again, with its position in the line.
             }
-        } catch (IOException e) {
-            // objectAlone throws it again, with its position in the line.
         }
-        sharedParser = null;
-        return null;
+        return lineAlone(what, object);
     }
 
-    private <T> T objectAlone(String what, Body<T> body) throws IOException {
+    private <T> T lineAlone(String what, Value<T> object) throws IOException {
         byte[] buffer = lines.buffer();
         int start = lines.start();
         int length = lines.length();
@@ -116,7 +139,7 @@ abstract class LineParser {
         while (buffer[first] == ' ' || buffer[first] == '\t') {
             first++;
         }
-        // Also keeps Jackson from detecting UTF-16 or UTF-32.
+        // A brace with a 0 byte after it is UTF-16 or UTF-32.
         if (buffer[first] != '{' || (first + 1 < start + length && buffer[first + 1] == 0)) {
             throw errorAt(
                     first - start,
@@ -125,7 +148,7 @@ abstract class LineParser {
         try (JsonParser parser = json.createParser(buffer, start, length)) {
             in = parser;
             parser.nextToken();
-            T result = body.read();
+            T result = object.read();
             if (parser.nextToken() != null) {
                 throw expected("the end of the line (jq -c . writes one object per line)");
             }
@@ -162,25 +185,110 @@ abstract class LineParser {
 
     // ---------------------------------------------------------------------------------------------------- structure
 
-    /**
-     * Advances to the value of the next key, and returns the key; null at the end of the object. A key whose value is
-     * null counts as absent, unless it is in {@link #NULL_IS_A_VALUE}.
-     */
-    @Nullable
-    String nextKey() throws IOException {
-        while (in.nextToken() != JsonToken.END_OBJECT) {
-            String key = in.currentName();
-            if (in.nextToken() != JsonToken.VALUE_NULL || NULL_IS_A_VALUE.contains(key)) {
+    /** Advances to the value of the next key that is present, and returns the key; null at the end of the object. */
+    private @Nullable String nextKey() throws IOException {
+        for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
+            if (toValue(key)) {
                 return key;
             }
         }
         return null;
     }
 
-    void open(JsonToken bracket, String what) throws IOException {
-        if (in.currentToken() != bracket) {
-            throw expected(what);
+    /** Advances from a key to its value; returns false if that is a null which counts as an absent key. */
+    boolean toValue(String key) throws IOException {
+        return in.nextToken() != JsonToken.VALUE_NULL || NULL_IS_A_VALUE.contains(key);
+    }
+
+    /** Reads the value at a path of keys from the line's object, without advancing; null if it is absent. */
+    <T> @Nullable T lookAhead(Value<T> value, String... path) throws IOException {
+        JsonParser behind = in;
+        try (JsonParser ahead = json.createParser(lines.buffer(), lines.start(), lines.length())) {
+            in = ahead;
+            ahead.nextToken();
+            T found = skipTo(path) ? value.read() : null;
+            // After an exception, the position of the error is that of the parser ahead.
+            in = behind;
+            return found;
         }
+    }
+
+    private boolean skipTo(String[] path) throws IOException {
+        for (String wanted : path) {
+            for (String key = nextKey(); !wanted.equals(key); key = nextKey()) {
+                if (key == null) {
+                    return false;
+                }
+                in.skipChildren();
+            }
+        }
+        return true;
+    }
+
+    boolean is(JsonToken token) {
+        return in.currentToken() == token;
+    }
+
+    void require(JsonToken token, String what) throws IOException {
+        if (!is(token)) {
+            boolean isNullList = token == JsonToken.START_ARRAY && is(JsonToken.VALUE_NULL);
+            throw expected(isNullList ? what + ", [] if there are none, or no key if they are unknown" : what);
+        }
+    }
+
+    <T> List<T> list(String what, Value<T> element) throws IOException {
+        require(JsonToken.START_ARRAY, what);
+        List<T> list = new ArrayList<>(2);
+        while (in.nextToken() != JsonToken.END_ARRAY) {
+            list.add(element.read());
+        }
+        return list;
+    }
+
+    /** Reads an array of different names; {@code noun} precedes a name in the error message. */
+    List<String> distinct(String what, String noun, Value<String> element) throws IOException {
+        Set<String> seen = new LinkedHashSet<>();
+        return list(what, () -> {
+            String read = element.read();
+            if (!seen.add(read)) {
+                throw problem(noun + "\"" + read + "\" appears twice");
+            }
+            return read;
+        });
+    }
+
+    /** Reads an array of some of these names; {@code source} precedes them in the error message. */
+    Set<String> names(Collection<String> allowed, String source) throws IOException {
+        List<String> names = distinct("an array of names", "", () -> {
+            if (!is(JsonToken.VALUE_STRING) || !allowed.contains(in.getText())) {
+                throw expected("one of " + source + allowed);
+            }
+            return in.getText();
+        });
+        return Collections.unmodifiableSet(new LinkedHashSet<>(names));
+    }
+
+    /**
+     * Reads an object whose keys are data, and no names of fields.
+     *
+     * @param keys converts a key; returns null if it is not one of those that {@code allowed} describes
+     */
+    <K, T> Map<K, T> map(
+            String what, Function<String, @Nullable K> keys, Supplier<String> allowed, KeyedValue<K, T> value)
+            throws IOException {
+        require(JsonToken.START_OBJECT, what);
+        Map<K, T> map = new LinkedHashMap<>();
+        for (String text = nextKey(); text != null; text = nextKey()) {
+            K key = keys.apply(text);
+            if (key == null) {
+                throw unknownKey(text, allowed.get());
+            }
+            if (map.containsKey(key)) {
+                throw repeatedKey(text);
+            }
+            map.put(key, value.read(key));
+        }
+        return map;
     }
 
     /** Describes the current line if it is no header; null for a header with an unknown key. */
@@ -192,22 +300,29 @@ abstract class LineParser {
     // ------------------------------------------------------------------------------------------------------- scalars
 
     long integer() throws IOException {
-        if (in.currentToken() == JsonToken.VALUE_NUMBER_INT && in.getNumberType() == JsonParser.NumberType.INT) {
+        if (is(JsonToken.VALUE_NUMBER_INT) && in.getNumberType() == JsonParser.NumberType.INT) {
             int number = in.getIntValue();
             if (number >= 0 && number <= TraceEvent.MAX_NUMBER) {
                 return number;
             }
-        } else if (in.currentToken() == JsonToken.VALUE_NUMBER_FLOAT) {
+        } else if (is(JsonToken.VALUE_NUMBER_FLOAT)) {
             // JSON Schema treats 1.0 as an integer, and some languages write integers like that.
             double number = in.getDoubleValue();
             if (number == Math.rint(number) && number >= 0 && number <= TraceEvent.MAX_NUMBER) {
                 return (long) number;
             }
         }
-        boolean isTooLarge =
-                in.currentToken() == JsonToken.VALUE_NUMBER_INT && in.getValueAsDouble() > TraceEvent.MAX_NUMBER;
+        boolean isTooLarge = is(JsonToken.VALUE_NUMBER_INT) && in.getValueAsDouble() > TraceEvent.MAX_NUMBER;
         throw expected("an integer from 0 to " + TraceEvent.MAX_NUMBER
                 + (isTooLarge ? " (if indexes are greater, subtract the same number from all)" : ""));
+    }
+
+    long positive(String what) throws IOException {
+        long number = integer();
+        if (number < 1) {
+            throw expected(what + " of 1 or more");
+        }
+        return number;
     }
 
     boolean bool() throws IOException {
@@ -219,36 +334,22 @@ abstract class LineParser {
     }
 
     String string(String what) throws IOException {
-        if (in.currentToken() != JsonToken.VALUE_STRING) {
-            throw expected(what);
-        }
+        require(JsonToken.VALUE_STRING, what);
         return in.getText();
     }
 
-    /** The index of the value among these texts, found without creating a string; -1 if it is none of them. */
-    int oneOf(char[]... texts) throws IOException {
-        if (in.currentToken() != JsonToken.VALUE_STRING) {
-            return -1;
+    String oneOf(Names names, String what) throws IOException {
+        int index = indexIn(names, what);
+        if (index < 0) {
+            throw expected(what);
         }
-        char[] value = in.getTextCharacters();
-        int from = in.getTextOffset();
-        int length = in.getTextLength();
-        for (int k = 0; k < texts.length; k++) {
-            if (texts[k].length == length && matches(texts[k], value, from)) {
-                return k;
-            }
-        }
-        return -1;
+        return names.all.get(index);
     }
 
-    /** Compares backwards, because names differ at the end more often than at the beginning. */
-    private static boolean matches(char[] text, char[] value, int from) {
-        for (int k = text.length - 1; k >= 0; k--) {
-            if (text[k] != value[from + k]) {
-                return false;
-            }
-        }
-        return true;
+    /** Reads a string, and returns its index among the names; -1 if it is none of them. */
+    int indexIn(Names names, String what) throws IOException {
+        require(JsonToken.VALUE_STRING, what);
+        return names.indexOf(in);
     }
 
     // -------------------------------------------------------------------------------------------------------- errors
@@ -268,23 +369,34 @@ abstract class LineParser {
         return problem("expected " + what + ", found " + found);
     }
 
-    TraceFormatException unknown(String key, String known) {
-        return errorAt(
-                LineDiagnosis.findKeyOffset(
-                        lines, (int) in.currentTokenLocation().getByteOffset()),
-                "unknown key \"" + shown(key) + "\", expected one of " + known);
+    /** The error for a key that is not in an object's format, or not in this version of it. */
+    TraceFormatException unknownKey(String key, ObjectFormat<?> format) throws IOException {
+        return unknownKey(key, String.join(", ", format.names(version)));
+    }
+
+    TraceFormatException unknownKey(String key, String known) {
+        return errorAtKey("unknown key \"" + shown(key) + "\", expected one of " + known);
+    }
+
+    TraceFormatException repeatedKey(String key) {
+        return errorAtKey("key \"" + shown(key) + "\" appears twice");
+    }
+
+    private TraceFormatException errorAtKey(String problem) {
+        int value = (int) in.currentTokenLocation().getByteOffset();
+        return errorAt(LineDiagnosis.findKeyOffset(lines, value), problem);
     }
 
     TraceFormatException problem(String problem) {
         return errorAt(Math.max(0, in.currentTokenLocation().getByteOffset()), problem);
     }
 
-    TraceFormatException errorAt(long offset, String problem) {
+    private TraceFormatException errorAt(long offset, String problem) {
         return new TraceFormatException(name, lines.number(), (int) offset + 1, problem);
     }
 
     /** Formats text from the trace for use in a one-line error message. */
-    static String shown(String text) {
+    private static String shown(String text) {
         return PrintableText.of(PrintableText.part(text, 0, MAX_SHOWN));
     }
 

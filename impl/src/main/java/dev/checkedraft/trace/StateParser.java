@@ -1,210 +1,140 @@
 package dev.checkedraft.trace;
 
+import static dev.checkedraft.trace.TraceHeader.ANY_RAFT;
+import static dev.checkedraft.trace.TraceHeader.MEMBERS;
+
 import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.text.LineReader;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Parses the states of servers, for the header and for events. */
 abstract class StateParser extends LineParser {
-    private static final List<String> LOG = List.of("from", "entries");
-    private static final List<String> SIZE = List.of("length", "lastTerm");
-    private static final List<String> ANY_LOG = List.of("from", "entries", "length", "lastTerm");
+    private static final Names ROLES = new Names(StateField.ROLES);
+
+    private static final ObjectFormat<StateParser> STATE = stateFormat();
+
+    private static final ObjectFormat<StateParser> LOG = new ObjectFormat<StateParser>("a log change, an object")
+            .key("from", in -> in.positive("an index"))
+            .key("entries", in -> in.is(JsonToken.VALUE_NULL) ? null : in.entries())
+            .key("length", ANY_RAFT, LineParser::integer)
+            .key("lastTerm", ANY_RAFT, LineParser::integer);
+
+    private static final ObjectFormat<StateParser> SIZE = new ObjectFormat<StateParser>("an object")
+            .key("length", LineParser::integer)
+            .key("lastTerm", LineParser::integer);
+
+    private static final ObjectFormat<StateParser> ENTRY = new ObjectFormat<StateParser>("an entry, an object")
+            .key("term", in -> in.positive("a term"))
+            .key("value", in -> in.string("an entry's value, a string"))
+            .key(TraceEvent.VOTERS, MEMBERS, StateParser::voters);
 
     private final TraceLimits limits;
 
-    /** The header's servers, each mapped to itself, so that all events share the same strings. */
-    final Map<String, String> servers = new LinkedHashMap<>();
-
-    /** The names of all servers, and the characters of each name; set by {@link #begin}. */
-    private String[] names = {};
-
-    private char[][] nameChars = {};
-
-    /** Whether the trace is of version 2 or later, the format for other Rafts. */
-    boolean anyRaft;
-
-    /** Whether the trace is of version 3 or later, in which the voters change. */
-    boolean members;
+    /** The header's servers. All events share these strings. */
+    Names servers = new Names(List.of());
 
     StateParser(LineReader lines, String name, TraceLimits limits) {
         super(lines, name, limits);
         this.limits = limits;
     }
 
-    void begin(List<String> all) {
-        all.forEach(server -> servers.put(server, server));
-        names = all.toArray(String[]::new);
-        nameChars = all.stream().map(String::toCharArray).toArray(char[][]::new);
-    }
-
-    Map<String, Object> readState() throws IOException {
-        open(JsonToken.START_OBJECT, "a state, an object");
-        Map<String, Object> state = new LinkedHashMap<>();
-        for (String key = nextKey(); key != null; key = nextKey()) {
-            StateField known = StateField.named(key);
-            Object field;
-            if (known != null) {
-                field = readField(known.type());
-            } else if (anyRaft && key.equals(TraceEvent.STORED)) {
-                field = integer();
-            } else if (members && key.equals(TraceEvent.VOTERS)) {
-                field = readVoters();
-            } else {
-                throw unknown(key, String.join(", ", StateField.NAMES));
-            }
-            if (state.put(key, field) != null) {
-                throw problem("key \"" + key + "\" appears twice");
-            }
+    private static ObjectFormat<StateParser> stateFormat() {
+        ObjectFormat<StateParser> state = new ObjectFormat<>("a state, an object");
+        for (StateField field : StateField.values()) {
+            state.key(field.label(), in -> in.field(field.type()));
         }
-        return state;
+        return state.key(TraceEvent.STORED, ANY_RAFT, LineParser::integer)
+                .key(TraceEvent.VOTERS, MEMBERS, StateParser::voters);
     }
 
-    private Object readField(StateField.Type type) throws IOException {
+    /** The fields of a state in this trace's version. */
+    List<String> stateFields() {
+        return STATE.names(version);
+    }
+
+    Map<String, Object> state() throws IOException {
+        return STATE.read(this).copy();
+    }
+
+    private Object field(StateField.Type type) throws IOException {
         return switch (type) {
             case NUMBER -> integer();
-            case VOTE -> readVote();
-            case ROLE -> {
-                String role = string("a role");
-                if (!StateField.ROLES.contains(role)) {
-                    throw expected("\"Follower\", \"Candidate\" or \"Leader\"");
-                }
-                yield role.intern();
-            }
-            case SERVERS -> readServerSet();
-            case INDEXES -> readIndexes();
-            case LOG -> readLog();
+            case VOTE -> is(JsonToken.VALUE_NULL) ? Optional.empty() : Optional.of(server("a server's name, or null"));
+            case ROLE -> oneOf(ROLES, "\"Follower\", \"Candidate\" or \"Leader\"");
+            case SERVERS -> serverSet();
+            case INDEXES -> byServer("an object of server names and indexes", server -> integer());
+            case LOG -> log();
         };
     }
 
-    private Optional<String> readVote() throws IOException {
-        return in.currentToken() == JsonToken.VALUE_NULL
-                ? Optional.empty()
-                : Optional.of(server("a server's name, or null"));
+    String server() throws IOException {
+        return server("a server's name");
     }
 
-    Voters readVoters() throws IOException {
-        open(JsonToken.START_ARRAY, "one set of voters or two, as [[\"a\",\"b\"]]");
-        List<List<String>> sets = new ArrayList<>();
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-            sets.add(readServerSet());
-            if (sets.get(sets.size() - 1).isEmpty() || sets.size() > 2) {
-                throw problem("expected one set of voters or two, none of them empty");
-            }
+    private String server(String what) throws IOException {
+        int position = indexIn(servers, what);
+        if (position < 0) {
+            throw expected("one of " + allServers());
         }
-        if (sets.isEmpty()) {
-            throw problem("expected one set of voters or two, found none");
+        return servers.all.get(position);
+    }
+
+    private String allServers() {
+        return "the servers " + String.join(", ", servers.all);
+    }
+
+    private List<String> serverSet() throws IOException {
+        return distinct("an array of server names", "server ", this::server);
+    }
+
+    /** Reads an object whose keys are names of servers. */
+    <T> Map<String, T> byServer(String what, KeyedValue<String, T> value) throws IOException {
+        return map(what, key -> servers.all.contains(key) ? key : null, this::allServers, value);
+    }
+
+    Voters voters() throws IOException {
+        List<List<String>> sets = list("one set of voters or two, as [[\"a\",\"b\"]]", this::serverSet);
+        if (sets.isEmpty() || sets.size() > 2 || sets.contains(List.of())) {
+            throw problem(
+                    "expected one set of voters or two, " + (sets.isEmpty() ? "found none" : "none of them empty"));
         }
         return new Voters(sets);
     }
 
-    private List<String> readServerSet() throws IOException {
-        openList("an array of server names");
-        List<String> names = new ArrayList<>(servers.size());
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-            String name = server("a server's name");
-            if (names.contains(name)) {
-                throw problem("server \"" + name + "\" appears twice");
-            }
-            names.add(name);
-        }
-        return names;
-    }
-
-    private Map<String, Long> readIndexes() throws IOException {
-        open(JsonToken.START_OBJECT, "an object of server names and indexes");
-        Map<String, Long> indexes = new LinkedHashMap<>();
-        for (String key = nextKey(); key != null; key = nextKey()) {
-            String name = servers.get(key);
-            if (name == null) {
-                throw unknown(key, "the servers " + String.join(", ", servers.keySet()));
-            }
-            if (indexes.put(name, integer()) != null) {
-                throw problem("key \"" + name + "\" appears twice");
-            }
-        }
-        return indexes;
-    }
-
-    /** Reads a log's change or, in version 2, possibly its length and last term. */
-    private Object readLog() throws IOException {
-        open(JsonToken.START_OBJECT, "a log change, an object");
-        Map<String, Object> log = readLogFields(anyRaft ? ANY_LOG : LOG);
+    /** Reads a log's change or, from version 2 on, possibly its length and last term. */
+    private Object log() throws IOException {
+        KnownFields log = LOG.read(this);
         if (log.containsKey("length") || log.containsKey("lastTerm")) {
             if (log.containsKey("from") || log.containsKey("entries")) {
                 throw problem("expected either \"from\" and \"entries\" of a log, or its \"length\" and \"lastTerm\"");
             }
             return size(log);
         }
-        if (!(log.get("from") instanceof Long from) || !(log.get("entries") instanceof Entries entries)) {
+        if (!(log.get("from") instanceof Long from) || !log.containsKey("entries")) {
             throw problem("expected a log change with \"from\" and \"entries\"");
         }
-        if (from - 1 + entries.list.size() > limits.logEntries()) {
-            throw problem("a log of more than " + limits.logEntries() + " entries");
-        }
-        return new LogChange(from, entries.list);
+        List<Entry> entries = log.get("entries", List.of());
+        checkLength(from - 1 + entries.size());
+        return new LogChange(from, entries);
     }
 
-    /** Entries among the fields of a log. */
-    private record Entries(List<Entry> list) {}
-
-    /** Reads the rest of an object with some of these fields of a log. */
-    private Map<String, Object> readLogFields(List<String> allowed) throws IOException {
-        Map<String, Object> fields = new HashMap<>();
-        for (String key = nextKey(); key != null; key = nextKey()) {
-            if (!allowed.contains(key)) {
-                throw unknown(key, String.join(", ", allowed));
-            }
-            Object field;
-            if (!key.equals("entries")) {
-                field = integer();
-                if (key.equals("from") && field.equals(0L)) {
-                    throw expected("an index of 1 or more");
-                }
-            } else if (in.currentToken() == JsonToken.VALUE_NULL) {
-                continue;
-            } else {
-                open(JsonToken.START_ARRAY, "an array of entries");
-                field = new Entries(readEntries());
-            }
-            if (fields.put(key, field) != null) {
-                throw problem("key \"" + key + "\" appears twice");
-            }
-        }
-        return fields;
+    /** Reads entries or, from version 2 on, possibly only their number and last term. */
+    Object entriesOrSize() throws IOException {
+        return is(JsonToken.START_OBJECT) && version >= ANY_RAFT ? size(SIZE.read(this)) : entries();
     }
 
-    /** Reads entries or, in version 2, possibly only their number and last term. */
-    Object readEntriesOrSize() throws IOException {
-        if (in.currentToken() == JsonToken.START_OBJECT && anyRaft) {
-            return size(readLogFields(SIZE));
-        }
-        openList("an array of entries");
-        return readEntries();
-    }
-
-    private void openList(String what) throws IOException {
-        boolean isNull = in.currentToken() == JsonToken.VALUE_NULL;
-        open(JsonToken.START_ARRAY, isNull ? what + ", [] if there are none, or no key if they are unknown" : what);
-    }
-
-    private LogSize size(Map<String, Object> fields) throws IOException {
+    private LogSize size(KnownFields fields) throws IOException {
         if (!(fields.get("length") instanceof Long length)) {
             throw problem("expected \"length\"");
         }
-        if (length > limits.logEntries()) {
-            throw problem("a log of more than " + limits.logEntries() + " entries");
-        }
-        Long reported = (Long) fields.get("lastTerm");
-        long lastTerm = reported == null ? LogSize.UNKNOWN : reported;
+        checkLength(length);
+        long lastTerm = fields.get("lastTerm", LogSize.UNKNOWN);
         // A log with entries and a last term of 0 is invalid, but a faulty server may report it.
         if (length == 0 && lastTerm > 0) {
             throw problem("expected a \"lastTerm\" of 0 with no entry");
@@ -212,60 +142,24 @@ abstract class StateParser extends LineParser {
         return new LogSize(length, length == 0 ? 0 : lastTerm);
     }
 
-    /** Reads entries; the parser is at the opening bracket. */
-    private List<Entry> readEntries() throws IOException {
-        List<Entry> entries = new ArrayList<>(2);
-        while (in.nextToken() != JsonToken.END_ARRAY) {
-            open(JsonToken.START_OBJECT, "an entry, an object");
-            long term = 0;
-            String value = null;
-            Voters voters = null;
-            for (String key = nextKey(); key != null; key = nextKey()) {
-                switch (key) {
-                    case "term" -> {
-                        if (term != 0) {
-                            throw problem("key \"term\" appears twice");
-                        }
-                        term = integer();
-                        if (term < 1) {
-                            throw expected("a term of 1 or more");
-                        }
-                    }
-                    case "value" -> {
-                        if (value != null) {
-                            throw problem("key \"value\" appears twice");
-                        }
-                        value = string("an entry's value, a string");
-                    }
-                    default -> {
-                        if (!members || !key.equals(TraceEvent.VOTERS)) {
-                            throw unknown(key, "term, value" + (members ? ", voters" : ""));
-                        }
-                        if (voters != null) {
-                            throw problem("key \"voters\" appears twice");
-                        }
-                        voters = readVoters();
-                    }
-                }
-            }
-            if (term == 0 || (value == null) == (voters == null)) {
-                throw problem("expected an entry with \"term\" and \"value\", which is \"\" in a no-op"
-                        + (members ? ", or with \"term\" and \"voters\"" : ""));
-            }
-            entries.add(new Entry(term, value == null ? Entry.NO_OP : value, voters));
+    private void checkLength(long length) throws IOException {
+        if (length > limits.logEntries()) {
+            throw problem("a log of more than " + limits.logEntries() + " entries");
         }
-        return entries;
     }
 
-    String server(String what) throws IOException {
-        int position = oneOf(nameChars);
-        if (position >= 0) {
-            return names[position];
+    private List<Entry> entries() throws IOException {
+        return list("an array of entries", this::entry);
+    }
+
+    private Entry entry() throws IOException {
+        KnownFields entry = ENTRY.read(this);
+        String value = (String) entry.get("value");
+        Voters voters = (Voters) entry.get(TraceEvent.VOTERS);
+        if (!(entry.get("term") instanceof Long term) || (value == null) == (voters == null)) {
+            throw problem("expected an entry with \"term\" and \"value\", which is \"\" in a no-op"
+                    + (version >= MEMBERS ? ", or with \"term\" and \"voters\"" : ""));
         }
-        String name = servers.get(string(what));
-        if (name == null) {
-            throw expected("one of the servers " + String.join(", ", servers.keySet()));
-        }
-        return name;
+        return new Entry(term, value == null ? Entry.NO_OP : value, voters);
     }
 }

@@ -24,15 +24,6 @@ public enum TraceMessage {
     @SuppressWarnings("ImmutableEnumChecker") // the list is Stream.toList's, which is unmodifiable
     private final List<String> fields;
 
-    @SuppressWarnings("ImmutableEnumChecker") // never written to
-    private final String[] names;
-
-    @SuppressWarnings("ImmutableEnumChecker") // never written to
-    private final MessageKind.FieldType[] types;
-
-    @SuppressWarnings("ImmutableEnumChecker") // never written to
-    private final char[] labelChars;
-
     TraceMessage(MessageKind kind) {
         this(kind.code(), kind.label(), kind.ownFields().toArray(String[]::new));
     }
@@ -43,9 +34,6 @@ public enum TraceMessage {
         this.ownFields = List.of(ownFields);
         fields = Stream.concat(Stream.of("type", "term", "from", "to"), this.ownFields.stream())
                 .toList();
-        labelChars = label.toCharArray();
-        names = fields.stream().map(String::intern).toArray(String[]::new);
-        types = fields.stream().map(MessageKind.FieldType::of).toArray(MessageKind.FieldType[]::new);
     }
 
     /** The ordinal, 0 to 4, in the order above. */
@@ -66,27 +54,6 @@ public enum TraceMessage {
     /** All fields, in the order in which they are written. */
     public List<String> fields() {
         return fields;
-    }
-
-    /** The position of a field in {@link #fields}; -1 if it has no such field. */
-    @SuppressWarnings("ReferenceEquality") // the parser interns names, so most comparisons are of references
-    int position(String field) {
-        for (int k = 0; k < names.length; k++) {
-            if (names[k] == field) {
-                return k;
-            }
-        }
-        return fields.indexOf(field);
-    }
-
-    /** The characters of {@link #label}. */
-    char[] labelChars() {
-        return labelChars;
-    }
-
-    /** The type of the field at this position. */
-    MessageKind.FieldType type(int position) {
-        return types[position];
     }
 
     /** The trace message for a kind of message of the core. */

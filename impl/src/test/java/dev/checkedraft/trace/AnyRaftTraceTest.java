@@ -83,6 +83,7 @@ class AnyRaftTraceTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"event":"Ignore","node":"n1","msg":{"term":1}}                            | expected a "type" in the ignored message
             {"event":"Ignore","node":"n1","msg":{"type":"Heartbeat","success":true}}   | unknown key "success"
+            {"msg":{"success":true,"type":"Heartbeat"},"event":"Ignore","node":"n1"}   | 2:9: unknown key "success"
             {"event":"Ignore","node":"n1","msg":{"type":"PreVote"}}                    | expected one of [AppendEntries,
             {"event":"StepDown","node":"n1","msg":{}}                                  | expected no "msg" in StepDown
             {"event":"StepDown","node":"n1","unknown":["currentTerm"]}                 | expected one of those in "observes"

@@ -183,7 +183,7 @@ class TraceReaderTest {
         TraceEvent event = read(HEADER + "\n" + line).get(0);
         assertEquals(Map.of("term", 1L, "lastLogIndex", 0L), event.msg());
         assertEquals(
-                "t:2:18: unknown key \"success\", expected one of from, lastLogIndex, lastLogTerm, term, to, type",
+                "t:2:18: unknown key \"success\", expected one of type, term, from, to, lastLogIndex, lastLogTerm",
                 error(HEADER + "\n" + line.replace("lastLogIndex\":0", "success\":true"))
                         .replaceFirst(":2:\\d+:", ":2:18:"));
     }
@@ -274,6 +274,7 @@ class TraceReaderTest {
         {"format":"checked-raft-trace","version":2,"servers":["a","b","c"],"quorums":{"election":2,"commit":1}} | quorums that always intersect
         {"format":"checked-raft-trace","version":2,"servers":["a","b","c"],"quorums":{"election":4,"commit":1}} | quorums that always intersect
         {"format":"checked-raft-trace","version":2,"servers":["a"],"quorums":{"election":1}} | expected "election" and "commit"
+        {"format":"checked-raft-trace","version":2,"servers":["a"],"quorums":{"election":1,"commit":1,"commit":1}} | 1:95: key "commit" appears twice
         {"format":"checked-raft-trace","version":2,"initial":{"b":{}},"servers":["a"]} | unknown key "b", expected one of the servers a
         {"time":"09:00","log":"{\\"format\\":\\"checked-raft-trace\\",\\"version\\":1}\\n"} | in the key "log" of another object (jq -r '."log"' extracts
         {"format":"checked-raft-trace","version":1,"servers":["a"],"about":{"x":NaN}} | expected a string, a number

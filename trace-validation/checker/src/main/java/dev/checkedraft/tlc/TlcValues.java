@@ -283,7 +283,7 @@ public final class TlcValues {
 
     /** A pattern with the known fields of a message. */
     public PackedMessage pattern(PackedMessage.Kind kind, @Nullable Map<String, Object> known) {
-        return known instanceof KnownFields fields && fields.kind().code() == kind.code
+        return known instanceof KnownFields fields && fields.areOf(kind.message)
                 ? pattern(kind, fields)
                 : patternByName(kind, known);
     }
