@@ -36,11 +36,10 @@ class PlanTest {
 
     /** A plan that claims less would still be complete, and each of its claims proved. */
     @ParameterizedTest
-    @CsvSource({"RaftInduction, compare-tiny", "AnyRaftInduction, MCAnyRaft", "ReadsInduction, MCReads"})
+    @CsvSource({"RaftInduction, compare-tiny", "AnyRaftInduction, any-smoke", "ReadsInduction, reads"})
     void claimsAllThatModelsCheck(String plan, String model) throws IOException {
-        List<String> missing =
-                new ArrayList<>(ModelConfig.read(SPEC.root().resolve("models").resolve(model + ".cfg"))
-                        .allProperties());
+        List<String> missing = new ArrayList<>(
+                ModelConfig.of(SPEC.models().find(model).orElseThrow(), SPEC).allProperties());
         assertTrue(!missing.isEmpty(), model);
         missing.removeAll(Proof.read(SPEC.root(), plan).claims());
         assertEquals(List.of(), missing);

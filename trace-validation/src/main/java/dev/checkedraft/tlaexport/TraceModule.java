@@ -73,16 +73,7 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
         Path folder = Cleanup.temporaryDirectory("by-the-book");
         try {
             writeTo(folder);
-            Model model = new Model(
-                    NAME,
-                    NAME,
-                    NAME + ".cfg",
-                    Model.Mode.CHECK,
-                    Model.Kind.SAFETY,
-                    "a trace",
-                    false,
-                    Model.Expectation.ok(),
-                    List.of());
+            Model model = Model.of(NAME, NAME + ".cfg", List.of(), Model.Expectation.ok());
             return new ModelChecker(
                             SpecFiles.in(folder),
                             CheckOptions.defaults().withWorkers(1).forBriefRun())

@@ -13,7 +13,9 @@ import java.util.Optional;
  * @param name the name on the command line
  * @param module the module's name, without extension
  * @param config the name of the configuration file
+ * @param with the changes to that file, each as for {@link ModelConfig#with}
  * @param about what the model shows, and its bounds
+ * @param reason why these bounds were chosen, if {@code about} and the file's comment do not say so
  * @param build whether every build checks it
  * @param arguments additional arguments for TLC
  * @param then the model to check next, under the same name, if this one holds; empty for none
@@ -22,29 +24,23 @@ public record Model(
         String name,
         String module,
         String config,
+        List<String> with,
         Mode mode,
         Kind kind,
         String about,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) String reason,
         boolean build,
         Expectation expect,
         List<String> arguments,
         @JsonSetter(nulls = Nulls.AS_EMPTY) String then) {
     public Model {
+        with = List.copyOf(with);
         arguments = List.copyOf(arguments);
     }
 
-    /** Creates a model that is not followed by another. */
-    public Model(
-            String name,
-            String module,
-            String config,
-            Mode mode,
-            Kind kind,
-            String about,
-            boolean build,
-            Expectation expect,
-            List<String> arguments) {
-        this(name, module, config, mode, kind, about, build, expect, arguments, "");
+    /** Creates a model outside of the manifest, for which TLC explores all states. */
+    public static Model of(String module, String config, List<String> with, Expectation expect) {
+        return new Model(module, module, config, with, Mode.CHECK, Kind.SAFETY, "", "", true, expect, List.of(), "");
     }
 
     /** TLC's mode of operation. */

@@ -6,16 +6,20 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * The configuration file of a model, as far as a run needs to know it.
+ * The configuration of a model, as far as a run needs to know it.
  *
  * @param name the file's name
  * @param words the words of the file, without comments
  */
 public record ModelConfig(String name, List<String> words) {
     private static final Pattern COMMENT = Pattern.compile("\\(\\*.*?\\*\\)|\\\\\\*[^\\n]*", Pattern.DOTALL);
+    /** An assignment's operator, or text without such an operator or a blank outside of strings. */
+    private static final Pattern WORD = Pattern.compile("=|<-|(?:\"[^\"]*\"|(?!<-)[^\\s=])++");
+
     private static final Set<String> KEYWORDS = Set.of(
             "ACTION_CONSTRAINT",
             "ACTION_CONSTRAINTS",
@@ -37,38 +41,50 @@ public record ModelConfig(String name, List<String> words) {
             "TYPE",
             "TYPE_CONSTRAINT",
             "VIEW");
-    private static final Set<String> PROPERTIES = Set.of("PROPERTY", "PROPERTIES");
-    private static final Pattern SILENT = Pattern.compile("\\bNarrate\\s*=\\s*FALSE\\b");
 
     public ModelConfig {
         words = List.copyOf(words);
     }
 
-    public static ModelConfig read(Path file) throws IOException {
-        Path name = file.getFileName();
-        return parse(name == null ? "" : name.toString(), Files.readString(file));
+    /**
+     * Reads a model's configuration file, and makes the model's changes to it.
+     *
+     * @throws IOException if the file cannot be read, or the model removes something that it does not have
+     */
+    public static ModelConfig of(Model model, SpecFiles files) throws IOException {
+        Path file = files.find(model.config());
+        ModelConfig config = parse(String.valueOf(file.getFileName()), Files.readString(file));
+        for (String change : model.with()) {
+            ModelConfig changed = config.with(change);
+            if (change.startsWith("no ") && changed.equals(config)) {
+                throw new IOException("model " + model.name() + ": " + config.name + " has " + change + " to remove");
+            }
+            config = changed;
+        }
+        return config;
     }
 
     static ModelConfig parse(String name, String text) {
-        String plain = COMMENT.matcher(text).replaceAll(" ").strip();
-        return new ModelConfig(name, List.of(plain.split("\\s+", -1)));
+        String plain = COMMENT.matcher(text).replaceAll(" ");
+        return new ModelConfig(
+                name, WORD.matcher(plain).results().map(MatchResult::group).toList());
     }
 
     /** The temporal formulas to check, in the file's order. */
     public List<String> properties() {
-        return inSections(PROPERTIES);
+        return inSections("PROPERTY");
     }
 
     /** All invariants and properties, invariants first. */
     public List<String> allProperties() {
-        List<String> all = new ArrayList<>(inSections(Set.of("INVARIANT", "INVARIANTS")));
+        List<String> all = new ArrayList<>(inSections("INVARIANT"));
         all.addAll(properties());
         return all;
     }
 
     /** Whether TLC reports deadlocks. */
     public boolean checksDeadlock() {
-        return !inSections(Set.of("CHECK_DEADLOCK")).contains("FALSE");
+        return !inSections("CHECK_DEADLOCK").contains("FALSE");
     }
 
     /**
@@ -76,26 +92,37 @@ public record ModelConfig(String name, List<String> words) {
      * variable.
      */
     public boolean canNarrate() {
-        return SILENT.matcher(text()).find() && words.contains("VIEW");
+        return text().contains(" Narrate = FALSE") && words.contains("VIEW");
     }
 
-    /** The same configuration with {@code Narrate = TRUE}. */
-    public ModelConfig narrated() {
-        return parse(name, SILENT.matcher(text()).replaceAll("Narrate = TRUE"));
-    }
-
-    /** Returns the same configuration with only one temporal formula to check, besides the invariants. */
-    public ModelConfig onlyProperty(String property) {
+    /**
+     * Returns the same configuration with one constant or section replaced, added or removed.
+     *
+     * @param change a line of a configuration, such as {@code MaxTerm = 3} or {@code INVARIANTS TypeOK LogMatching};
+     *     or {@code no} and a name, such as {@code no SYMMETRY}
+     */
+    public ModelConfig with(String change) {
+        boolean removes = change.startsWith("no ");
+        List<String> given = parse(name, removes ? change.substring("no ".length()) : change).words;
+        String replaced = given.isEmpty() ? "" : singular(given.get(0));
         List<String> kept = new ArrayList<>();
-        String section = "";
-        for (String word : words) {
-            section = KEYWORDS.contains(word) ? word : section;
-            if (!PROPERTIES.contains(section)) {
-                kept.add(word);
+        int at = -1;
+        String current = "";
+        for (int k = 0; k < words.size(); k++) {
+            boolean isConstant = k + 1 < words.size() && words.get(k + 1).matches("=|<-");
+            current = isConstant || KEYWORDS.contains(words.get(k)) ? singular(words.get(k)) : current;
+            if (!current.equals(replaced)) {
+                kept.add(words.get(k));
+            } else if (at < 0) {
+                at = kept.size();
             }
         }
-        kept.add("PROPERTY");
-        kept.add(property);
+        if (!removes) {
+            if (at < 0 && !KEYWORDS.contains(replaced)) {
+                kept.add("CONSTANT");
+            }
+            kept.addAll(at < 0 ? kept.size() : at, given);
+        }
         return new ModelConfig(name, kept);
     }
 
@@ -108,16 +135,22 @@ public record ModelConfig(String name, List<String> words) {
         return text.append('\n').toString();
     }
 
-    private List<String> inSections(Set<String> keywords) {
+    private List<String> inSections(String keyword) {
         List<String> found = new ArrayList<>();
         String section = "";
         for (String word : words) {
             if (KEYWORDS.contains(word)) {
-                section = word;
-            } else if (keywords.contains(section)) {
+                section = singular(word);
+            } else if (section.equals(keyword)) {
                 found.add(word);
             }
         }
         return found;
+    }
+
+    /** A keyword means the same in its plural form. */
+    private static String singular(String word) {
+        String singular = word.replaceFirst("IES$", "Y").replaceFirst("S$", "");
+        return KEYWORDS.contains(singular) ? singular : word;
     }
 }

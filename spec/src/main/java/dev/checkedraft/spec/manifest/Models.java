@@ -33,23 +33,8 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
      */
     public record Soundness(String name, String about, boolean build, Instance full, Instance reduced, long servers) {}
 
-    /** A module and its configuration. */
-    public record Instance(String module, String config) {
-
-        /** A model of this instance in which everything holds. */
-        public Model model() {
-            return new Model(
-                    config,
-                    module,
-                    config,
-                    Model.Mode.CHECK,
-                    Model.Kind.SOUNDNESS,
-                    "",
-                    true,
-                    Model.Expectation.ok(),
-                    List.of());
-        }
-    }
+    /** A module and its configuration, as in a {@link Model}. */
+    public record Instance(String module, String config, List<String> with) {}
 
     /**
      * Reads a manifest.

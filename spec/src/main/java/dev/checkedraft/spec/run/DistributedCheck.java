@@ -105,7 +105,7 @@ public final class DistributedCheck {
      * @throws InterruptedException if the thread was interrupted; the server and local workers have been stopped
      */
     public CheckResult check(Model model, Consumer<TlcProgress> progress) throws IOException, InterruptedException {
-        ModelConfig config = ModelConfig.read(files.find(model.config()));
+        ModelConfig config = ModelConfig.of(model, files);
         Path temporary = Cleanup.temporaryDirectory("tlc");
         try (Workers workers = new Workers(temporary)) {
             Path configFile = temporary.resolve(config.name());

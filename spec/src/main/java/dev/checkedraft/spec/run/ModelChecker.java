@@ -64,17 +64,17 @@ public final class ModelChecker {
      */
     public CheckResult check(Model model, Consumer<TlcProgress> progress, Consumer<String> printed)
             throws IOException, InterruptedException {
-        ModelConfig config = ModelConfig.read(files.find(model.config()));
+        ModelConfig config = ModelConfig.of(model, files);
         String expected = model.expect().property();
         if (config.properties().contains(expected)) {
-            return run(model, config.onlyProperty(expected), options, progress, printed);
+            return run(model, config.with("PROPERTY " + expected), options, progress, printed);
         }
         CheckResult result = run(model, config, options, progress, printed);
         if (result.outcome() instanceof CheckOutcome.Violation violation
                 && violation.candidates().size() > 1) {
             for (String candidate : violation.candidates()) {
                 CheckResult alone =
-                        run(model, config.onlyProperty(candidate), options.fromTheStart(), progress, printed);
+                        run(model, config.with("PROPERTY " + candidate), options.fromTheStart(), progress, printed);
                 if (alone.outcome() instanceof CheckOutcome.Violation) {
                     return alone;
                 }
@@ -92,15 +92,15 @@ public final class ModelChecker {
      */
     public CheckResult narrate(Model model, CheckResult result, Consumer<TlcProgress> progress)
             throws IOException, InterruptedException {
-        ModelConfig config = ModelConfig.read(files.find(model.config()));
+        ModelConfig config = ModelConfig.of(model, files);
         if (!(result.outcome() instanceof CheckOutcome.Violation violation) || !config.canNarrate()) {
             return result;
         }
-        ModelConfig told = config.narrated();
+        ModelConfig narrated = config.with("Narrate = TRUE");
         if (violation.kind() == CheckOutcome.Kind.TEMPORAL_PROPERTY) {
-            told = told.onlyProperty(violation.property());
+            narrated = narrated.with("PROPERTY " + violation.property());
         }
-        CheckResult again = run(model, told, options.fromTheStart().withWorkers(1), progress, line -> {});
+        CheckResult again = run(model, narrated, options.fromTheStart().withWorkers(1), progress, line -> {});
         return again.outcome().equals(violation) ? result.with(again.counterexample()) : result;
     }
 

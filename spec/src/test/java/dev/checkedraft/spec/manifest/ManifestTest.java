@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ManifestTest {
     private static final String MODEL = """
             {"name": "a", "module": "M", "config": "a.cfg", "mode": "check", "kind": "safety", "about": "x",
-             "build": true, "expect": {"violation": true, "property": "P", "distinct": 7, "depth": 3}}""";
+             "with": ["N = 2"], "build": true, "expect": {"violation": true, "property": "P", "distinct": 7, "depth": 3}}""";
 
     @TempDir
     private Path directory;
@@ -33,12 +33,15 @@ class ManifestTest {
                         "a",
                         "M",
                         "a.cfg",
+                        List.of("N = 2"),
                         Model.Mode.CHECK,
                         Model.Kind.SAFETY,
                         "x",
+                        "",
                         true,
                         new Model.Expectation(true, "P", 7, 3),
-                        List.of()),
+                        List.of(),
+                        ""),
                 model);
     }
 

@@ -153,7 +153,7 @@ public record Mutant(
     }
 
     private Model model(Model.Expectation expect) {
-        return new Model(id, module, config, Model.Mode.CHECK, Model.Kind.SAFETY, title, true, expect, List.of());
+        return Model.of(module, config, List.of(), expect);
     }
 
     private static String firstLine(String text) {

@@ -66,6 +66,7 @@ class AnyMutantsTest {
         List<String> held = ProjectSpec.files().models().all().stream()
                 .filter(model ->
                         model.expect().distinct() > 0 && !model.expect().violation())
+                .filter(model -> model.with().isEmpty())
                 .map(model -> model.module() + " models/" + model.config())
                 .toList();
         for (Mutant mutant : all()) {

@@ -52,16 +52,7 @@ class ModelCheckerTest {
     @Tag("full") // a run of TLC for each property
     void namesTheTemporalPropertyThatIsViolated() throws Exception {
         Model model = Tiny.model("stuttering");
-        Model expectingNothing = new Model(
-                model.name(),
-                model.module(),
-                model.config(),
-                model.mode(),
-                model.kind(),
-                model.about(),
-                true,
-                Model.Expectation.ok(),
-                List.of());
+        Model expectingNothing = Tiny.modelOf(model.module(), model.config());
         CheckResult result = new ModelChecker(Tiny.files(), OPTIONS).check(expectingNothing);
         assertEquals(
                 new CheckOutcome.Violation(CheckOutcome.Kind.TEMPORAL_PROPERTY, List.of("AllPassMax")),

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.raft.Counterexample;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,7 +58,7 @@ class ModelsTest {
             boolean isCounted = model.expect().violation() || model.expect().distinct() > 0;
             assertTrue(isCounted || !model.build(), model.name() + " is in the build without a count");
             assertNotNull(ProjectSpec.files().find(model.module() + ".tla"));
-            assertNotNull(ProjectSpec.files().find(model.config()));
+            assertNotNull(ModelConfig.of(model, ProjectSpec.files()));
         }
     }
 

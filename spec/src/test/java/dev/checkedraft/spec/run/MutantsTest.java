@@ -170,6 +170,7 @@ class MutantsTest {
     void sharesOnlyConfigurationsOfModelsThatHold() throws IOException {
         List<String> held = ProjectSpec.files().models().all().stream()
                 .filter(model -> model.build() && !model.expect().violation())
+                .filter(model -> model.with().isEmpty())
                 .map(model -> model.module() + " models/" + model.config())
                 .toList();
         for (Mutant mutant : Mutants.of(ProjectSpec.files()).all()) {

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.raft.Counterexample;
@@ -39,7 +40,7 @@ final class PlainRun {
         Restart(i) == Raft!Restart(i)
         """;
 
-    private static final Pattern CONFIGURATIONS = Pattern.compile("(?m)^ *(Initial|Configurations) = .*$");
+    private static final Pattern CONFIGURATIONS = Pattern.compile("\\b(Initial|Configurations) = [^=]*}");
 
     /** The steps of Reads.tla, which leave the variables of Raft.tla as they are. */
     private static final Set<String> READS = Set.of("StartRead", "ConfirmRead");
@@ -57,7 +58,7 @@ final class PlainRun {
 
     /** The same of a run with changes of membership, held against RaftMembership.tla. */
     static void assertIsOneOfMembership(Counterexample run, Model model) throws IOException, InterruptedException {
-        String config = Files.readString(ProjectSpec.files().find(model.config()));
+        String config = ModelConfig.of(model, ProjectSpec.files()).text();
         String constants =
                 CONFIGURATIONS.matcher(config).results().map(MatchResult::group).collect(Collectors.joining(" "));
         assertIsOne(run, ProjectSpec.files(), MEMBERSHIP, constants);
@@ -138,15 +139,6 @@ final class PlainRun {
     }
 
     private static Model model() {
-        return new Model(
-                "steps",
-                "Steps",
-                "Steps.cfg",
-                Model.Mode.CHECK,
-                Model.Kind.WITNESS,
-                "",
-                true,
-                new Model.Expectation(true, "NotDone", 0, 0),
-                List.of());
+        return Model.of("Steps", "Steps.cfg", List.of(), new Model.Expectation(true, "NotDone", 0, 0));
     }
 }

@@ -42,8 +42,7 @@ class RecordedOutputTest {
     /** The result, its counts and the counterexample; not the time. */
     private static String transcript(Model model, List<String> output) throws IOException {
         SpecFiles files = Tiny.files();
-        ResultReader reader =
-                new ResultReader(ModelConfig.read(files.find(model.config())), new SourceText(files.folders()));
+        ResultReader reader = new ResultReader(ModelConfig.of(model, files), new SourceText(files.folders()));
         ToolReader messages = new ToolReader(reader::message);
         output.subList(1, output.size()).forEach(messages::line);
         messages.end();

@@ -50,9 +50,7 @@ class SoundnessTest {
         return TlcPool.test(
                 comparisons,
                 Models.Soundness::name,
-                comparison -> () -> new Printed(
-                        printedBy(comparison.full().model()),
-                        printedBy(comparison.reduced().model())),
+                comparison -> () -> new Printed(printedBy(comparison.full()), printedBy(comparison.reduced())),
                 comparison -> printed -> {
                     assertEquals(
                             Optional.empty(), anyOfFirst(printed.full(), printed.reduced()), "the reduced model lacks");
@@ -66,7 +64,8 @@ class SoundnessTest {
         return first.stream().filter(state -> !second.contains(state)).findFirst();
     }
 
-    private static Set<String> printedBy(Model model) throws IOException, InterruptedException {
+    private static Set<String> printedBy(Models.Instance instance) throws IOException, InterruptedException {
+        Model model = Model.of(instance.module(), instance.config(), instance.with(), Model.Expectation.ok());
         Set<String> servers = new HashSet<>();
         CheckResult result = ProjectSpec.warmChecker(ProjectSpec.files()).check(model, progress -> {}, line -> {
             if (line.contains("servers")) {

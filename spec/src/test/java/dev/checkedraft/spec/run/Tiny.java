@@ -36,16 +36,7 @@ public final class Tiny {
 
     /** A model of a module that a test has written, with everything to hold. */
     static Model modelOf(String module, String config) {
-        return new Model(
-                module,
-                module,
-                config,
-                Model.Mode.CHECK,
-                Model.Kind.SAFETY,
-                "",
-                true,
-                Model.Expectation.ok(),
-                List.of());
+        return Model.of(module, config, List.of(), Model.Expectation.ok());
     }
 
     /** Writes Endless.tla and Endless.cfg: TLC never comes to their end. */
