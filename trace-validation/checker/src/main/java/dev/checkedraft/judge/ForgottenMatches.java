@@ -4,6 +4,7 @@ import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
@@ -15,28 +16,36 @@ import tlc2.value.impl.Value;
  * must have forgotten the higher one first. The reply that an event handles never lowers its sender's {@code
  * matchIndex}.
  */
-final class ForgottenMatches {
+public final class ForgottenMatches {
     private ForgottenMatches() {}
 
     /** The state before an event, with every {@code matchIndex} lowered that the event reports as lower. */
     static TLCState apply(EventValues values, SpecEvaluator spec, TLCState before, @Nullable RecordValue message) {
         // A server that steps down resets matchIndex anyway.
-        if (!(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)
-                || reported.isEmpty()
-                || !"Leader".equals(values.event.state().getOrDefault("role", "Leader"))
-                || !Variables.leads(before, values.node)) {
+        return "Leader".equals(values.event.state().getOrDefault("role", "Leader"))
+                ? lower(
+                        values,
+                        spec,
+                        before,
+                        server -> message == null
+                                || !Variables.field(message, "from").equals(server))
+                : before;
+    }
+
+    /** The same for these servers only. */
+    public static TLCState lower(EventValues values, SpecEvaluator spec, TLCState before, Predicate<Value> servers) {
+        if (!(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)) {
             return before;
         }
-        Value matches = Variables.valueAt(before, "matchIndex", values.node);
         TLCState state = before;
         for (Map.Entry<?, ?> entry : reported.entrySet()) {
             Value server = spec.cluster().name(String.valueOf(entry.getKey()));
             if (entry.getValue() instanceof Long index
-                    && index < ((IntValue) Variables.at(matches, server)).val
-                    && (message == null || !Variables.field(message, "from").equals(server))) {
+                    && index < Variables.matchIndex(before, values.node, server)
+                    && servers.test(server)) {
                 TLCState after = spec.anyRaftStep(
                         "ForgetMatch", state, null, values.node, server, IntValue.gen(index.intValue()));
-                state = after == null ? state : after;
+                state = after == null ? state : Variables.unbind(after);
             }
         }
         return state;

@@ -1,27 +1,24 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.judge.ForgottenMatches;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
-import tlc2.value.impl.Value;
 
 /**
  * Corrects assumed values of {@code matchIndex}. If the trace does not report a leader's {@code matchIndex} after each
  * response, the leader is assumed to have recorded everything that was acknowledged, until an event reports a lower
  * index.
  */
-final class AssumedMatches {
+final class AssumedMatches implements Assumption {
     private final SpecEvaluator spec;
     private final Agreement agreement;
     private final boolean isLate;
@@ -36,32 +33,19 @@ final class AssumedMatches {
         this.isLate = isLate;
     }
 
-    /** The states before an event, with each assumed {@code matchIndex} lowered to what the event reports. */
-    List<SpecState> correct(EventValues values, List<SpecState> states) {
+    @Override
+    public List<SpecState> correct(EventValues values, List<SpecState> states) {
         Set<String> servers = assumed.isEmpty() ? null : assumed.get(values.event.node());
-        if (servers == null || !(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)) {
+        if (servers == null || !values.event.state().containsKey("matchIndex")) {
             return states;
         }
-        List<SpecState> corrected = new ArrayList<>(states);
-        for (String server : servers) {
-            if (reported.get(server) instanceof Long index) {
-                corrected.replaceAll(state -> limited(index.intValue(), server, state, values.node));
-            }
-        }
-        return corrected;
+        return SpecState.map(
+                states,
+                vars -> ForgottenMatches.lower(values, spec, vars, server -> servers.contains(Variables.text(server))));
     }
 
-    private SpecState limited(int index, String server, SpecState state, Value leader) {
-        Value other = spec.cluster().name(server);
-        Value known = Variables.at(Variables.valueAt(state.vars(), "matchIndex", leader), other);
-        TLCState less = ((IntValue) known).val <= index
-                ? null
-                : spec.anyRaftStep("ForgetMatch", state.vars(), null, leader, other, IntValue.gen(index));
-        return less == null ? state : new SpecState(Variables.unbind(less), state.onlyHere(), state.leaderships());
-    }
-
-    /** Records which {@code matchIndex} an event does not determine. To be called after the event was explained. */
-    void afterEvent(EventValues values) {
+    @Override
+    public void record(EventValues values, List<SpecState> before, List<SpecState> after) {
         PackedMessage answer = values.handled;
         if (answer == null
                 || !values.event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE)

@@ -24,12 +24,12 @@ import tlc2.value.impl.Value;
  * all its entries are assumed to be of that term, until a message shows another term: {@code prevLogTerm} and the
  * entries of an AppendEntries show terms in the log of the leader, and in that of a follower that accepts it.
  */
-final class AssumedTerms {
+final class AssumedTerms implements Assumption {
     private final SpecEvaluator spec;
     private final TraceHeader header;
 
     /** The state at the start of the trace, with the terms that are known by now. */
-    private SpecState initial;
+    private TLCState initial;
 
     /** By server, the known terms in its initial log. */
     private final Map<String, KnownTerms> logs = new HashMap<>();
@@ -47,7 +47,7 @@ final class AssumedTerms {
         }
     }
 
-    AssumedTerms(SpecEvaluator spec, TraceHeader header, SpecState initial) {
+    AssumedTerms(SpecEvaluator spec, TraceHeader header, TLCState initial) {
         this.spec = spec;
         this.header = header;
         this.initial = initial;
@@ -63,7 +63,7 @@ final class AssumedTerms {
 
     /** The initial state, with the terms that are known by now. */
     TLCState initial() {
-        return initial.vars();
+        return initial;
     }
 
     /** A message of the trace, with the terms that are known by now for the initial entries of its sender. */
@@ -78,7 +78,7 @@ final class AssumedTerms {
         if (known == null || previous >= known.end || LogValue.length(entries) == 0) {
             return message;
         }
-        Value log = Variables.log(initial.vars(), spec.cluster().name(sender));
+        Value log = Variables.log(initial, spec.cluster().name(sender));
         int length = LogValue.length(entries);
         if (previous == 0
                 && length <= known.end
@@ -95,11 +95,10 @@ final class AssumedTerms {
         return message.with(Entries.of(corrected));
     }
 
-    /** The states before an event, corrected by the terms that the event shows; null if there is nothing to correct. */
-    @Nullable
-    List<SpecState> correct(EventValues values, List<SpecState> states) {
+    @Override
+    public List<SpecState> correct(EventValues values, List<SpecState> states) {
         if (logs.isEmpty()) {
-            return null;
+            return states;
         }
         List<SpecState> corrected = states;
         String node = values.event.node();
@@ -128,14 +127,10 @@ final class AssumedTerms {
             boolean isTruncated = !succeeds
                     && length != null
                     && length < LogValue.length(Variables.log(corrected.get(0).vars(), values.node));
+            int most = isTruncated ? Integer.MAX_VALUE : lastSame;
             corrected = log instanceof LogChange change
-                    ? correctEntries(
-                            node,
-                            change.from(),
-                            change.entries(),
-                            isTruncated ? Integer.MAX_VALUE : lastSame,
-                            corrected)
-                    : correctEntries(node, 1, log, isTruncated ? Integer.MAX_VALUE : lastSame, corrected);
+                    ? correctEntries(node, change.from(), change.entries(), most, corrected)
+                    : correctEntries(node, 1, log, most, corrected);
             if (isAppend && succeeds) {
                 // The entries after this one may be replaced by the leader's from now on.
                 ownTerms.end = Math.min(ownTerms.end, lastSame);
@@ -143,21 +138,19 @@ final class AssumedTerms {
             }
         }
         if (corrected.equals(states)) {
-            return null;
+            return states;
         }
-        TLCState assumed = initial.vars();
+        TLCState assumed = initial;
         initial = withPossibleMatches(initial, assumed);
-        return corrected.stream()
-                .map(state -> withPossibleMatches(state, assumed))
-                .toList();
+        return SpecState.map(corrected, vars -> withPossibleMatches(vars, assumed));
     }
 
     /**
      * The state with each {@code matchIndex} lowered to what the corrected logs have in common, if it is still the one
      * that was assumed at the start of the trace.
      */
-    private SpecState withPossibleMatches(SpecState state, TLCState assumed) {
-        TLCState vars = state.vars();
+    private TLCState withPossibleMatches(TLCState state, TLCState assumed) {
+        TLCState vars = state.copy();
         for (String leader : spec.cluster().servers()) {
             Value name = spec.cluster().name(leader);
             Object reported = header.initial().getOrDefault(leader, Map.of()).get("matchIndex");
@@ -171,11 +164,11 @@ final class AssumedTerms {
                         ? match
                         : LogValue.commonPrefix(Variables.log(vars, name), Variables.log(vars, other));
                 if (common < match && !(reported instanceof Map<?, ?> indexes && indexes.containsKey(server))) {
-                    vars = Variables.setMatchIndex(vars.copy(), name, other, common);
+                    Variables.setMatchIndex(vars, name, other, common);
                 }
             }
         }
-        return vars == state.vars() ? state : new SpecState(vars, state.onlyHere(), state.leaderships());
+        return vars;
     }
 
     /**
@@ -221,9 +214,7 @@ final class AssumedTerms {
                                     >= index);
             if (isSame) {
                 initial = withTerm(initial, name, index, term);
-                corrected = corrected.stream()
-                        .map(state -> withTerm(state, name, index, term))
-                        .toList();
+                corrected = SpecState.map(corrected, vars -> withTerm(vars, name, index, term));
             }
         }
         return corrected;
@@ -233,20 +224,19 @@ final class AssumedTerms {
      * The state with this term at this index of the server's log. Since terms never decrease along a log, higher ones
      * before it and lower ones after it become this term, too.
      */
-    private static SpecState withTerm(SpecState state, Value server, int index, int term) {
-        Value log = Variables.log(state.vars(), server);
+    private static TLCState withTerm(TLCState state, Value server, int index, int term) {
+        Value log = Variables.log(state, server);
         if (index > LogValue.length(log) || Entries.get(log, index).term() == term) {
             return state;
         }
         int from = firstAbove(log, 1, index, term);
         int to = firstAbove(log, index, LogValue.length(log) + 1, term - 1) - 1;
         Value whole = LogValue.replaced(log, Math.min(from, index), Math.max(to, index), Entries.omitted(term));
-        Value disk = Variables.stored(state.vars(), server);
+        Value disk = Variables.stored(state, server);
         int onDisk = LogValue.length(disk);
         boolean isPrefix = onDisk > 0 && LogValue.commonPrefix(log, disk) == onDisk;
-        TLCState vars = Variables.set(state.vars().copy(), "log", server, whole);
-        Variables.flush(vars, server, isPrefix ? LogValue.prefix(whole, onDisk) : disk);
-        return new SpecState(vars, state.onlyHere(), state.leaderships());
+        TLCState vars = Variables.set(state.copy(), "log", server, whole);
+        return Variables.flush(vars, server, isPrefix ? LogValue.prefix(whole, onDisk) : disk);
     }
 
     /** The first index from {@code low} on whose entry is of a later term; {@code high} if there is none before it. */

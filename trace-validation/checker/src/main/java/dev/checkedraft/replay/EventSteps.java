@@ -2,6 +2,7 @@ package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.judge.AnySteps;
+import dev.checkedraft.judge.AnySteps.AnyStep;
 import dev.checkedraft.judge.ChoiceText;
 import dev.checkedraft.judge.DiskVariables;
 import dev.checkedraft.judge.EarlierStates;
@@ -42,9 +43,6 @@ final class EventSteps {
     private @Nullable String choice;
     private boolean compared;
 
-    /** A step that agrees with everything its event reports. */
-    record Explained(TLCState after, List<PackedMessage> sent) {}
-
     /**
      * Prepares to find the steps of an event.
      *
@@ -78,9 +76,9 @@ final class EventSteps {
         return compared;
     }
 
-    List<Explained> byRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
+    List<AnyStep> byRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
         List<TLCState> steps = spec.steps(values, from, message, visits);
-        List<Explained> explained = new ArrayList<>(1);
+        List<AnyStep> explained = new ArrayList<>(1);
         for (int k = 0; k < steps.size(); k++) {
             TLCState after = steps.get(k);
             compared = true;
@@ -95,48 +93,43 @@ final class EventSteps {
                     && (strict
                             || (agreement.storedHolds(values, from, kept)
                                     && agreement.votersHold(spec, values, from, kept)))) {
-                explained.add(new Explained(kept, sent));
+                explained.add(new AnyStep(kept, sent));
             }
         }
         return explained;
     }
 
-    List<Explained> byAnyRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
+    List<AnyStep> byAnyRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
         AnySteps any = new AnySteps(spec, agreement, values, from, message, all, this::sent);
-        List<AnySteps.AnyStep> steps = any.find();
+        List<AnyStep> steps = any.find();
         compared |= !steps.isEmpty() || !any.others().isEmpty();
         if (!steps.isEmpty() && choice == null) {
             choice = choice(values, from, message, steps.get(0));
         }
-        List<Explained> explained = new ArrayList<>(steps.size());
         PackedMessage sentByEvent = values.event.action().isSend() ? values.sent : null;
-        for (AnySteps.AnyStep step : steps) {
-            if (sentByEvent != null && sentByEvent.get(PackedMessage.LEADER_COMMIT) == PackedMessage.UNKNOWN) {
-                step.sent().forEach(packet -> packet.isCommitAssumed = true);
-            }
-            explained.add(new Explained(step.after(), step.sent()));
+        if (sentByEvent != null && sentByEvent.get(PackedMessage.LEADER_COMMIT) == PackedMessage.UNKNOWN) {
+            steps.forEach(step -> step.sent().forEach(packet -> packet.isCommitAssumed = true));
         }
-        return explained;
+        return steps;
     }
 
     /** The steps that only few Rafts take. To be tried if there are no others. */
-    List<Explained> byRareSteps(
+    List<AnyStep> byRareSteps(
             EventValues values,
             TLCState from,
             @Nullable RecordValue message,
             EarlierStates earlier,
             IntFunction<List<RecordValue>> acknowledgements) {
-        List<Explained> explained = new ArrayList<>();
+        List<AnyStep> explained = new ArrayList<>();
         for (RareSteps.RareStep rare :
                 new RareSteps(spec, agreement, values, from, message, this::sent, earlier, acknowledgements).find()) {
             choice = choice == null ? rare.choice() : choice;
-            explained.add(new Explained(rare.step().after(), rare.step().sent()));
+            explained.add(rare.step());
         }
         return explained;
     }
 
-    private @Nullable String choice(
-            EventValues values, TLCState from, @Nullable RecordValue message, AnySteps.AnyStep step) {
+    private @Nullable String choice(EventValues values, TLCState from, @Nullable RecordValue message, AnyStep step) {
         if (values.event.action().is(Action.SEND_APPEND_ENTRIES)
                 || (!spec.isFixed() && COUNTS.contains(values.event.action()))) {
             return null;

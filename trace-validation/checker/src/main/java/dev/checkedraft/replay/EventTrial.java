@@ -1,6 +1,7 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.judge.Ambiguity;
+import dev.checkedraft.judge.AnySteps.AnyStep;
 import dev.checkedraft.judge.ChoiceText;
 import dev.checkedraft.judge.EarlierStates;
 import dev.checkedraft.judge.LateFields;
@@ -43,6 +44,7 @@ final class EventTrial {
      * @param unloggedSends the messages sent without an event in the trace
      * @param ambiguity records which omitted fields leave several steps possible
      * @param lateFields the fields that are read late
+     * @param untried records what was not tried
      */
     record Inputs(
             SpecEvaluator spec,
@@ -54,7 +56,8 @@ final class EventTrial {
             UnaryOperator<PackedMessage> corrected,
             UnloggedSends unloggedSends,
             Ambiguity ambiguity,
-            LateFields lateFields) {}
+            LateFields lateFields,
+            Untried untried) {}
 
     /** The server's state after a step, and the messages sent. */
     private record LocalStep(ServerState after, List<PackedMessage> sent) {}
@@ -90,15 +93,6 @@ final class EventTrial {
 
     private long triedSteps;
 
-    /** Whether a message that the event may have handled was not tried. */
-    private boolean hasUntriedMessages;
-
-    /** See {@link #hasUntriedChoices()}. */
-    private boolean hasUntriedChoices;
-
-    /** Why a message that the event may have handled could not be tried; null if there is none. */
-    private @Nullable String untriedReason;
-
     private final EventSteps steps;
     private final Successors found;
 
@@ -129,7 +123,7 @@ final class EventTrial {
     }
 
     /** Tries the event from every state of the frontier. */
-    Successors successors() {
+    EventTrial run() {
         // An index instead of an iterator, to avoid garbage for each event.
         for (int k = 0; k < frontier.size(); k++) {
             addStepsFrom(frontier.get(k));
@@ -137,6 +131,11 @@ final class EventTrial {
         for (int k = 0; k < frontier.size() && found.isEmpty() && !inputs.options.strict(); k++) {
             addRareStepsFrom(frontier.get(k));
         }
+        return this;
+    }
+
+    /** The states after the event. */
+    Successors found() {
         return found;
     }
 
@@ -144,36 +143,20 @@ final class EventTrial {
         return triedSteps;
     }
 
-    /** Whether some message that the event may have handled was not tried, because others were likelier. */
-    boolean hasUntriedMessages() {
-        return hasUntriedMessages;
-    }
-
-    /** Whether a step of Raft.tla was taken, although AnyRaft.tla might explain the event by another message. */
-    boolean hasUntriedChoices() {
-        return hasUntriedChoices;
-    }
-
     /** Whether the spec had any step to compare the event with. */
     boolean compared() {
         return steps.compared();
     }
 
-    /** Why a message that the event may have handled could not be tried; null if there is none. */
-    @Nullable
-    String untriedReason() {
-        return untriedReason;
-    }
-
     /**
      * How the event differs from Raft.tla, if only AnyRaft.tla allows it; otherwise null.
      *
-     * @param reportsLogs whether the trace reports each change of a log, so that no lost entry goes unnoticed
+     * @param observes the fields whose every change is reported; if the log is one, no lost entry goes unnoticed
      */
     @Nullable
-    String choice(boolean reportsLogs) {
+    String choice(Set<String> observes) {
         String choice = isStepOfRaft ? null : steps.choice();
-        return !reportsLogs && ChoiceText.isRefusedAppend(choice) && mayHaveLostEntry()
+        return ChoiceText.isRefusedAppend(choice) && !observes.contains("log") && mayHaveLostEntry()
                 ? choice + ", although it had acknowledged the previous entry: an acknowledged entry may be lost"
                 : choice;
     }
@@ -198,7 +181,7 @@ final class EventTrial {
             return;
         }
         boolean all = inputs.likely == Replay.ALL;
-        hasUntriedChoices |= isStepOfRaftHere && !all && candidates.size() > 1;
+        inputs.untried.choices |= isStepOfRaftHere && !all && candidates.size() > 1;
         if ((isStepOfRaftHere && !all)
                 || found.exceeded() != null
                 || addStepsFrom(from, candidates, false)
@@ -213,9 +196,9 @@ final class EventTrial {
         reported = inputs.lateFields.withoutStale(values, from.vars());
         List<? extends @Nullable PackedMessage> candidates = values.handled == null ? NO_MESSAGE : candidates(from);
         for (int k = 0; k < candidates.size() && k < likely() && found.isEmpty() && found.exceeded() == null; k++) {
-            List<EventSteps.Explained> rare = steps.byRareSteps(
+            List<AnyStep> rare = steps.byRareSteps(
                     reported, from.vars(), record(candidates.get(k)), earlier, this::acknowledgements);
-            for (EventSteps.Explained step : rare) {
+            for (AnyStep step : rare) {
                 add(from, step.after(), step.sent());
                 inputs.ambiguity.afterEvent(reported, from.vars());
             }
@@ -246,7 +229,7 @@ final class EventTrial {
         boolean any = false;
         for (int k = 0; k < candidates.size() && found.exceeded() == null; k++) {
             if (k >= likely() && any) {
-                hasUntriedMessages = true;
+                inputs.untried.messages = true;
                 break;
             }
             any |= addStepsFrom(from, candidates.get(k), raft);
@@ -257,7 +240,7 @@ final class EventTrial {
     /** Adds the steps from a state that handle this message and explain the event. Returns whether there are any. */
     private boolean addStepsFrom(SpecState from, @Nullable PackedMessage handled, boolean raft) {
         if (frontier.size() == 1) {
-            List<EventSteps.Explained> each = explained(from, handled, raft);
+            List<AnyStep> each = explained(from, handled, raft);
             for (int k = 0; k < each.size(); k++) {
                 add(from, each.get(k).after(), each.get(k).sent());
             }
@@ -285,7 +268,7 @@ final class EventTrial {
         return frontier.size() == 1 || inputs.likely == Replay.ALL ? inputs.likely : Math.max(1, inputs.likely / 4);
     }
 
-    private List<EventSteps.Explained> explained(SpecState from, @Nullable PackedMessage handled, boolean raft) {
+    private List<AnyStep> explained(SpecState from, @Nullable PackedMessage handled, boolean raft) {
         triedSteps++;
         if (values.isAmbiguousSend() && isSkipped(from, raft)) {
             return List.of();
@@ -306,7 +289,7 @@ final class EventTrial {
     private boolean isSkipped(SpecState from, boolean raft) {
         if (inputs.options.strict() || !Ambiguity.isSendDetermined(values)) {
             if (!inputs.options.strict() && inputs.likely != Replay.ALL) {
-                hasUntriedMessages = true;
+                inputs.untried.messages = true;
                 return true;
             }
             if (!inputs.unloggedSends.canList(from.vars(), values.event)) {
@@ -374,7 +357,7 @@ final class EventTrial {
 
     private void checkForgotten(PackedMessage wanted) {
         if (inputs.messages.mayHaveForgotten(wanted)) {
-            untriedReason = "an event may have handled a message sent before the last " + inputs.messages.size()
+            inputs.untried.reason = "an event may have handled a message sent before the last " + inputs.messages.size()
                     + ", which are all that fit into memory: give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g";
         }
     }
@@ -386,8 +369,9 @@ final class EventTrial {
         UnloggedSends.Matches matches = inputs.unloggedSends.matching(state.vars(), state.leaderships(), wanted);
         matches.messages().forEach(packet -> packet.sentAt = where);
         if (!matches.isComplete()) {
-            untriedReason = "an event may have handled one of too many messages whose sends the trace omits: report its"
-                    + " prevLogIndex, entries and leaderCommit";
+            inputs.untried.reason =
+                    "an event may have handled one of too many messages whose sends the trace omits: report its"
+                            + " prevLogIndex, entries and leaderCommit";
         }
         return matches.messages();
     }

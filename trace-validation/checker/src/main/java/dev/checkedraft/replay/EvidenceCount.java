@@ -93,9 +93,9 @@ final class EvidenceCount {
         choices.merge(what, new Choice(1, where), Choice::plus);
     }
 
-    /** Records that the safety properties were checked after the last event. */
-    void safe() {
-        safe++;
+    /** Records whether the safety properties were checked after the last event. */
+    void safe(boolean isChecked) {
+        safe += isChecked ? 1 : 0;
     }
 
     @SuppressWarnings("ReferenceEquality") // a parser has each name once; others are compared

@@ -6,7 +6,6 @@ import dev.checkedraft.tlc.Variables;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
@@ -15,15 +14,15 @@ import tlc2.value.impl.Value;
  * unless the log was flushed since. Replayed steps flush only what they must, so only the restart shows whether the
  * removed entries were on disk.
  */
-final class RemovedTails {
+final class RemovedTails implements Assumption {
     /** A server's log and disk before it removed entries. */
     private record Tail(Value log, Value disk) {}
 
     private final Map<String, Tail> tails = new HashMap<>();
 
-    /** Records the entries that an event removed. To be called after the event was explained. */
+    @Override
     @SuppressWarnings("ReferenceEquality") // a fast path: most events change no log
-    void afterEvent(EventValues values, List<SpecState> before, List<SpecState> after) {
+    public void record(EventValues values, List<SpecState> before, List<SpecState> after) {
         String node = values.event.node();
         if (before.size() > 1 || after.size() > 1) {
             tails.clear();
@@ -39,17 +38,15 @@ final class RemovedTails {
     }
 
     /** The states before a restart, with the removed entries on disk; none if they cannot have been there. */
-    List<SpecState> withTailOnDisk(EventValues values, List<SpecState> states) {
+    @Override
+    public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
         Tail tail = tails.get(values.event.node());
         if (tail == null || !values.event.action().is(Action.RESTART)) {
             return List.of();
         }
-        return states.stream()
+        List<SpecState> unflushed = states.stream()
                 .filter(state -> Variables.stored(state.vars(), values.node).equals(tail.disk))
-                .map(state -> new SpecState(
-                        Variables.flush(state.vars().copy(), values.node, tail.log),
-                        state.onlyHere(),
-                        state.leaderships()))
-                .collect(Collectors.toList());
+                .toList();
+        return SpecState.map(unflushed, vars -> Variables.flush(vars.copy(), values.node, tail.log));
     }
 }

@@ -5,25 +5,18 @@ import dev.checkedraft.judge.EarlierStates;
 import dev.checkedraft.judge.InitialState;
 import dev.checkedraft.judge.LateFields;
 import dev.checkedraft.judge.UnknownValues;
-import dev.checkedraft.messages.MemoryEstimates;
 import dev.checkedraft.messages.MessageStore;
 import dev.checkedraft.messages.MessagesBefore;
 import dev.checkedraft.messages.UnloggedSends;
-import dev.checkedraft.safety.Property;
-import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.ServerState;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
-import dev.checkedraft.tracesafety.InitialStateCheck;
-import dev.checkedraft.tracesafety.ReadSafety;
-import dev.checkedraft.tracesafety.TraceSafety;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,10 +57,6 @@ public final class Replay {
     private final int likely;
 
     private final EventTrial.Inputs inputs;
-    private final LateFields lateFields;
-
-    /** Whether the trace reports each change of a log. */
-    private final boolean reportsLogs;
 
     /** The messages sent on the way to every state of the frontier. */
     private final MessageStore messages;
@@ -87,34 +76,20 @@ public final class Replay {
     /** The last event tried, if the spec had any step to compare it with. */
     private @Nullable EventValues lastCompared;
 
-    /** Whether some message that an event may have handled was not tried. */
-    private boolean hasUntriedMessages;
+    private final Untried untried = new Untried();
 
-    /** Whether AnyRaft.tla might explain some event by another message than Raft.tla did. */
-    private boolean hasUntriedChoices;
-
-    /** The verdict if such steps cannot be tried; null if none depends on them. */
+    /** The verdict if the untried choices cannot be tried; null if none depends on them. */
     private Verdict.@Nullable Diverged tentativeDivergence;
 
     /** Records which omitted fields leave several steps possible; not used if only Raft.tla is allowed. */
     private final Ambiguity ambiguity;
 
-    /** Why a message that an event may have handled could not be tried; null if there is none. */
-    private @Nullable String untriedReason;
+    private final SafetyChecks safety;
+    private final StartingRoles startingRoles;
+    private final AssumedTerms assumedTerms;
 
-    /** Null once several states explain the trace, because then it is unknown which of them occurred. */
-    private @Nullable TraceSafety safety;
-
-    /** Null if the committed entries are unknown: after a divergence, or while one of several merge orders is tried. */
-    private @Nullable ReadSafety readSafety;
-
-    /** Why the states with which safety checks began cannot belong to one cluster; null if they can. */
-    private @Nullable SafetyViolation initialViolation;
-
-    private StartingRoles startingRoles;
-    private AssumedTerms assumedTerms;
-    private final AssumedMatches assumedMatches;
-    private final RemovedTails removedTails = new RemovedTails();
+    /** These two and all other assumptions, in the order in which they are corrected. */
+    private final List<Assumption> assumptions;
 
     /** The final verdict; null if there is none yet. */
     private @Nullable Verdict finalVerdict;
@@ -127,59 +102,45 @@ public final class Replay {
      *     state; if it has several, a quarter of that is tried in each. {@link #ALL} tries all of them.
      */
     public Replay(TraceHeader header, ValidatorOptions options, SpecEvaluator spec, int likely) {
-        this(header, options, spec, likely, new MessageStore(options.messages()));
+        this(header, options, spec, likely, null);
+        safety.begin(header, frontier.get(0).vars());
     }
 
+    /** @param diverged the replay whose messages and knowledge of the trace's start this one takes over; null if none */
     private Replay(
-            TraceHeader header, ValidatorOptions options, SpecEvaluator spec, int likely, MessageStore messages) {
+            TraceHeader header, ValidatorOptions options, SpecEvaluator spec, int likely, @Nullable Replay diverged) {
         this.header = header;
         this.options = options;
         this.spec = spec;
         this.likely = likely;
         TlcValues cluster = spec.cluster();
-        this.messages = messages;
+        messages = diverged == null ? new MessageStore(options.messages()) : diverged.messages;
         unloggedSends = new UnloggedSends(spec, header.omits(), !options.strict());
         evidence = new EvidenceCount(spec.branches(), header.observes());
         TLCState initial = InitialState.of(spec, new UnknownValues(header).removeFrom(header));
-        initialViolation = InitialStateCheck.contradiction(header);
-        startingRoles = new StartingRoles(spec, header);
         frontier = List.of(new SpecState(initial, Set.of(), Map.of()));
-        assumedTerms = new AssumedTerms(spec, header, frontier.get(0));
-        readSafety = new ReadSafety(spec, header, initial, false);
+        safety = new SafetyChecks(spec, options);
         Agreement agreement = new Agreement(cluster, header.observes());
-        assumedMatches = new AssumedMatches(spec, agreement, header.late().contains("matchIndex"));
+        startingRoles = diverged == null ? new StartingRoles(spec, header) : diverged.startingRoles;
+        assumedTerms = diverged == null ? new AssumedTerms(spec, header, initial) : diverged.assumedTerms;
+        Assumption matches = new AssumedMatches(spec, agreement, header.late().contains("matchIndex"));
+        assumptions = options.strict()
+                ? List.of(startingRoles, matches, assumedTerms)
+                : List.of(startingRoles, matches, assumedTerms, new RemovedTails());
         ambiguity = new Ambiguity(agreement, cluster.servers().size(), header.late());
-        lateFields = new LateFields(cluster, header.late());
-        reportsLogs = header.observes().contains("log");
-        memory = new LogMemory(cluster, options.bytes() / 8);
-        MessagesBefore before =
-                header.initial().isEmpty() ? null : new MessagesBefore(cluster, () -> assumedTerms.initial());
+        memory = diverged == null ? new LogMemory(cluster, options.bytes() / 8) : diverged.memory.copy();
         inputs = new EventTrial.Inputs(
                 spec,
                 agreement,
                 options,
                 likely,
                 messages,
-                before,
-                message -> assumedTerms.correct(message),
+                header.initial().isEmpty() ? null : new MessagesBefore(cluster, assumedTerms::initial),
+                assumedTerms::correct,
                 unloggedSends,
                 ambiguity,
-                lateFields);
-        if (initialViolation == null) {
-            checkSafetyFrom(initial);
-        }
-    }
-
-    /** Begins new safety checks in this state, if they are possible. */
-    private void checkSafetyFrom(TLCState state) {
-        // If members change, committed entries need not survive on a majority of all servers.
-        Set<Property> properties = options.strict() && spec.isFixed() ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY;
-        try {
-            safety = TraceSafety.from(state, spec.cluster(), properties, options.bytes() / 8 / MemoryEstimates.ENTRY);
-        } catch (SafetyViolation e) {
-            safety = null;
-            initialViolation = e;
-        }
+                new LateFields(cluster, header.late()),
+                untried);
     }
 
     /**
@@ -194,16 +155,10 @@ public final class Replay {
             messages.forgetUndo(messagesAtDivergence);
         }
         messages.undo(messagesAtDivergence);
-        Replay next = new Replay(header, newOptions, spec, newLikely, messages);
-        next.messages.keepUndo();
-        next.memory = memory.copy();
+        messages.keepUndo();
+        Replay next = new Replay(header, newOptions, spec, newLikely, this);
         next.frontier = new ResumedStates(divergence, next.unloggedSends, next.evidence.visits()).states();
-        next.safety = null;
-        next.readSafety = null;
-        next.initialViolation = null;
         next.earlier = earlier;
-        next.startingRoles = startingRoles;
-        next.assumedTerms = assumedTerms;
         return next;
     }
 
@@ -221,11 +176,11 @@ public final class Replay {
             return FeedResult.DECIDED;
         }
         if (!tryEvent(values, where, 0)) {
-            if (untriedReason != null && (options.strict() || likely == ALL)) {
-                stop(where, untriedReason);
-            } else if (untriedReason != null || hasUntriedMessages()) {
+            if (untried.reason != null && (options.strict() || likely == ALL)) {
+                stop(where, untried.reason);
+            } else if (untried.reason != null || hasUntriedMessages()) {
                 return FeedResult.RETRY_ALL;
-            } else if (hasUntriedChoices && likely != ALL) {
+            } else if (hasUntriedChoices()) {
                 tentativeDivergence = divergence(values, where);
                 return FeedResult.RETRY_ALL;
             } else {
@@ -236,79 +191,99 @@ public final class Replay {
     }
 
     /**
-     * Replays an event if some state of the frontier explains it.
+     * Replays an event if some state of the frontier explains it, in four phases: {@link #correct} the assumptions,
+     * {@link #explain} the event, {@link #advance} the frontier, and {@link #check} the result.
      *
      * @param skipped the number of messages not to try, counted from the first one sent on the way to all states
-     * @return false if no state explains it; then nothing has changed
+     * @return false if no state explains it; then only the assumptions have changed
      */
     public boolean tryEvent(EventValues values, TraceLocation where, int skipped) {
-        if (isUnsafeFromStart(values, where)) {
+        if (isUnsafe(values, where)) {
             return true;
         }
         ambiguity.beforeEvent(values);
         evidence.clearVisits();
         if (values.event.action().isRead()) {
             evidence.count(values.event);
-            checkReads(values, where);
+            evidence.safe(safety.checkRead(values, frontier));
+            isUnsafe(values, where);
             return true;
         }
-        frontier = assumedMatches.correct(values, startingRoles.correct(values, frontier));
-        List<SpecState> known = assumedTerms.correct(values, frontier);
-        if (known != null) {
-            frontier = known;
-            if (safety != null && known.size() == 1) {
-                checkSafetyFrom(known.get(0).vars());
-            } else {
-                safety = null;
-            }
-            if (isUnsafeFromStart(values, where)) {
-                return true;
-            }
+        correct(values);
+        if (isUnsafe(values, where)) {
+            return true;
         }
-        EventTrial trial = trial(values, where, skipped);
-        Successors successors = trial.successors();
-        if (successors.isEmpty()) {
-            List<SpecState> others = startingRoles.withEarlierVotes(values, frontier);
-            if (others.isEmpty() && !options.strict()) {
-                others = removedTails.withTailOnDisk(values, frontier);
-            }
-            if (!others.isEmpty()) {
-                trial = new EventTrial(inputs, others, earlier, evidence, values, where, skipped);
-                successors = trial.successors();
-            }
-        }
-        triedSteps += trial.triedSteps();
-        hasUntriedMessages |= trial.hasUntriedMessages();
-        hasUntriedChoices |= trial.hasUntriedChoices();
-        lastCompared = trial.compared() ? values : null;
-        recordUntriedReason(trial);
-        String limit = successors.exceeded();
+        EventTrial trial = explain(values, where, skipped);
+        String limit = trial.found().exceeded();
         if (limit != null) {
             stop(where, limit);
-            omitsTooMuch = successors.hasTooManyStates();
+            omitsTooMuch = trial.found().hasTooManyStates();
             return true;
         }
-        if (successors.isEmpty()) {
+        if (trial.found().isEmpty()) {
             return false;
         }
         List<SpecState> before = frontier;
-        frontier = successors.frontier(messages::add);
+        advance(values, where, trial);
+        check(values, where, before);
+        return true;
+    }
+
+    /** Corrects the frontier by what the event shows of the state before it. */
+    @SuppressWarnings("ReferenceEquality") // a fast path: most events correct nothing
+    private void correct(EventValues values) {
+        List<SpecState> assumed = frontier;
+        for (int k = 0; k < assumptions.size(); k++) {
+            frontier = assumptions.get(k).correct(values, frontier);
+        }
+        if (frontier != assumed) {
+            safety.afterCorrection(assumed.get(0).vars(), frontier.get(0).vars());
+        }
+    }
+
+    /** Finds the steps that agree with the event: from the frontier, or else from the alternatives of an assumption. */
+    private EventTrial explain(EventValues values, TraceLocation where, int skipped) {
+        EventTrial trial = new EventTrial(inputs, frontier, earlier, evidence, values, where, skipped).run();
+        for (int k = 0; trial.found().isEmpty() && k < assumptions.size(); k++) {
+            List<SpecState> others = assumptions.get(k).alternatives(values, frontier);
+            if (!others.isEmpty()) {
+                trial = new EventTrial(inputs, others, earlier, evidence, values, where, skipped).run();
+            }
+        }
+        triedSteps += trial.triedSteps();
+        lastCompared = trial.compared() ? values : null;
+        return trial;
+    }
+
+    /** Makes the states after the event the frontier, and records what later events and the verdict need. */
+    private void advance(EventValues values, TraceLocation where, EventTrial trial) {
+        List<SpecState> before = frontier;
+        frontier = trial.found().frontier(messages);
         evidence.count(values.event);
-        startingRoles.afterEvent(values, frontier.get(0).vars());
-        assumedMatches.afterEvent(values);
-        removedTails.afterEvent(values, before, frontier);
+        for (int k = 0; k < assumptions.size(); k++) {
+            assumptions.get(k).record(values, before, frontier);
+        }
         if (!options.strict() && agreeOnServer(before, values)) {
             earlier = earlier.afterStep(
                     values.node, before.get(0).vars(), frontier.get(0).vars());
         }
-        String choice = trial.choice(reportsLogs);
+        String choice = trial.choice(header.observes());
         if (choice != null) {
             evidence.choice(choice, where);
         }
-        checkSafety(values, before, where);
-        checkMemory(values, before, where);
-        checkReads(values, where);
-        return true;
+    }
+
+    /** Checks safety, and limits the stored messages to the memory that the logs and the frontier leave. */
+    private void check(EventValues values, TraceLocation where, List<SpecState> before) {
+        boolean isOnlyStep = before.size() == 1 && frontier.size() == 1 && !untried.messages && untried.reason == null;
+        evidence.safe(
+                safety.checkStep(values, before.get(0).vars(), frontier.get(0).vars(), isOnlyStep));
+        long held = memory.bytesAfter(values, before, frontier);
+        long most = options.bytes() / 4 * 3;
+        messages.limit(options.bytes() - Math.min(held, most));
+        if (!isUnsafe(values, where) && held > most) {
+            stop(where, Successors.outOfMemory("the logs and the spec states that explain the trace up to here", most));
+        }
     }
 
     /** Whether the event's server has the same state in all of these states. */
@@ -322,34 +297,13 @@ public final class Replay {
                         == 1;
     }
 
-    /** Whether the verdict is final because safety checks began in states that cannot belong to one cluster. */
-    private boolean isUnsafeFromStart(EventValues values, TraceLocation where) {
-        SafetyViolation violation = initialViolation;
-        if (violation != null) {
-            finalVerdict = new Verdict.Unsafe(
-                    where, values.event, violation.property().label(), violation.what(), evidence.soFar());
+    /** Whether a safety check has failed. The verdict is then final. */
+    private boolean isUnsafe(EventValues values, TraceLocation where) {
+        Verdict unsafe = safety.verdict(values, where, evidence);
+        if (unsafe != null) {
+            finalVerdict = unsafe;
         }
-        return violation != null;
-    }
-
-    /** Checks an event of a read, and records every other event. */
-    private void checkReads(EventValues values, TraceLocation where) {
-        ReadSafety checker = readSafety;
-        if (checker == null || finalVerdict != null) {
-            return;
-        }
-        TraceAction action = values.event.action();
-        String wrong = checker.check(values, action.isRead() ? states() : List.of());
-        if (wrong != null) {
-            finalVerdict =
-                    new Verdict.Unsafe(where, values.event, ReadSafety.property(action), wrong, evidence.soFar());
-        } else if (action.isRead() && safety != null && checker.isDecided(values.event)) {
-            evidence.safe();
-        }
-    }
-
-    private List<TLCState> states() {
-        return frontier.stream().map(SpecState::vars).toList();
+        return unsafe != null;
     }
 
     /** The verdict if no state explains an event. */
@@ -358,7 +312,8 @@ public final class Replay {
         if (values == lastCompared) {
             counts.compared(values.event);
         }
-        TraceEvent event = lateFields.withoutStale(values, frontier.get(0).vars()).event;
+        TraceEvent event =
+                inputs.lateFields().withoutStale(values, frontier.get(0).vars()).event;
         Divergence divergence = new Divergence(
                 where,
                 event,
@@ -382,10 +337,12 @@ public final class Replay {
             finalVerdict = tentativeDivergence;
             return;
         }
-        omitsTooMuch = untriedReason == null && ambiguity.missingFields() != null;
+        omitsTooMuch = untried.reason == null && ambiguity.missingFields() != null;
         stop(
                 where,
-                untriedReason != null ? untriedReason : omitsTooMuch ? ONLY_LIKELIEST_STEPS : ONLY_LIKELIEST_MESSAGES);
+                untried.reason != null
+                        ? untried.reason
+                        : omitsTooMuch ? ONLY_LIKELIEST_STEPS : ONLY_LIKELIEST_MESSAGES);
     }
 
     /** Whether the verdict is undecided because the trace says too little. */
@@ -400,47 +357,12 @@ public final class Replay {
 
     /** Whether AnyRaft.tla might explain some event by another message, which was not tried. */
     public boolean hasUntriedChoices() {
-        return hasUntriedChoices && likely != ALL;
+        return untried.choices && likely != ALL;
     }
 
     /** Whether the verdict can still change when later events show more about commit indexes. */
     public boolean isCommitOpen() {
         return !options.strict() && ambiguity.isCommitOpen();
-    }
-
-    /** Checks the safety properties after a step, as long as only one behavior explains the trace. */
-    private void checkSafety(EventValues values, List<SpecState> before, TraceLocation where) {
-        TraceSafety current = safety;
-        if (current == null) {
-            return;
-        }
-        if (before.size() > 1 || frontier.size() > 1 || hasUntriedMessages || untriedReason != null) {
-            safety = null;
-            return;
-        }
-        TLCState from = before.get(0).vars();
-        TLCState to = frontier.get(0).vars();
-        SafetyViolation violation = current.check(lateFields.withoutStale(values, from), from, to);
-        if (violation == null) {
-            evidence.safe();
-            if (current.isOutdated(values, to)) {
-                checkSafetyFrom(to);
-                isUnsafeFromStart(values, where);
-            }
-        } else {
-            finalVerdict = new Verdict.Unsafe(
-                    where, values.event, violation.property().label(), violation.what(), evidence.soFar());
-        }
-    }
-
-    /** Limits the stored messages to the memory that the logs and the frontier leave. */
-    private void checkMemory(EventValues values, List<SpecState> before, TraceLocation where) {
-        long held = memory.bytesAfter(values, before, frontier);
-        long most = options.bytes() / 4 * 3;
-        messages.limit(options.bytes() - Math.min(held, most));
-        if (held > most && finalVerdict == null) {
-            stop(where, Successors.outOfMemory("the logs and the spec states that explain the trace up to here", most));
-        }
     }
 
     // ------------------------------------------------------------------------- merging several traces, see Merger
@@ -450,7 +372,7 @@ public final class Replay {
      * before the first event.
      */
     public Replay forMerging() {
-        readSafety = new ReadSafety(spec, header, frontier.get(0).vars(), true);
+        safety.ignoreOrder(header, frontier.get(0).vars());
         return this;
     }
 
@@ -475,9 +397,8 @@ public final class Replay {
      *     known
      */
     public Readiness readiness(EventValues values, int skipped) {
-        ReadSafety checker = readSafety;
-        if (checker != null && values.event.action().isRead()) {
-            return checker.isReady(values, states()) ? Readiness.READY : Readiness.WAITING;
+        if (values.event.action().isRead()) {
+            return safety.isReady(values, frontier) ? Readiness.READY : Readiness.WAITING;
         }
         PackedMessage wanted = values.handled;
         if (wanted == null || wanted.get(PackedMessage.TO) != values.nodeIndex) {
@@ -527,8 +448,7 @@ public final class Replay {
      * Marks the current state. Safety is not checked from here on, because what follows is only one of several orders.
      */
     public Mark mark() {
-        safety = null;
-        readSafety = null;
+        safety.end();
         messages.keepUndo();
         return new Mark(frontier, earlier, evidence.copy(), memory.copy(), messages.added());
     }
@@ -581,27 +501,17 @@ public final class Replay {
 
     /** Whether some message that an event may have handled was not tried, because others were likelier. */
     public boolean hasUntriedMessages() {
-        return hasUntriedMessages || (likely != ALL && ambiguity.missingFields() != null);
+        return untried.messages || (likely != ALL && ambiguity.missingFields() != null);
     }
 
     /** Records whether a waiting event may have handled a message that cannot be tried. */
     public void recordUntried(EventValues values, TraceLocation where) {
-        EventTrial trial = trial(values, where, 0);
-        frontier.forEach(trial::candidates);
-        recordUntriedReason(trial);
-    }
-
-    private EventTrial trial(EventValues values, TraceLocation where, int skipped) {
-        return new EventTrial(inputs, frontier, earlier, evidence, values, where, skipped);
-    }
-
-    private void recordUntriedReason(EventTrial trial) {
-        untriedReason = trial.untriedReason() == null ? untriedReason : trial.untriedReason();
+        frontier.forEach(new EventTrial(inputs, frontier, earlier, evidence, values, where, 0)::candidates);
     }
 
     /** Why a message that an event may have handled could not be tried; null if there is none. */
     public @Nullable String untriedReason() {
-        return untriedReason;
+        return untried.reason;
     }
 
     /** The final verdict; null if there is none yet. */
@@ -609,7 +519,7 @@ public final class Replay {
         return finalVerdict;
     }
 
-    // ------------------------------------------------------------------------------------------------------- one step
+    // ------------------------------------------------------------------------------------------------------ the result
 
     /** The state that explains the events so far; null if there are several. */
     public @Nullable TLCState onlyState() {

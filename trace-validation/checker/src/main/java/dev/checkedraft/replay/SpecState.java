@@ -3,8 +3,10 @@ package dev.checkedraft.replay;
 import dev.checkedraft.messages.UnloggedSends;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.Variables;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.FcnRcdValue;
@@ -21,6 +23,13 @@ import tlc2.value.impl.Value;
  */
 public record SpecState(
         TLCState vars, Set<PackedMessage> onlyHere, Map<UnloggedSends.Leadership, TLCState> leaderships) {
+    /** These states with changed variables. */
+    static List<SpecState> map(List<SpecState> states, UnaryOperator<TLCState> change) {
+        return states.stream()
+                .map(state -> new SpecState(change.apply(state.vars), state.onlyHere, state.leaderships))
+                .toList();
+    }
+
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof SpecState s

@@ -6,13 +6,14 @@ import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 
@@ -20,7 +21,7 @@ import tlc2.value.impl.Value;
  * Finds servers that lead or stand for election at the start of a trace whose header omits their role. Such a server has
  * voted for itself, and the first event that shows its role is one that only a leader or a candidate has.
  */
-final class StartingRoles {
+final class StartingRoles implements Assumption {
     private final SpecEvaluator spec;
     private final TraceHeader header;
 
@@ -33,64 +34,58 @@ final class StartingRoles {
     StartingRoles(SpecEvaluator spec, TraceHeader header) {
         this.spec = spec;
         this.header = header;
-        silent = new TreeSet<>(header.servers());
-        unknown = new TreeSet<>(silent);
+        silent = new HashSet<>(header.servers());
+        unknown = new HashSet<>(silent);
     }
 
     /** The states before an event, in which its server leads or stands if it did so from the start. */
-    List<SpecState> correct(EventValues values, List<SpecState> states) {
+    @Override
+    public List<SpecState> correct(EventValues values, List<SpecState> states) {
         String node = values.event.node();
-        boolean stands = values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
-                || ("Candidate".equals(values.event.state().get("role"))
-                        && !values.event.action().is(Action.START_ELECTION)
-                        && !values.event.action().is(Action.RESTART));
-        if (!unknown.contains(node) || !(stands || values.isOfLeader())) {
+        if (!unknown.contains(node)) {
             return states;
         }
         Map<String, Object> initial = header.initial().getOrDefault(node, Map.of());
-        if (initial.containsKey("role")
-                || !(initial.get("votedFor") instanceof Optional<?> vote)
-                || !vote.equals(Optional.of(node))) {
+        if (initial.containsKey("role") || !Optional.of(node).equals(initial.get("votedFor"))) {
             return states;
         }
-        if (stands) {
-            return standing(values, states, List.of(values.node));
+        TraceAction action = values.event.action();
+        if (action.is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
+                || ("Candidate".equals(values.event.state().get("role"))
+                        && !action.is(Action.START_ELECTION)
+                        && !action.is(Action.RESTART))) {
+            return SpecState.map(states, vars -> InitialState.standing(vars, values.node, List.of(values.node)));
         }
-        List<SpecState> leading = new ArrayList<>(states.size());
-        for (SpecState state : states) {
-            TLCState vars = state.vars();
-            boolean hasLeader = spec.cluster().servers().stream()
-                    .map(server -> spec.cluster().name(server))
-                    .anyMatch(server -> Variables.leads(vars, server)
-                            && Variables.valueAt(vars, "currentTerm", server)
-                                    .equals(Variables.valueAt(vars, "currentTerm", values.node)));
-            leading.add(
-                    hasLeader
-                            ? state
-                            : new SpecState(
-                                    InitialState.leading(spec, header, vars, node),
-                                    state.onlyHere(),
-                                    state.leaderships()));
-        }
-        return leading;
+        return values.isOfLeader()
+                ? SpecState.map(
+                        states,
+                        vars -> hasLeader(vars, values.node) ? vars : InitialState.leading(spec, header, vars, node))
+                : states;
+    }
+
+    /** Whether some server leads the term that this server is in. */
+    private boolean hasLeader(TLCState vars, Value server) {
+        int term = Variables.term(vars, server);
+        return spec.cluster().names().stream()
+                .anyMatch(other -> Variables.leads(vars, other) && Variables.term(vars, other) == term);
     }
 
     /**
      * The states before an event in which its server, a candidate from the start, has already counted all votes that it
      * may have; none if it was no candidate then.
      */
-    List<SpecState> withEarlierVotes(EventValues values, List<SpecState> states) {
-        TLCState vars = states.get(0).vars();
+    @Override
+    public List<SpecState> alternatives(EventValues values, List<SpecState> states) {
+        int itsTerm = Variables.term(states.get(0).vars(), values.node);
         Map<String, Object> initial = header.initial().getOrDefault(values.event.node(), Map.of());
         if (!values.event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
-                || !Variables.role(vars, values.node).equals(Variables.CANDIDATE)
-                || !Long.valueOf(Variables.term(vars, values.node)).equals(initial.get("currentTerm"))) {
+                || !Variables.role(states.get(0).vars(), values.node).equals(Variables.CANDIDATE)
+                || !Long.valueOf(itsTerm).equals(initial.get("currentTerm"))) {
             return List.of();
         }
         List<Value> voters = new ArrayList<>(List.of(values.node));
         header.initial().forEach((server, state) -> {
             long term = state.get("currentTerm") instanceof Long known ? known : 0;
-            long itsTerm = Variables.term(vars, values.node);
             // How a server voted in an earlier term is unknown.
             boolean mayHaveVoted = term > itsTerm
                     || (term == itsTerm && Optional.of(values.event.node()).equals(state.get("votedFor")));
@@ -98,22 +93,14 @@ final class StartingRoles {
                 voters.add(spec.cluster().name(server));
             }
         });
-        return standing(values, states, voters);
+        return SpecState.map(states, vars -> InitialState.standing(vars, values.node, voters));
     }
 
-    private static List<SpecState> standing(EventValues values, List<SpecState> states, List<Value> voters) {
-        return states.stream()
-                .map(state -> new SpecState(
-                        InitialState.standing(state.vars(), values.node, voters),
-                        state.onlyHere(),
-                        state.leaderships()))
-                .toList();
-    }
-
-    void afterEvent(EventValues values, TLCState after) {
+    @Override
+    public void record(EventValues values, List<SpecState> before, List<SpecState> after) {
         if (!unknown.isEmpty()) {
             silent.remove(values.event.node());
-            if (showsRole(values, Variables.term(after, values.node))) {
+            if (showsRole(values, Variables.term(after.get(0).vars(), values.node))) {
                 unknown.remove(values.event.node());
             }
         }

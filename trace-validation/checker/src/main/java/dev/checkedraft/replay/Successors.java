@@ -1,6 +1,7 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.messages.MemoryEstimates;
+import dev.checkedraft.messages.MessageStore;
 import dev.checkedraft.messages.UnloggedSends;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.TlcValues;
@@ -14,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
@@ -178,29 +178,23 @@ final class Successors {
      *
      * @param known receives the messages sent on the way to all of them
      */
-    List<SpecState> frontier(Consumer<PackedMessage> known) {
+    List<SpecState> frontier(MessageStore known) {
         Successor only = first;
-        if (only == null) {
-            return List.of();
-        }
-        if (states.isEmpty()) {
+        if (only != null && states.isEmpty()) {
             if (!only.from.onlyHere().isEmpty()) {
-                only.from.onlyHere().forEach(known);
+                only.from.onlyHere().forEach(known::add);
             }
-            only.sent.forEach(known);
+            for (int k = 0; k < only.sent.size(); k++) {
+                known.add(only.sent.get(k));
+            }
             return List.of(new SpecState(only.vars, Set.of(), only.leaderships()));
         }
-        common.forEach(known);
+        common.forEach(known::add);
         List<SpecState> frontier = new ArrayList<>(states.size());
         for (SpecState state : states) {
             Set<PackedMessage> onlyHere = new HashSet<>(state.onlyHere());
             onlyHere.removeAll(common);
             frontier.add(new SpecState(state.vars(), onlyHere, state.leaderships()));
-        }
-        if (frontier.size() == 1) {
-            SpecState last = frontier.get(0);
-            last.onlyHere().forEach(known);
-            return List.of(new SpecState(last.vars(), Set.of(), last.leaderships()));
         }
         return frontier;
     }

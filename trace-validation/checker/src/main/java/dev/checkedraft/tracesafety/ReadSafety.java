@@ -117,7 +117,8 @@ public final class ReadSafety {
         committed = Math.max(committed, commitIndex);
     }
 
-    private void record(TraceEvent event) {
+    /** Records an event that is not of a read. */
+    public void record(TraceEvent event) {
         if (event.state().get(COMMIT_INDEX) instanceof Long index) {
             recordCommit(event.node(), index);
         }
@@ -155,7 +156,7 @@ public final class ReadSafety {
     }
 
     /**
-     * Checks an event of a read, and records every other event.
+     * Checks an event of a read.
      *
      * @param states the states that explain the trace so far
      * @return a one-line description of the violation; null if there is none
@@ -194,10 +195,7 @@ public final class ReadSafety {
                 String violation = staleness(values.event, committed);
                 return violation == null ? whyNotAnswerable(null, values, states) : violation;
             }
-            default -> {
-                record(values.event);
-                return null;
-            }
+            default -> throw new IllegalArgumentException(values.event.action() + " is not of a read");
         }
     }
 

@@ -1,0 +1,131 @@
+package dev.checkedraft.replay;
+
+import dev.checkedraft.messages.MemoryEstimates;
+import dev.checkedraft.safety.Property;
+import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.tlc.EventValues;
+import dev.checkedraft.tlc.SpecEvaluator;
+import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.tracesafety.InitialStateCheck;
+import dev.checkedraft.tracesafety.ReadSafety;
+import dev.checkedraft.tracesafety.TraceSafety;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+
+/** The safety checks of a replay, on steps and on reads, for as long as each is possible. */
+final class SafetyChecks {
+    private final SpecEvaluator spec;
+    private final ValidatorOptions options;
+
+    /** Null once several states explain the trace, because then it is unknown which of them occurred. */
+    private @Nullable TraceSafety steps;
+
+    /** Null if the committed entries are unknown: after a divergence, or while one of several merge orders is tried. */
+    private @Nullable ReadSafety reads;
+
+    private @Nullable Violation violation;
+
+    private record Violation(String property, String what) {}
+
+    /** Creates checks that are off until {@link #begin}. */
+    SafetyChecks(SpecEvaluator spec, ValidatorOptions options) {
+        this.spec = spec;
+        this.options = options;
+    }
+
+    /** Begins the checks at the start of a trace. */
+    void begin(TraceHeader header, TLCState initial) {
+        reads = new ReadSafety(spec, header, initial, false);
+        if (isSafe(InitialStateCheck.contradiction(header))) {
+            checkStepsFrom(initial);
+        }
+    }
+
+    /** Checks reads without relying on the order of events at different servers. */
+    void ignoreOrder(TraceHeader header, TLCState initial) {
+        reads = new ReadSafety(spec, header, initial, true);
+    }
+
+    void end() {
+        steps = null;
+        reads = null;
+    }
+
+    /** Begins new checks of steps in this state, if they are possible. */
+    private void checkStepsFrom(TLCState state) {
+        // If members change, committed entries need not survive on a majority of all servers.
+        Set<Property> properties = options.strict() && spec.isFixed() ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY;
+        try {
+            steps = TraceSafety.from(state, spec.cluster(), properties, options.bytes() / 8 / MemoryEstimates.ENTRY);
+        } catch (SafetyViolation e) {
+            isSafe(e);
+        }
+    }
+
+    private boolean isSafe(@Nullable SafetyViolation found) {
+        if (found != null) {
+            violation = new Violation(found.property().label(), found.what());
+        }
+        return found == null;
+    }
+
+    /** Begins anew if a correction of the state has changed the logs that were checked. */
+    void afterCorrection(TLCState assumed, TLCState corrected) {
+        if (steps != null && !Variables.value(assumed, "log").equals(Variables.value(corrected, "log"))) {
+            checkStepsFrom(corrected);
+        }
+    }
+
+    /**
+     * Checks a step. Returns whether the properties were checked and hold.
+     *
+     * @param isOnlyStep whether no other step may explain the event
+     */
+    boolean checkStep(EventValues values, TLCState before, TLCState after, boolean isOnlyStep) {
+        if (reads != null) {
+            reads.record(values.event);
+        }
+        TraceSafety checks = isOnlyStep ? steps : null;
+        steps = checks;
+        if (checks == null || !isSafe(checks.check(values, before, after))) {
+            return false;
+        }
+        if (checks.isOutdated(values, after)) {
+            checkStepsFrom(after);
+        }
+        return true;
+    }
+
+    /** Checks an event of a read. Returns whether it was possible to decide that it is correct. */
+    boolean checkRead(EventValues values, List<SpecState> states) {
+        ReadSafety checks = reads;
+        String wrong = checks == null ? null : checks.check(values, vars(states));
+        if (wrong != null) {
+            violation = new Violation(ReadSafety.property(values.event.action()), wrong);
+        }
+        return wrong == null && steps != null && checks != null && checks.isDecided(values.event);
+    }
+
+    /** Whether the events that this event of a read depends on have been replayed. */
+    boolean isReady(EventValues values, List<SpecState> states) {
+        ReadSafety checks = reads;
+        return checks == null || checks.isReady(values, vars(states));
+    }
+
+    private static List<TLCState> vars(List<SpecState> states) {
+        return states.stream().map(SpecState::vars).toList();
+    }
+
+    /** The verdict at this event if a violation was found; otherwise null. */
+    @Nullable
+    Verdict verdict(EventValues values, TraceLocation where, EvidenceCount evidence) {
+        Violation found = violation;
+        return found == null
+                ? null
+                : new Verdict.Unsafe(where, values.event, found.property, found.what, evidence.soFar());
+    }
+}
