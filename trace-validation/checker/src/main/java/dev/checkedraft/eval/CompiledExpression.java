@@ -3,6 +3,7 @@ package dev.checkedraft.eval;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.Value;
+import util.UniqueString;
 
 /**
  * A compiled expression. It has a method for values, one for booleans and one for integers, so that booleans and
@@ -107,6 +108,14 @@ interface CompiledExpression {
         @Override
         public Value value(EvaluationFrame frame) {
             return value;
+        }
+    }
+
+    /** The value of a variable before the step. */
+    record Variable(UniqueString name) implements CompiledExpression {
+        @Override
+        public Value value(EvaluationFrame frame) {
+            return (Value) frame.before.lookup(name);
         }
     }
 

@@ -4,6 +4,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.Applicable;
 import tlc2.value.impl.FcnRcdValue;
 import tlc2.value.impl.IntValue;
+import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 import tlc2.value.impl.ValueExcept;
@@ -24,6 +25,18 @@ public final class Functions {
                 : function instanceof Applicable applicable ? applicable.select(argument) : null;
     }
 
+    /** A record's field. */
+    public static Value field(Value value, UniqueString name) {
+        RecordValue record = value instanceof RecordValue known ? known : (RecordValue) value.toRcd();
+        UniqueString[] names = record.names;
+        for (int k = 0; k < names.length; k++) {
+            if (names[k] == name) {
+                return record.values[k];
+            }
+        }
+        throw new IllegalStateException("no field " + name + " in " + record);
+    }
+
     /** {@code [function EXCEPT ![argument] = after]}, where the value was {@code before}. */
     static Value except(Value function, Value argument, Value before, Value after) {
         return isSame(before, after) ? function : with(function, argument, after);
@@ -36,7 +49,9 @@ public final class Functions {
             return function.takeExcept(new ValueExcept(new Value[] {argument}, after));
         }
         FcnRcdValue old = (FcnRcdValue) function;
-        Value[] values = old.values.clone();
+        // Not clone(), which is a slow native call without the JVM's optimizing compiler.
+        Value[] values = new Value[old.values.length];
+        System.arraycopy(old.values, 0, values, 0, values.length);
         values[position] = after;
         return new FcnRcdValue(old.domain, values, true);
     }

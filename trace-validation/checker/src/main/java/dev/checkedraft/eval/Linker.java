@@ -55,7 +55,7 @@ final class Linker {
             case "choice" -> choice(tree);
             case "implies" -> Operators.implies(link(tree.argument(0)), link(tree.argument(1)));
             case "equal" -> Operators.equal(link(tree.argument(0)), link(tree.argument(1)));
-            case "variable" -> Operators.variable(name(tree, 0));
+            case "variable" -> new CompiledExpression.Variable(name(tree, 0));
             case "next" -> Operators.next(name(tree, 0), link(tree.argument(1)));
             case "except" ->
                 Operators.except(
@@ -166,8 +166,8 @@ final class Linker {
             case "every" -> Operators.quantified(slot, set, body, true);
             case "some" -> Operators.quantified(slot, set, body, false);
             case "choose" -> Operators.choose(slot, set, body);
-            case "filtered" -> Operators.filtered(slot, set, body);
-            case "mapped" -> Operators.mapped(slot, set, body);
+            case "filtered" -> Operators.setOf(slot, set, body, true);
+            case "mapped" -> Operators.setOf(slot, set, body, false);
             default -> {
                 // TLC evaluates such a function lazily, which is the only way for an infinite set.
                 if (!(set instanceof CompiledExpression.Constant constant && constant.value() instanceof Enumerable)) {

@@ -107,7 +107,7 @@ final class Operators {
     /** The first element of a set for which the body has the given truth value; null if there is none. */
     private static @Nullable Value first(
             EvaluationFrame frame, int slot, CompiledExpression set, CompiledExpression body, boolean isTrue) {
-        ValueEnumeration elements = elements(set.value(frame));
+        ValueEnumeration elements = LogValue.elements(set.value(frame));
         for (Value element = elements.nextElement(); element != null; element = elements.nextElement()) {
             frame.slots[slot] = element;
             if (body.holds(frame) == isTrue) {
@@ -117,15 +117,7 @@ final class Operators {
         return null;
     }
 
-    private static ValueEnumeration elements(Value set) {
-        return LogValue.elements(set);
-    }
-
     // ------------------------------------------------------------------------------------------------------ the state
-
-    static CompiledExpression variable(UniqueString name) {
-        return frame -> (Value) frame.before.lookup(name);
-    }
 
     /** {@code name' = e}. */
     static CompiledExpression.Condition next(UniqueString name, CompiledExpression code) {
@@ -159,13 +151,18 @@ final class Operators {
     // -------------------------------------------------------------------------------------------- functions, records
 
     static CompiledExpression apply(CompiledExpression function, CompiledExpression argument) {
-        return frame -> {
-            Value applied = function.value(frame);
-            Value to = argument.value(frame);
-            Value value = Functions.select(applied, to);
-            // Not in the domain: TLC throws an exception with the reason.
-            return value == null ? ((Applicable) applied).apply(to, EvalControl.Clear) : value;
-        };
+        // The commonest case, such as role[i], without calls through the interface.
+        if (function instanceof CompiledExpression.Variable variable
+                && argument instanceof CompiledExpression.Slot slot) {
+            return frame -> apply(variable.value(frame), slot.value(frame));
+        }
+        return frame -> apply(function.value(frame), argument.value(frame));
+    }
+
+    private static Value apply(Value function, Value argument) {
+        Value value = Functions.select(function, argument);
+        // Not in the domain: TLC throws an exception with the reason.
+        return value == null ? ((Applicable) function).apply(argument, EvalControl.Clear) : value;
     }
 
     /**
@@ -192,7 +189,7 @@ final class Operators {
         return frame -> {
             ValueVec domain = new ValueVec();
             ValueVec values = new ValueVec();
-            ValueEnumeration elements = elements(set.value(frame));
+            ValueEnumeration elements = LogValue.elements(set.value(frame));
             for (Value element = elements.nextElement(); element != null; element = elements.nextElement()) {
                 frame.slots[slot] = element;
                 domain.addElement(element);
@@ -208,16 +205,11 @@ final class Operators {
     }
 
     static CompiledExpression field(CompiledExpression code, UniqueString name) {
-        return frame -> {
-            RecordValue record = (RecordValue) code.value(frame).toRcd();
-            UniqueString[] names = record.names;
-            for (int k = 0; k < names.length; k++) {
-                if (names[k] == name) {
-                    return record.values[k];
-                }
-            }
-            throw new IllegalStateException("no field " + name + " in " + record);
-        };
+        // The commonest case, such as m.term, without a call through the interface.
+        if (code instanceof CompiledExpression.Slot slot) {
+            return frame -> Functions.field(slot.value(frame), name);
+        }
+        return frame -> Functions.field(code.value(frame), name);
     }
 
     private static Value[] values(EvaluationFrame frame, CompiledExpression... codes) {
@@ -230,29 +222,16 @@ final class Operators {
 
     // ----------------------------------------------------------------------------------------------------------- sets
 
-    /** {@code {x \in set : body}}. */
-    static CompiledExpression filtered(int slot, CompiledExpression set, CompiledExpression body) {
+    /** {@code {x \in set : body}} if it filters, otherwise {@code {body : x \in set}}. */
+    static CompiledExpression setOf(int slot, CompiledExpression set, CompiledExpression body, boolean filters) {
         return frame -> {
             ValueVec found = new ValueVec();
-            ValueEnumeration elements = elements(set.value(frame));
+            ValueEnumeration elements = LogValue.elements(set.value(frame));
             for (Value element = elements.nextElement(); element != null; element = elements.nextElement()) {
                 frame.slots[slot] = element;
-                if (body.holds(frame)) {
-                    found.addElement(element);
+                if (!filters || body.holds(frame)) {
+                    found.addElement(filters ? element : body.value(frame));
                 }
-            }
-            return new SetEnumValue(found, false);
-        };
-    }
-
-    /** {@code {body : x \in set}}. */
-    static CompiledExpression mapped(int slot, CompiledExpression set, CompiledExpression body) {
-        return frame -> {
-            ValueVec found = new ValueVec();
-            ValueEnumeration elements = elements(set.value(frame));
-            for (Value element = elements.nextElement(); element != null; element = elements.nextElement()) {
-                frame.slots[slot] = element;
-                found.addElement(body.value(frame));
             }
             return new SetEnumValue(found, false);
         };

@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -63,17 +62,11 @@ final class EventTrial {
     private record LocalStep(ServerState after, List<PackedMessage> sent) {}
 
     /**
-     * The steps found so far, by the server's state before them and the message handled. They depend on nothing else.
+     * Everything that the steps of a server depend on.
      *
-     * @param ofAnyRaft the same for AnyRaft.tla
+     * @param raft whether they are steps of Raft.tla or of AnyRaft.tla
      */
-    private record LocalSteps(
-            Map<ServerState, Map<Optional<PackedMessage>, List<LocalStep>>> ofRaft,
-            Map<ServerState, Map<Optional<PackedMessage>, List<LocalStep>>> ofAnyRaft) {
-        LocalSteps() {
-            this(new HashMap<>(), new HashMap<>());
-        }
-    }
+    private record LocalInput(ServerState before, @Nullable PackedMessage handled, boolean raft) {}
 
     private final Inputs inputs;
     private final List<SpecState> frontier;
@@ -86,7 +79,7 @@ final class EventTrial {
     private EventValues reported;
 
     /** The steps found so far, if there are several states to try. */
-    private @Nullable LocalSteps cachedSteps;
+    private final Map<LocalInput, List<LocalStep>> cachedSteps = new HashMap<>();
 
     /** Whether Raft.tla has a step from any of the states. */
     private boolean isStepOfRaft;
@@ -246,18 +239,14 @@ final class EventTrial {
             }
             return !each.isEmpty();
         }
-        LocalSteps known = cachedSteps;
-        if (known == null || triedSteps % MAX_CACHED_STEPS == MAX_CACHED_STEPS - 1) {
-            known = new LocalSteps();
-            cachedSteps = known;
+        if (cachedSteps.size() >= MAX_CACHED_STEPS) {
+            cachedSteps.clear();
         }
-        List<LocalStep> each = (raft ? known.ofRaft : known.ofAnyRaft)
-                .computeIfAbsent(ServerState.of(from.vars(), values.node), state -> new HashMap<>())
-                .computeIfAbsent(
-                        Optional.ofNullable(handled),
-                        message -> explained(from, handled, raft).stream()
-                                .map(step -> new LocalStep(ServerState.of(step.after(), values.node), step.sent()))
-                                .toList());
+        List<LocalStep> each = cachedSteps.computeIfAbsent(
+                new LocalInput(ServerState.of(from.vars(), values.node), handled, raft),
+                input -> explained(from, handled, raft).stream()
+                        .map(step -> new LocalStep(ServerState.of(step.after(), values.node), step.sent()))
+                        .toList());
         for (LocalStep step : each) {
             add(from, step.after.in(from.vars()), step.sent);
         }

@@ -2,6 +2,7 @@ package dev.checkedraft.replay;
 
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.tlc.Branch;
+import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
@@ -10,23 +11,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import tlc2.tool.impl.ReplayTool;
 
 /** Counts the evidence for the verdict on one trace. */
+@SuppressWarnings("EnumOrdinal") // an index into an array that is never saved
 final class EvidenceCount {
-    /** The names of the fields that an event can report. */
-    private static final String[] FIELD_NAMES = Stream.concat(
-                    Stream.of("msg", "sent"), TraceEvent.STATE_FIELDS.stream())
-            .map(String::intern)
-            .toArray(String[]::new);
+    private static final List<TraceAction> ACTIONS = List.of(TraceAction.values());
+    private static final int FIELDS = TraceEvent.STATE_FIELDS.size();
+    private static final int LOG = TraceEvent.STATE_FIELDS.indexOf("log");
 
     private final List<Branch> branches;
     private final Set<String> observes;
-    private final Map<TraceAction, long[]> byAction = new EnumMap<>(TraceAction.class);
+    private final long[] byAction = new long[ACTIONS.size()];
 
-    /** The number of events that reported each field, indexed as {@link #FIELD_NAMES}. */
-    private final long[] reported = new long[FIELD_NAMES.length];
+    /** The number of events that reported each state field, then {@code msg} and {@code sent}. */
+    private final long[] reported = new long[FIELDS + 2];
 
     private final Map<String, Choice> choices = new LinkedHashMap<>();
     private final ReplayTool.Visits visits;
@@ -47,7 +46,7 @@ final class EvidenceCount {
 
     EvidenceCount copy() {
         EvidenceCount copy = new EvidenceCount(branches, observes);
-        byAction.forEach((action, count) -> copy.byAction.put(action, count.clone()));
+        System.arraycopy(byAction, 0, copy.byAction, 0, byAction.length);
         System.arraycopy(reported, 0, copy.reported, 0, reported.length);
         copy.choices.putAll(choices);
         System.arraycopy(taken, 0, copy.taken, 0, taken.length);
@@ -71,21 +70,23 @@ final class EvidenceCount {
     }
 
     /** Counts an event that was explained, with the branches visited for it. */
-    void count(TraceEvent event) {
+    void count(EventValues values) {
         events++;
-        byAction.computeIfAbsent(event.action(), action -> new long[1])[0]++;
-        compared(event);
+        byAction[values.event.action().ordinal()]++;
+        compared(values);
         visits.countIn(taken);
     }
 
     /** Counts an event that was compared with the spec, explained or not. */
-    void compared(TraceEvent event) {
+    void compared(EventValues values) {
         compared++;
-        if (!event.state().isEmpty()) {
-            event.state().keySet().forEach(this::count);
+        for (int k = 0; k < FIELDS; k++) {
+            // A log of which only the size is reported has no value.
+            reported[k] +=
+                    values.state[k] != null || (k == LOG && values.event.state().containsKey("log")) ? 1 : 0;
         }
-        reported[0] += event.msg() == null ? 0 : 1;
-        reported[1] += event.sent() == null ? 0 : 1;
+        reported[FIELDS] += values.event.msg() == null ? 0 : 1;
+        reported[FIELDS + 1] += values.event.sent() == null ? 0 : 1;
     }
 
     /** Records that AnyRaft.tla but not Raft.tla explains the last event. */
@@ -98,34 +99,20 @@ final class EvidenceCount {
         safe += isChecked ? 1 : 0;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a parser has each name once; others are compared
-    private void count(String field) {
-        for (int k = 0; k < FIELD_NAMES.length; k++) {
-            if (FIELD_NAMES[k] == field || FIELD_NAMES[k].equals(field)) {
-                reported[k]++;
-                return;
-            }
-        }
-    }
-
     Evidence soFar() {
         Map<TraceAction, Long> actions = new EnumMap<>(TraceAction.class);
-        byAction.forEach((action, count) -> actions.put(action, count[0]));
+        ACTIONS.forEach(action -> actions.put(action, byAction[action.ordinal()]));
         Map<String, Long> checked = new LinkedHashMap<>();
-        for (String field : TraceEvent.STATE_FIELDS) {
-            checked.put(field, observes.contains(field) ? compared : reported(field));
+        for (int k = 0; k < FIELDS; k++) {
+            String field = TraceEvent.STATE_FIELDS.get(k);
+            checked.put(field, observes.contains(field) ? compared : reported[k]);
         }
-        for (String what : List.of("msg", "sent")) {
-            checked.put(what, reported(what));
-        }
+        checked.put("msg", reported[FIELDS]);
+        checked.put("sent", reported[FIELDS + 1]);
         Map<Branch, Long> counts = new LinkedHashMap<>();
         for (int k = 0; k < taken.length; k++) {
             counts.put(branches.get(k), taken[k]);
         }
         return new Evidence(events, safe, actions, checked, counts, choices);
-    }
-
-    private long reported(String what) {
-        return reported[List.of(FIELD_NAMES).indexOf(what)];
     }
 }

@@ -204,7 +204,7 @@ public final class Replay {
         ambiguity.beforeEvent(values);
         evidence.clearVisits();
         if (values.event.action().isRead()) {
-            evidence.count(values.event);
+            evidence.count(values);
             evidence.safe(safety.checkRead(values, frontier));
             isUnsafe(values, where);
             return true;
@@ -259,7 +259,7 @@ public final class Replay {
     private void advance(EventValues values, TraceLocation where, EventTrial trial) {
         List<SpecState> before = frontier;
         frontier = trial.found().frontier(messages);
-        evidence.count(values.event);
+        evidence.count(values);
         for (int k = 0; k < assumptions.size(); k++) {
             assumptions.get(k).record(values, before, frontier);
         }
@@ -310,7 +310,7 @@ public final class Replay {
     public Verdict.Diverged divergence(EventValues values, TraceLocation where) {
         EvidenceCount counts = evidence.copy();
         if (values == lastCompared) {
-            counts.compared(values.event);
+            counts.compared(values);
         }
         TraceEvent event =
                 inputs.lateFields().withoutStale(values, frontier.get(0).vars()).event;

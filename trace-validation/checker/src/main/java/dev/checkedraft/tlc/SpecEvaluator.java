@@ -76,11 +76,7 @@ public final class SpecEvaluator {
 
     /** Returns an evaluator for a cluster with majority quorums. */
     public static SpecEvaluator of(List<String> servers) {
-        return of(servers, Quorums.majorities(servers.size()));
-    }
-
-    public static SpecEvaluator of(List<String> servers, Quorums quorums) {
-        return of(servers, fixed(servers, quorums), true);
+        return of(servers, fixed(servers, Quorums.majorities(servers.size())), true);
     }
 
     /** Returns an evaluator for the cluster of a trace. */
@@ -89,7 +85,7 @@ public final class SpecEvaluator {
         Quorums quorums = header.quorums();
         return membership != null
                 ? of(header.servers(), membership, false)
-                : quorums == null ? of(header.servers()) : of(header.servers(), quorums);
+                : quorums == null ? of(header.servers()) : of(header.servers(), fixed(header.servers(), quorums), true);
     }
 
     /** The membership of a cluster in which all servers vote, with these quorums. */
@@ -102,7 +98,7 @@ public final class SpecEvaluator {
         synchronized (CACHE) {
             SpecEvaluator evaluator = CACHE.get(key);
             if (evaluator == null) {
-                evaluator = make(servers, membership, isFixed, raft(), SpecEvaluator::text);
+                evaluator = new SpecEvaluator(servers, membership, isFixed, raft(), SpecEvaluator::text);
                 CACHE.put(key, evaluator);
                 if (CACHE.size() > CACHE_SIZE) {
                     CACHE.remove(CACHE.keySet().iterator().next());
@@ -114,33 +110,22 @@ public final class SpecEvaluator {
 
     /** Returns an evaluator for a modified text of Raft.tla, whose branches have no text. */
     public static SpecEvaluator of(List<String> servers, String raft) {
-        return make(servers, fixed(servers, Quorums.majorities(servers.size())), true, raft, at -> "");
+        return new SpecEvaluator(servers, fixed(servers, Quorums.majorities(servers.size())), true, raft, at -> "");
     }
 
-    private static SpecEvaluator make(
+    private SpecEvaluator(
             List<String> servers,
             Membership membership,
             boolean isFixed,
             String raft,
             Function<Location, String> texts) {
-        Supplier<ParsedSpec> parser = () -> new ParsedSpec(
-                load(
-                        servers,
-                        membership,
-                        raft,
-                        isFixed,
-                        (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver)),
-                isFixed,
-                texts);
-        return new SpecEvaluator(new TlcValues(servers), membership, isFixed, raft, parser);
-    }
-
-    private SpecEvaluator(
-            TlcValues cluster, Membership membership, boolean isFixed, String raft, Supplier<ParsedSpec> parser) {
+        TlcValues cluster = new TlcValues(servers);
         this.cluster = cluster;
         this.membership = membership;
         this.isFixed = isFixed;
-        this.parser = parser;
+        BiFunction<String, FilenameToStream, ReplayTool> tool =
+                (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver);
+        parser = () -> new ParsedSpec(load(servers, membership, raft, isFixed, tool), isFixed, texts);
         CompiledSpec prepared = locked(() -> CompiledSpec.load(cluster, membership, isFixed, raft));
         if (prepared == null) {
             ParsedSpec now = locked(parser);

@@ -3,13 +3,12 @@ package dev.checkedraft.tlc;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.eval.Functions;
 import dev.checkedraft.trace.KnownFields;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateField;
-import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,14 +52,10 @@ public final class TlcValues {
     /** The number of fields of an AppendEntries, including its type. */
     private static final int WHOLE = PackedMessage.Kind.APPEND_ENTRIES.names.length;
 
-    private static final Map<TraceAction, Value> LABELS = new EnumMap<>(TraceAction.class);
     private static final Map<String, UniqueString> FIELDS = new HashMap<>();
     private static final Map<String, Value> WORDS = new HashMap<>();
 
     static {
-        for (TraceAction action : TraceAction.values()) {
-            LABELS.put(action, new StringValue(action.label()));
-        }
         for (PackedMessage.Kind kind : PackedMessage.Kind.ALL) {
             for (UniqueString name : kind.names) {
                 FIELDS.put(name.toString(), name);
@@ -131,7 +126,7 @@ public final class TlcValues {
         Map<String, Object> sent = event.sent();
         String value = event.value();
         Value[] values = {
-            label(event.action()),
+            new StringValue(event.action().label()),
             name(event.node()),
             observes,
             msg == null || !withMsg ? RecordValue.EmptyRcd : record(msg),
@@ -149,14 +144,6 @@ public final class TlcValues {
         return new RecordValue(EVENT_NAMES, values, false);
     }
 
-    private static Value label(TraceAction action) {
-        Value label = LABELS.get(action);
-        if (label == null) {
-            throw new AssertionError(action);
-        }
-        return label;
-    }
-
     public Value observes(Set<String> fields) {
         return new SetEnumValue(fields.stream().map(StringValue::new).toArray(Value[]::new), false);
     }
@@ -164,6 +151,7 @@ public final class TlcValues {
     /**
      * The values of state fields, indexed as in {@link TraceEvent#STATE_FIELDS}; for a log, the entries that changed.
      */
+    @SuppressWarnings("EnumOrdinal") // STATE_FIELDS has the order of StateField
     @Nullable
     Value[] state(Map<String, Object> fields) {
         @Nullable Value[] values = new @Nullable Value[TraceEvent.STATE_FIELDS.size()];
@@ -178,7 +166,7 @@ public final class TlcValues {
                 throw new IllegalArgumentException("unknown state field: " + field.getKey());
             }
             require(field.getKey(), known.type().valueClass(), field.getValue());
-            values[StateField.NAMES.indexOf(known.label())] = field.getValue() instanceof LogChange change
+            values[known.ordinal()] = field.getValue() instanceof LogChange change
                     ? Entries.of(change.entries())
                     : value(field.getKey(), field.getValue());
         }
@@ -194,20 +182,15 @@ public final class TlcValues {
 
     private Value record(Map<String, Object> fields) {
         // RaftTrace.tla does not compare logs of which only the size is known, nor configurations.
-        int sizes = (int) fields.values().stream()
-                .filter(field -> field instanceof LogSize || field instanceof Voters)
-                .count();
-        UniqueString[] names = new UniqueString[fields.size() - sizes];
-        Value[] values = new Value[names.length];
-        int k = 0;
-        for (Map.Entry<String, Object> field : fields.entrySet()) {
-            if (field.getValue() instanceof LogSize || field.getValue() instanceof Voters) {
-                continue;
+        List<UniqueString> names = new ArrayList<>();
+        List<Value> values = new ArrayList<>();
+        fields.forEach((field, value) -> {
+            if (!(value instanceof LogSize || value instanceof Voters)) {
+                names.add(fieldName(field));
+                values.add(value(field, value));
             }
-            names[k] = fieldName(field.getKey());
-            values[k++] = value(field.getKey(), field.getValue());
-        }
-        return new RecordValue(names, values, false);
+        });
+        return new RecordValue(names.toArray(UniqueString[]::new), values.toArray(Value[]::new), false);
     }
 
     private static UniqueString fieldName(String field) {
@@ -354,7 +337,7 @@ public final class TlcValues {
     }
 
     public PackedMessage packet(RecordValue message) {
-        PackedMessage.Kind kind = PackedMessage.Kind.of(field(message, TYPE));
+        PackedMessage.Kind kind = PackedMessage.Kind.of(Functions.field(message, TYPE));
         int[] numbers = new int[PackedMessage.ENTRIES];
         Value entries = null;
         UniqueString[] fields = kind.names;
@@ -364,7 +347,7 @@ public final class TlcValues {
             if (slot == PackedMessage.TYPE) {
                 continue;
             }
-            Value value = message.names[k] == fields[k] ? message.values[k] : field(message, fields[k]);
+            Value value = message.names[k] == fields[k] ? message.values[k] : Functions.field(message, fields[k]);
             if (slot == PackedMessage.ENTRIES) {
                 entries = Entries.packed(value);
             } else if (value instanceof IntValue number) {
@@ -394,15 +377,6 @@ public final class TlcValues {
             }
         }
         throw new IllegalArgumentException("the trace's header has no server " + name);
-    }
-
-    private static Value field(RecordValue record, UniqueString name) {
-        for (int k = 0; k < record.names.length; k++) {
-            if (record.names[k] == name) {
-                return record.values[k];
-            }
-        }
-        throw new IllegalArgumentException("no field " + name + " in " + record);
     }
 
     boolean is(RecordValue message, PackedMessage packet) {
