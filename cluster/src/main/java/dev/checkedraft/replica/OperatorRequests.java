@@ -131,7 +131,7 @@ final class OperatorRequests {
     }
 
     /**
-     * Whether leadership is being leaderRequest. Then the leader accepts no proposals, since its successor would need
+     * Whether leadership is being transferred. Then the leader accepts no proposals, since its successor would need
      * their entries first.
      */
     boolean isTransferring() {

@@ -118,7 +118,8 @@ public final class Replica implements AutoCloseable {
         reads = parts.reads();
         limits = parts.limits();
         nodeWithOptions = NodeWithOptions.of(core);
-        snapshots = new Snapshots(core, machine, trace, limits.kept(), limits.keptBytes(), limits.partRows());
+        snapshots =
+                new Snapshots(core, machine, trace, limits.kept(), limits.keptBytes(), limits.partRows(), notices::add);
         operator = new OperatorRequests(nodeWithOptions);
         leases = new Leases(core);
         this.transport = transport;
@@ -346,9 +347,9 @@ public final class Replica implements AutoCloseable {
     /** Continues with a new core: a leader without a quorum restarts as a follower, in the same process. */
     private void replaceCore(RaftNode newCore) {
         core = newCore;
-        notices.addAll(snapshots.takeNotices());
         nodeWithOptions = NodeWithOptions.of(core);
-        snapshots = new Snapshots(core, machine, trace, limits.kept(), limits.keptBytes(), limits.partRows());
+        snapshots =
+                new Snapshots(core, machine, trace, limits.kept(), limits.keptBytes(), limits.partRows(), notices::add);
         operator.close();
         operator = new OperatorRequests(nodeWithOptions);
         leases.replaceCore(core);
@@ -539,7 +540,6 @@ public final class Replica implements AutoCloseable {
 
     /** Returns what an operator should know, one line for each event since the last call. */
     public List<String> takeNotices() {
-        notices.addAll(snapshots.takeNotices());
         List<String> taken = List.copyOf(notices);
         notices.clear();
         return taken;

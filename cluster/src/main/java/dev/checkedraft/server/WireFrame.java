@@ -17,6 +17,7 @@ import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.replica.AppendSize;
 import dev.checkedraft.replica.Input;
 import dev.checkedraft.snapshot.SnapshotMessage;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -134,8 +135,9 @@ record WireFrame(String cluster, boolean traced, Input.PeerMessage message) {
             throw new IllegalArgumentException("msg: expected a JSON object");
         }
         String type = RequestJson.string(json, "type");
-        if (SnapshotMessage.isType(type)) {
-            return new Input.SnapshotTransfer(SnapshotMessage.parse(json));
+        SnapshotMessage aboutSnapshot = SnapshotMessage.parse(json);
+        if (aboutSnapshot != null) {
+            return new Input.SnapshotTransfer(aboutSnapshot);
         }
         if (type.equals("TimeoutNow")) {
             JsonNode m = RequestJson.object(json, List.of("type", "term", "from", "to"));
@@ -149,12 +151,8 @@ record WireFrame(String cluster, boolean traced, Input.PeerMessage message) {
         return new Input.RaftMessage(message(json), round, lease);
     }
 
-    private static Message message(@Nullable JsonNode json) {
-        List<String> all = new ArrayList<>();
-        for (MessageKind kind : MessageKind.values()) {
-            all.addAll(kind.fields());
-        }
-        MessageKind kind = MessageKind.named(RequestJson.string(RequestJson.object(json, all), "type"));
+    private static Message message(JsonNode json) {
+        MessageKind kind = MessageKind.named(RequestJson.string(json, "type"));
         if (kind == null) {
             throw new IllegalArgumentException("type: expected a type of message");
         }
@@ -186,7 +184,7 @@ record WireFrame(String cluster, boolean traced, Input.PeerMessage message) {
                     : new Entry(term, RequestJson.string(fields, "value"));
             if (!read.isNoOp()) {
                 // Refuse a command that no node could apply, before it gets into the log.
-                Command.parse(read.value().getBytes(java.nio.charset.StandardCharsets.UTF_8));
+                Command.parse(read.value().getBytes(StandardCharsets.UTF_8));
             }
             entries.add(read);
         }

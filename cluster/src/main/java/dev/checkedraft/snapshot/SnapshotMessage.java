@@ -1,5 +1,8 @@
 package dev.checkedraft.snapshot;
 
+import static dev.checkedraft.kv.RequestJson.number;
+import static dev.checkedraft.kv.RequestJson.string;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.Snapshot;
@@ -8,24 +11,10 @@ import dev.checkedraft.kv.RequestJson;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The messages between leader and follower about snapshots. */
 public sealed interface SnapshotMessage {
-    /** The message type of {@link SnapshotPart}. */
-    String PART = "SnapshotPart";
-
-    /** The message type of {@link SnapshotTaken}. */
-    String TAKEN = "SnapshotTaken";
-
-    /** The message type of {@link StateDigest}. */
-    String DIGEST = "StateDigest";
-
-    /** The message type of {@link StateRequest}. */
-    String REQUEST = "StateRequest";
-
-    /** The message type of {@link NoState}. */
-    String NONE = "NoState";
-
     /** The maximum number of rows in a part. */
     int MAX_ROWS = 1024;
 
@@ -33,11 +22,10 @@ public sealed interface SnapshotMessage {
 
     String to();
 
-    /** The message type, one of the constants above. */
-    String type();
-
-    /** The fields of the message as a JSON object. */
-    Map<String, Object> fields();
+    /** The message type in frames: the name of its record. */
+    default String type() {
+        return getClass().getSimpleName();
+    }
 
     /** A row of the state machine. */
     record StateRow(String name, String value) {}
@@ -65,33 +53,6 @@ public sealed interface SnapshotMessage {
         public String to() {
             return snapshot.to();
         }
-
-        @Override
-        public String type() {
-            return PART;
-        }
-
-        @Override
-        public Map<String, Object> fields() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("type", PART);
-            fields.put("from", from());
-            fields.put("to", to());
-            fields.put("term", snapshot.term());
-            fields.put("index", snapshot.snapshot().index());
-            fields.put("lastTerm", snapshot.snapshot().term());
-            fields.put("voters", snapshot.snapshot().voters().sets());
-            fields.put("leaderCommit", snapshot.leaderCommit());
-            if (start != 0) {
-                fields.put("start", start);
-            }
-            fields.put("first", first);
-            fields.put(
-                    "rows",
-                    rows.stream().map(row -> List.of(row.name, row.value)).toList());
-            fields.put("isLast", isLast);
-            return fields;
-        }
     }
 
     /**
@@ -101,24 +62,7 @@ public sealed interface SnapshotMessage {
      * @param index the snapshot's index
      * @param next the number of rows that the follower has, where the next part starts
      */
-    record SnapshotTaken(String from, String to, long term, long index, int next) implements SnapshotMessage {
-        @Override
-        public String type() {
-            return TAKEN;
-        }
-
-        @Override
-        public Map<String, Object> fields() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("type", TAKEN);
-            fields.put("from", from);
-            fields.put("to", to);
-            fields.put("term", term);
-            fields.put("index", index);
-            fields.put("next", next);
-            return fields;
-        }
-    }
+    record SnapshotTaken(String from, String to, long term, long index, int next) implements SnapshotMessage {}
 
     /**
      * A digest of a follower's state machine.
@@ -126,133 +70,99 @@ public sealed interface SnapshotMessage {
      * @param term the leader's term
      * @param index the index of the last applied entry
      */
-    record StateDigest(String from, String to, long term, long index, long digest) implements SnapshotMessage {
-        @Override
-        public String type() {
-            return DIGEST;
-        }
-
-        @Override
-        public Map<String, Object> fields() {
-            Map<String, Object> fields = new LinkedHashMap<>();
-            fields.put("type", DIGEST);
-            fields.put("from", from);
-            fields.put("to", to);
-            fields.put("term", term);
-            fields.put("index", index);
-            fields.put("digest", Long.toHexString(digest));
-            return fields;
-        }
-    }
+    record StateDigest(String from, String to, long term, long index, long digest) implements SnapshotMessage {}
 
     /**
      * Asks for the cluster's state, because the sender's disk is empty.
      *
      * @param start a number that identifies this start of the sender, above 0
      */
-    record StateRequest(String from, String to, long start) implements SnapshotMessage {
-        @Override
-        public String type() {
-            return REQUEST;
-        }
-
-        @Override
-        public Map<String, Object> fields() {
-            return startFields(this, start);
-        }
-    }
+    record StateRequest(String from, String to, long start) implements SnapshotMessage {}
 
     /** Answers a {@link StateRequest}: the sender's disk is empty, too. */
-    record NoState(String from, String to, long start) implements SnapshotMessage {
-        @Override
-        public String type() {
-            return NONE;
-        }
+    record NoState(String from, String to, long start) implements SnapshotMessage {}
 
-        @Override
-        public Map<String, Object> fields() {
-            return startFields(this, start);
-        }
-    }
-
-    private static Map<String, Object> startFields(SnapshotMessage message, long start) {
+    /** The fields of the message as a JSON object. */
+    default Map<String, Object> fields() {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("type", message.type());
-        fields.put("from", message.from());
-        fields.put("to", message.to());
-        fields.put("start", start);
+        fields.put("type", type());
+        fields.put("from", from());
+        fields.put("to", to());
+        if (this instanceof SnapshotPart part) {
+            fields.put("term", part.snapshot.term());
+            fields.put("index", part.snapshot.snapshot().index());
+            fields.put("lastTerm", part.snapshot.snapshot().term());
+            fields.put("voters", part.snapshot.snapshot().voters().sets());
+            fields.put("leaderCommit", part.snapshot.leaderCommit());
+            if (part.start != 0) {
+                fields.put("start", part.start);
+            }
+            fields.put("first", part.first);
+            fields.put(
+                    "rows",
+                    part.rows.stream().map(row -> List.of(row.name, row.value)).toList());
+            fields.put("isLast", part.isLast);
+        } else if (this instanceof SnapshotTaken taken) {
+            fields.put("term", taken.term);
+            fields.put("index", taken.index);
+            fields.put("next", taken.next);
+        } else if (this instanceof StateDigest digest) {
+            fields.put("term", digest.term);
+            fields.put("index", digest.index);
+            fields.put("digest", Long.toHexString(digest.digest));
+        } else if (this instanceof StateRequest request) {
+            fields.put("start", request.start);
+        } else {
+            fields.put("start", ((NoState) this).start);
+        }
         return fields;
     }
 
-    /** Whether this is the type of a snapshot message. */
-    static boolean isType(String type) {
-        return List.of(PART, TAKEN, DIGEST, REQUEST, NONE).contains(type);
-    }
-
     /**
-     * Parses a message.
+     * Parses a message. Returns null if its type is not that of a snapshot message.
      *
      * @throws IllegalArgumentException if it is invalid
      */
-    static SnapshotMessage parse(JsonNode json) {
-        String type = RequestJson.string(json, "type");
-        if (type.equals(REQUEST) || type.equals(NONE)) {
-            JsonNode message = RequestJson.object(json, List.of("type", "from", "to", "start"));
-            String from = RequestJson.string(message, "from");
-            String to = RequestJson.string(message, "to");
-            long start = RequestJson.number(message, "start");
-            return type.equals(REQUEST) ? new StateRequest(from, to, start) : new NoState(from, to, start);
+    static @Nullable SnapshotMessage parse(JsonNode json) {
+        String from = string(json, "from");
+        String to = string(json, "to");
+        SnapshotMessage message = switch (string(json, "type")) {
+            case "SnapshotPart" -> part(json, from, to);
+            case "SnapshotTaken" ->
+                new SnapshotTaken(from, to, number(json, "term"), number(json, "index"), count(json, "next"));
+            case "StateDigest" ->
+                new StateDigest(
+                        from,
+                        to,
+                        number(json, "term"),
+                        number(json, "index"),
+                        Long.parseUnsignedLong(string(json, "digest"), 16));
+            case "StateRequest" -> new StateRequest(from, to, number(json, "start"));
+            case "NoState" -> new NoState(from, to, number(json, "start"));
+            default -> null;
+        };
+        if (message != null) {
+            // Refuses any other field.
+            RequestJson.object(json, List.copyOf(message.fields().keySet()));
         }
-        if (type.equals(TAKEN)) {
-            JsonNode taken = RequestJson.object(json, List.of("type", "from", "to", "term", "index", "next"));
-            return new SnapshotTaken(
-                    RequestJson.string(taken, "from"),
-                    RequestJson.string(taken, "to"),
-                    RequestJson.number(taken, "term"),
-                    RequestJson.number(taken, "index"),
-                    Math.toIntExact(Math.min(RequestJson.number(taken, "next"), Integer.MAX_VALUE)));
-        }
-        if (type.equals(DIGEST)) {
-            JsonNode digest = RequestJson.object(json, List.of("type", "from", "to", "term", "index", "digest"));
-            return new StateDigest(
-                    RequestJson.string(digest, "from"),
-                    RequestJson.string(digest, "to"),
-                    RequestJson.number(digest, "term"),
-                    RequestJson.number(digest, "index"),
-                    Long.parseUnsignedLong(RequestJson.string(digest, "digest"), 16));
-        }
-        JsonNode part = RequestJson.object(
-                json,
-                List.of(
-                        "type",
-                        "from",
-                        "to",
-                        "term",
-                        "index",
-                        "lastTerm",
-                        "voters",
-                        "leaderCommit",
-                        "start",
-                        "first",
-                        "rows",
-                        "isLast"));
-        Snapshot snapshot = new Snapshot(
-                RequestJson.number(part, "index"),
-                RequestJson.number(part, "lastTerm"),
-                new Voters(RequestJson.texts(part, "voters", 2)));
+        return message;
+    }
+
+    private static SnapshotPart part(JsonNode json, String from, String to) {
+        Voters voters = new Voters(RequestJson.texts(json, "voters", 2));
+        Snapshot snapshot = new Snapshot(number(json, "index"), number(json, "lastTerm"), voters);
         return new SnapshotPart(
-                new InstallSnapshot(
-                        RequestJson.number(part, "term"),
-                        RequestJson.string(part, "from"),
-                        RequestJson.string(part, "to"),
-                        snapshot,
-                        RequestJson.number(part, "leaderCommit")),
-                RequestJson.numberOrZero(part, "start"),
-                Math.toIntExact(Math.min(RequestJson.number(part, "first"), Integer.MAX_VALUE)),
-                RequestJson.texts(part, "rows", MAX_ROWS).stream()
+                new InstallSnapshot(number(json, "term"), from, to, snapshot, number(json, "leaderCommit")),
+                RequestJson.numberOrZero(json, "start"),
+                count(json, "first"),
+                RequestJson.texts(json, "rows", MAX_ROWS).stream()
                         .map(SnapshotMessage::row)
                         .toList(),
-                RequestJson.flag(part, "isLast"));
+                RequestJson.flag(json, "isLast"));
+    }
+
+    private static int count(JsonNode json, String field) {
+        return (int) Math.min(number(json, field), Integer.MAX_VALUE);
     }
 
     private static StateRow row(List<String> texts) {

@@ -12,10 +12,10 @@ import dev.checkedraft.disk.Store.Checkpoint;
 import dev.checkedraft.kv.KvStore;
 import dev.checkedraft.snapshot.SnapshotMessage.SnapshotPart;
 import dev.checkedraft.snapshot.SnapshotMessage.StateRequest;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -41,21 +41,28 @@ public final class Snapshots {
     private final DigestCheck digests;
     private final StateRequests requests;
 
-    /** What an operator should know, since the last call of {@link #takeNotices}. */
-    private final List<String> notices = new ArrayList<>();
+    private final Consumer<String> notices;
 
     /**
      * @param kept how many applied entries are always kept for slow followers
      * @param keptBytes how much memory further entries may take while a reachable follower needs them
      * @param partRows how many rows of the state machine are sent together
+     * @param notices receives a line for each event that an operator should know
      */
     public Snapshots(
-            RaftNode core, KvStore machine, @Nullable NodeTrace trace, int kept, long keptBytes, int partRows) {
+            RaftNode core,
+            KvStore machine,
+            @Nullable NodeTrace trace,
+            int kept,
+            long keptBytes,
+            int partRows,
+            Consumer<String> notices) {
         this.core = core;
         this.machine = machine;
         this.trace = trace;
         this.kept = kept;
         this.keptBytes = keptBytes;
+        this.notices = notices;
         outgoing = new OutgoingSnapshots(partRows);
         digests = new DigestCheck(core, machine);
         requests = new StateRequests(core);
@@ -136,7 +143,7 @@ public final class Snapshots {
      */
     public void accept(StateRequest request, long index, long tick) {
         requests.accept(request, index, tick);
-        notices.add("sends its state to " + request.from() + ", whose disk is empty");
+        notices.accept("sends its state to " + request.from() + ", whose disk is empty");
     }
 
     /**
@@ -189,8 +196,9 @@ public final class Snapshots {
     public @Nullable SnapshotMessage answer(SnapshotMessage message, long tick) {
         if (message instanceof SnapshotMessage.StateDigest digest) {
             if (digests.isDifferent(digest)) {
-                notices.add(digest.from() + " has other keys or sessions than this leader: a disk or an earlier version"
-                        + " has changed them; what a majority of the voters has will replace the others");
+                notices.accept(
+                        digest.from() + " has other keys or sessions than this leader: a disk or an earlier version"
+                                + " has changed them; what a majority of the voters has will replace the others");
             }
             return null;
         }
@@ -210,7 +218,7 @@ public final class Snapshots {
             return null;
         }
         digests.forget(peer);
-        notices.add("sends its keys and sessions to " + peer + ", which has others than a majority of the voters");
+        notices.accept("sends its keys and sessions to " + peer + ", which has others than a majority of the voters");
         return begin(state, 0, true, tick);
     }
 
@@ -230,13 +238,6 @@ public final class Snapshots {
      */
     public @Nullable String betterLeader() {
         return digests.betterLeader();
-    }
-
-    /** Returns what an operator should know, one line for each event since the last call. */
-    public List<String> takeNotices() {
-        List<String> taken = List.copyOf(notices);
-        notices.clear();
-        return taken;
     }
 
     /** Installs the snapshot that a message has completed. Returns null if the message has completed none. */
@@ -260,7 +261,7 @@ public final class Snapshots {
                 int replaced = machine.replace(index, rows, entries(index, machine.applied()));
                 digests.reset();
                 if (replaced > 0) {
-                    notices.add("replaced " + replaced + " keys and sessions that differed from those of "
+                    notices.accept("replaced " + replaced + " keys and sessions that differed from those of "
                             + install.from() + " and a majority of the voters");
                     return new Installed(ready, checkpoint());
                 }

@@ -26,6 +26,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TransferTest {
     private static final Voters VOTERS = new Voters(List.of(List.of("a", "b"), List.of("a", "c")));
@@ -106,11 +108,12 @@ class TransferTest {
                     k, node.propose(Command.openSession().encoded()).committed().get(0));
         }
         RaftNode again = RaftNode.restart(config, node.durableState());
-        assertNull(new Snapshots(again, machine, null, 5, 0, SnapshotMessage.MAX_ROWS).compact(peer -> true));
+        assertNull(new Snapshots(again, machine, null, 5, 0, SnapshotMessage.MAX_ROWS, notice -> {})
+                .compact(peer -> true));
         again.startElection();
         assertEquals(
                 15,
-                new Snapshots(again, machine, null, 5, 0, SnapshotMessage.MAX_ROWS)
+                new Snapshots(again, machine, null, 5, 0, SnapshotMessage.MAX_ROWS, notice -> {})
                         .compact(peer -> true)
                         .snapshot()
                         .index());
@@ -133,7 +136,7 @@ class TransferTest {
     void keepsEntriesAfterSnapshotInTransfer() {
         KvStore machine = new KvStore();
         RaftNode leader = leader(machine);
-        Snapshots snapshots = new Snapshots(leader, machine, null, 5, 100_000, SnapshotMessage.MAX_ROWS);
+        Snapshots snapshots = new Snapshots(leader, machine, null, 5, 100_000, SnapshotMessage.MAX_ROWS, notice -> {});
         snapshots.compact(peer -> !peer.equals("b"));
         SnapshotPart first = (SnapshotPart) snapshots.offer("b", 0);
         assertEquals(20, first.snapshot().snapshot().index());
@@ -159,7 +162,7 @@ class TransferTest {
     void sendsNextSnapshotIfTooManyEntriesFollow() {
         KvStore machine = new KvStore();
         RaftNode leader = leader(machine);
-        Snapshots snapshots = new Snapshots(leader, machine, null, 5, 1000, SnapshotMessage.MAX_ROWS);
+        Snapshots snapshots = new Snapshots(leader, machine, null, 5, 1000, SnapshotMessage.MAX_ROWS, notice -> {});
         snapshots.compact(peer -> true);
         SnapshotPart first = (SnapshotPart) snapshots.offer("b", 0);
         assertEquals(20, first.snapshot().snapshot().index());
@@ -212,6 +215,28 @@ class TransferTest {
         for (long digest : new long[] {0, 7, -1, Long.MIN_VALUE}) {
             serialized(new SnapshotMessage.StateDigest("b", "a", 3, 8, digest));
         }
+    }
+
+    /** Nodes of other versions send and expect these texts. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'SnapshotPart','from':'a','to':'b','term':4,'index':2,'lastTerm':3,'voters':[['a']],'leaderCommit':5,"
+                        + "'start':6,'first':7,'rows':[['k','v']],'isLast':false",
+                "'SnapshotTaken','from':'a','to':'b','term':1,'index':2,'next':3",
+                "'StateDigest','from':'a','to':'b','term':1,'index':2,'digest':'ff00000000000003'",
+                "'StateRequest','from':'a','to':'b','start':1",
+                "'NoState','from':'a','to':'b','start':1"
+            })
+    void keepsFormatOfMessages(String fields) throws IOException {
+        String json = ("{'type':" + fields + "}").replace('\'', '"');
+        JsonMapper mapper = new JsonMapper();
+        assertEquals(
+                json,
+                mapper.writeValueAsString(
+                        SnapshotMessage.parse(mapper.readTree(json)).fields()));
+        JsonNode more = mapper.readTree(json.replace("}", ",\"more\":1}"));
+        assertThrows(IllegalArgumentException.class, () -> SnapshotMessage.parse(more));
     }
 
     @Test
