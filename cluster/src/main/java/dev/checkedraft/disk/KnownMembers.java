@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -48,11 +47,8 @@ public final class KnownMembers {
      */
     static @Nullable String check(Connection db, NodeIdentity owner, Path file) throws SQLException, StoreException {
         String members = String.join(",", owner.members());
-        try (Statement statement = db.createStatement()) {
-            if (SqliteStore.text(db, "SELECT count(*) FROM pragma_table_info('owner') WHERE name = 'members'")
-                    .equals("0")) {
-                statement.execute("ALTER TABLE owner ADD COLUMN members TEXT");
-            }
+        if (!SqliteStore.hasColumn(db, "owner", "members")) {
+            SqliteStore.execute(db, "ALTER TABLE owner ADD COLUMN members TEXT");
         }
         String saved = SqliteStore.text(db, "SELECT members FROM owner WHERE members IS NOT NULL");
         String known = saved;
@@ -112,8 +108,7 @@ public final class KnownMembers {
         // creation.
         try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + file.toUri() + "?immutable=1")) {
             return SqliteStore.text(db, "SELECT cluster FROM owner").equals(cluster)
-                            && SqliteStore.text(db, "SELECT 1 FROM pragma_table_info('owner') WHERE name = 'members'")
-                                    .isEmpty()
+                            && !SqliteStore.hasColumn(db, "owner", "members")
                     ? List.of(SqliteStore.text(db, "SELECT node FROM owner"))
                     : List.of();
         } catch (SQLException e) {

@@ -3,7 +3,6 @@ package dev.checkedraft.disk;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -12,7 +11,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The log in a node's database. Each entry's checksum includes the previous one, so a missing entry is detected. */
@@ -99,9 +97,7 @@ final class LogTable {
         int removed = checkpoint.isInstalled() ? checksums.size() : position(index + 1);
         long checksum = checkpoint.isInstalled() ? 0 : removed == 0 ? baseChecksum() : checksums.get(removed - 1);
         checksums.subList(0, removed).clear();
-        try (Statement statement = db.createStatement()) {
-            statement.execute("DELETE FROM log" + (checkpoint.isInstalled() ? "" : " WHERE idx <= " + index));
-        }
+        SqliteStore.execute(db, "DELETE FROM log" + (checkpoint.isInstalled() ? "" : " WHERE idx <= " + index));
         base = StateMachineTable.save(db, checkpoint, checksum);
     }
 
@@ -131,8 +127,6 @@ final class LogTable {
     }
 
     static long checksum(long previous, long index, long term, String value) {
-        CRC32C crc = new CRC32C();
-        crc.update((previous + " " + index + " " + term + " " + value).getBytes(StandardCharsets.UTF_8));
-        return crc.getValue();
+        return DiskFiles.checksum(previous + " " + index + " " + term + " " + value);
     }
 }

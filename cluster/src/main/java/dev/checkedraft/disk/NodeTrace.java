@@ -18,7 +18,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.zip.CRC32C;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -30,9 +29,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class NodeTrace implements AutoCloseable {
     /** File with the lines of the last saved turn, perhaps followed by older bytes. */
     private static final String PENDING_FILE = "trace-waiting";
-
-    /** How many bytes of a file are read at once. */
-    private static final int CHUNK = 1 << 16;
 
     /**
      * After so many bytes without a save, the end of the trace is saved. While a cluster is idle, only its trace grows,
@@ -87,15 +83,9 @@ public final class NodeTrace implements AutoCloseable {
     /**
      * Opens a node's trace, or creates it; null if the trace has ended.
      *
-     * @param partBytes the size after which the next file begins
+     * @param votersChange whether the cluster allows membership changes
      * @throws StoreException if the trace does not belong to the store's state
      */
-    public static @Nullable NodeTrace open(Path directory, Config config, Store store, long partBytes)
-            throws StoreException {
-        return open(directory, config, false, store, new TraceOptions(partBytes));
-    }
-
-    /** Opens the trace of a node whose cluster may allow membership changes. */
     public static @Nullable NodeTrace open(
             Path directory, Config config, boolean votersChange, Store store, TraceOptions options)
             throws StoreException {
@@ -189,28 +179,22 @@ public final class NodeTrace implements AutoCloseable {
         if (file.size() >= saved.end()) {
             return endOfLastLine(path, saved.end());
         }
-        ByteBuffer lines = read(path.resolveSibling(PENDING_FILE), 0, saved.length());
-        if (file.size() < saved.position() || checksum(lines) != saved.checksum()) {
+        ByteBuffer lines = DiskFiles.read(path.resolveSibling(PENDING_FILE), 0, saved.length());
+        if (file.size() < saved.position() || DiskFiles.checksum(lines) != saved.checksum()) {
             throw new StoreException(
                     path + ": lacks saved lines: expected at least " + saved.end() + " bytes, found " + file.size());
         }
         file.truncate(saved.position());
-        write(file, lines, saved.position());
+        DiskFiles.write(file, lines, saved.position());
         return saved.end();
-    }
-
-    static long checksum(ByteBuffer lines) {
-        CRC32C crc = new CRC32C();
-        crc.update(lines.duplicate());
-        return crc.getValue();
     }
 
     /** The end of the last complete line in a file that is complete up to {@code from}. */
     private static long endOfLastLine(Path file, long from) throws IOException {
         long end = Files.size(file);
         while (end > from) {
-            long begin = Math.max(from, end - CHUNK);
-            ByteBuffer bytes = read(file, begin, (int) (end - begin));
+            long begin = Math.max(from, end - DiskFiles.CHUNK);
+            ByteBuffer bytes = DiskFiles.read(file, begin, (int) (end - begin));
             for (int k = bytes.limit() - 1; k >= 0; k--) {
                 if (bytes.get(k) == '\n') {
                     return begin + k + 1;
@@ -219,15 +203,6 @@ public final class NodeTrace implements AutoCloseable {
             end = begin;
         }
         return from;
-    }
-
-    /** Reads at most so many bytes of a file. */
-    static ByteBuffer read(Path file, long from, int length) throws IOException {
-        try (FileChannel in = FileChannel.open(file, StandardOpenOption.READ)) {
-            ByteBuffer bytes = ByteBuffer.allocate((int) Math.min(length, Math.max(0, in.size() - from)));
-            while (bytes.hasRemaining() && in.read(bytes, from + bytes.position()) > 0) {}
-            return bytes.flip();
-        }
     }
 
     /**
@@ -307,9 +282,9 @@ public final class NodeTrace implements AutoCloseable {
         ByteBuffer lines = turn.bytes();
         boolean isNextPart = isPartFull();
         Store.TraceTail tail = new Store.TraceTail(
-                isNextPart ? part + 1 : part, isNextPart ? 0 : position, lines.remaining(), checksum(lines));
+                isNextPart ? part + 1 : part, isNextPart ? 0 : position, lines.remaining(), DiskFiles.checksum(lines));
         try {
-            write(pending, lines, 0);
+            DiskFiles.write(pending, lines, 0);
         } catch (IOException e) {
             throw new StoreException(directory.resolve(PENDING_FILE) + ": cannot write: " + e.getMessage());
         }
@@ -339,19 +314,12 @@ public final class NodeTrace implements AutoCloseable {
                 out = FileChannel.open(
                         directory.resolve(file(part)), StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
             }
-            write(out, turn.bytes(), position);
+            DiskFiles.write(out, turn.bytes(), position);
             position += turn.size();
             unsavedBytes += turn.size();
             turn.reset();
         } catch (IOException e) {
             throw new StoreException(directory.resolve(file(part)) + ": cannot write: " + e.getMessage());
-        }
-    }
-
-    static void write(FileChannel file, ByteBuffer lines, long position) throws IOException {
-        long begin = position - lines.position();
-        while (lines.hasRemaining()) {
-            file.write(lines, begin + lines.position());
         }
     }
 

@@ -6,7 +6,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.zip.CRC32C;
 
 /**
  * The number of transactions that a node's database must have, in a file beside it. It is written after each sync, so
@@ -21,8 +20,6 @@ final class SaveCount implements Closeable {
     /** The file is not synced: after a power failure, it may have an earlier number. */
     private final FileChannel file;
 
-    private final ByteBuffer record = ByteBuffer.allocate(BYTES);
-
     SaveCount(Path directory) throws IOException {
         file = FileChannel.open(
                 directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -30,23 +27,18 @@ final class SaveCount implements Closeable {
 
     /** The last number written; 0 if there is none, or the file is damaged. */
     long read() throws IOException {
-        record.clear();
-        while (record.hasRemaining() && file.read(record, record.position()) > 0) {}
-        return !record.hasRemaining() && record.getLong(Long.BYTES) == checksum() ? record.getLong(0) : 0;
+        ByteBuffer bytes = DiskFiles.read(file, 0, BYTES);
+        return bytes.remaining() == BYTES && bytes.equals(record(bytes.getLong(0))) ? bytes.getLong(0) : 0;
     }
 
     void write(long saves) throws IOException {
-        record.clear();
-        record.putLong(0, saves).putLong(Long.BYTES, checksum());
-        while (record.hasRemaining()) {
-            file.write(record, record.position());
-        }
+        DiskFiles.write(file, record(saves), 0);
     }
 
-    private long checksum() {
-        CRC32C crc = new CRC32C();
-        crc.update(record.array(), 0, Long.BYTES);
-        return crc.getValue();
+    /** The number, and its checksum. */
+    private static ByteBuffer record(long saves) {
+        ByteBuffer bytes = ByteBuffer.allocate(BYTES).putLong(0, saves);
+        return bytes.putLong(Long.BYTES, DiskFiles.checksum(bytes.slice(0, Long.BYTES)));
     }
 
     @Override

@@ -42,12 +42,7 @@ final class SqliteLibrary {
             SQLiteJDBCLoader.initialize();
         } finally {
             System.clearProperty("org.sqlite.tmpdir");
-            try (var files = Files.list(unpacked)) {
-                for (Path file : files.toList()) {
-                    Files.delete(file);
-                }
-            }
-            Files.delete(unpacked);
+            DiskFiles.delete(unpacked);
         }
     }
 }

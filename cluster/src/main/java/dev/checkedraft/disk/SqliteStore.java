@@ -100,7 +100,7 @@ public final class SqliteStore implements Store {
         SaveCount saveCount = null;
         Connection db = null;
         try {
-            FileSync.makeDirectories(directory, FileSync::sync);
+            DiskFiles.makeDirectories(directory, DiskFiles::sync);
             lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock held = lock.tryLock();
             if (held == null) {
@@ -110,7 +110,7 @@ public final class SqliteStore implements Store {
                 create(directory, file, owner);
             }
             // The previous run may have ended because this file could not be synced.
-            FileSync.rewrite(directory.resolve(FILE + "-wal"));
+            DiskFiles.rewrite(directory.resolve(FILE + "-wal"));
             saveCount = new SaveCount(directory);
             long damage = WriteAheadLog.damage(directory.resolve(FILE + "-wal"));
             if (damage >= 0) {
@@ -144,9 +144,9 @@ public final class SqliteStore implements Store {
     public static NodeIdentity owner(Path directory) throws StoreException {
         Path file = directory.resolve(FILE);
         try (Connection db = connect(file)) {
-            boolean hasMembers = text(db, "SELECT count(*) FROM pragma_table_info('owner') WHERE name = 'members'")
-                    .equals("1");
-            String members = hasMembers ? text(db, "SELECT members FROM owner WHERE members IS NOT NULL") : "";
+            String members = hasColumn(db, "owner", "members")
+                    ? text(db, "SELECT members FROM owner WHERE members IS NOT NULL")
+                    : "";
             return new NodeIdentity(
                     text(db, "SELECT cluster FROM owner"),
                     text(db, "SELECT node FROM owner"),
@@ -167,7 +167,7 @@ public final class SqliteStore implements Store {
         SQLiteConfig reading = new SQLiteConfig();
         reading.setReadOnly(true);
         try (Connection db = connect(file, reading)) {
-            long found = hasSaves(db) ? saves(db) : 0;
+            long found = hasColumn(db, "hard_state", "saves") ? saves(db) : 0;
             if (found < expected) {
                 throw new StoreException(file + ": has lost saved data: expected at least " + expected
                         + " transactions, found " + found + "; " + FILE + "-wal was damaged, truncated or removed");
@@ -175,9 +175,10 @@ public final class SqliteStore implements Store {
         }
     }
 
-    private static boolean hasSaves(Connection db) throws SQLException {
-        return text(db, "SELECT count(*) FROM pragma_table_info('hard_state') WHERE name = 'saves'")
-                .equals("1");
+    /** Whether a table has a column, which earlier versions may not have written. */
+    static boolean hasColumn(Connection db, String table, String column) throws SQLException {
+        return !text(db, "SELECT 1 FROM pragma_table_info('" + table + "') WHERE name = '" + column + "'")
+                .isEmpty();
     }
 
     private static long saves(Connection db) throws SQLException {
@@ -208,24 +209,25 @@ public final class SqliteStore implements Store {
         }
         Path created = directory.resolve(FILE + ".new");
         Files.deleteIfExists(created);
-        try (Connection db = connect(created);
-                Statement statement = db.createStatement()) {
+        try (Connection db = connect(created)) {
             for (String sql : SCHEMA) {
-                statement.execute(sql);
+                execute(db, sql);
             }
-            try (PreparedStatement insert = db.prepareStatement("INSERT INTO owner VALUES (?, ?, ?)")) {
-                insert.setString(1, owner.cluster());
-                insert.setString(2, owner.node());
-                insert.setString(3, String.join(",", owner.members()));
-                insert.execute();
-            }
-            statement.execute("INSERT INTO hard_state (id, current_term, last_index, checksum) VALUES (1, 0, 0, "
-                    + checksum(HardState.INITIAL, 0, 0, null) + ")");
+            execute(
+                    db,
+                    "INSERT INTO owner VALUES (?, ?, ?)",
+                    owner.cluster(),
+                    owner.node(),
+                    String.join(",", owner.members()));
+            execute(
+                    db,
+                    "INSERT INTO hard_state (id, current_term, last_index, checksum) VALUES (1, 0, 0, "
+                            + checksum(HardState.INITIAL, 0, 0, null) + ")");
         }
         Files.move(created, file, StandardCopyOption.ATOMIC_MOVE);
-        FileSync.sync(directory);
+        DiskFiles.sync(directory);
         try {
-            FileSync.sync(directory.toAbsolutePath().resolve("..").normalize());
+            DiskFiles.sync(directory.toAbsolutePath().resolve("..").normalize());
         } catch (IOException e) {
             // Not every file system supports this, such as that of a read-only image with the data mounted in it.
         }
@@ -249,28 +251,21 @@ public final class SqliteStore implements Store {
         check("the state of cluster", owner.cluster(), text(db, "SELECT cluster FROM owner"), file);
         newMembers = KnownMembers.check(db, owner, file);
         check("journal mode", "wal", text(db, "PRAGMA journal_mode = WAL"), file);
-        try (Statement statement = db.createStatement()) {
-            // SQLite itself syncs only checkpoints, that is, what it copies from the write-ahead log into the database.
-            // Commits are synced by sync(). On macOS, fullfsync also flushes the disk's cache.
-            statement.execute("PRAGMA synchronous = " + (syncs ? "NORMAL" : "OFF"));
-            statement.execute("PRAGMA fullfsync = ON");
-        }
+        // SQLite itself syncs only checkpoints, that is, what it copies from the write-ahead log into the database.
+        // Commits are synced by sync(). On macOS, fullfsync also flushes the disk's cache.
+        execute(db, "PRAGMA synchronous = " + (syncs ? "NORMAL" : "OFF"));
+        execute(db, "PRAGMA fullfsync = ON");
         compactIfMostlyFree(db);
         tail = loadTail(db);
         log = new LogTable(db, StateMachineTable.base(db, file));
         state = load(db, log, tail, file);
         hardState = state.hardState();
-        if (!hasSaves(db)) {
-            try (Statement statement = db.createStatement()) {
-                statement.execute("ALTER TABLE hard_state ADD COLUMN saves INTEGER");
-            }
+        if (!hasColumn(db, "hard_state", "saves")) {
+            execute(db, "ALTER TABLE hard_state ADD COLUMN saves INTEGER");
         }
         saves = saves(db);
-        try (Statement statement = db.createStatement()) {
-            // A killed process may have left transactions that are not synced. This run relies on them, so it syncs
-            // them.
-            statement.execute("PRAGMA user_version = " + version);
-        }
+        // A killed process may have left transactions that are not synced. This run relies on them, so it syncs them.
+        execute(db, "PRAGMA user_version = " + version);
         db.setAutoCommit(false);
         setHardState = db.prepareStatement(
                 "UPDATE hard_state SET current_term = ?, voted_for = ?, last_index = ?, checksum = ?,"
@@ -283,9 +278,9 @@ public final class SqliteStore implements Store {
         long pages = Long.parseLong(text(db, "PRAGMA page_count"));
         long free = Long.parseLong(text(db, "PRAGMA freelist_count"));
         if (free > MIN_FREE_PAGES && free > pages / 2) {
-            try (Statement statement = db.createStatement()) {
-                statement.execute("VACUUM");
-                statement.execute("PRAGMA wal_checkpoint(TRUNCATE)");
+            try {
+                execute(db, "VACUUM");
+                execute(db, "PRAGMA wal_checkpoint(TRUNCATE)");
             } catch (SQLException e) {
                 // The database remains usable.
             }
@@ -308,6 +303,16 @@ public final class SqliteStore implements Store {
         if (!expected.equals(found)) {
             throw new StoreException(file + ": expected " + what + (expected.equals("ok") ? "" : " " + expected)
                     + ", found " + found.lines().findFirst().orElse("nothing"));
+        }
+    }
+
+    /** Executes a statement, with a value for each question mark. */
+    public static void execute(Connection db, String sql, Object... values) throws SQLException {
+        try (PreparedStatement statement = db.prepareStatement(sql)) {
+            for (int k = 0; k < values.length; k++) {
+                statement.setObject(k + 1, values[k]);
+            }
+            statement.execute();
         }
     }
 
@@ -390,9 +395,7 @@ public final class SqliteStore implements Store {
                 log.store(checkpoint);
             }
             if (checkpoint != null || changes.log().stream().anyMatch(SqliteStore::changesVoters)) {
-                try (Statement statement = db.createStatement()) {
-                    statement.execute("PRAGMA user_version = " + VERSION_WITH_SNAPSHOTS);
-                }
+                execute(db, "PRAGMA user_version = " + VERSION_WITH_SNAPSHOTS);
             }
             for (LogChange change : changes.log()) {
                 log.store(change);
@@ -412,10 +415,7 @@ public final class SqliteStore implements Store {
             setHardState.executeUpdate();
             String members = newMembers;
             if (members != null) {
-                try (PreparedStatement update = db.prepareStatement("UPDATE owner SET members = ?")) {
-                    update.setString(1, members);
-                    update.execute();
-                }
+                execute(db, "UPDATE owner SET members = ?", members);
                 newMembers = null;
             }
             db.commit();

@@ -2,7 +2,6 @@ package dev.checkedraft.disk;
 
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -14,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import java.util.zip.CRC32C;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -38,8 +36,8 @@ final class StateMachineTable {
      */
     record Base(Snapshot snapshot, long logChecksum, long applied, int size) {
         private long checksum() {
-            return StateMachineTable.checksum(snapshot.index() + " " + snapshot.term() + " " + voters(snapshot.voters())
-                    + " " + logChecksum + " " + applied + " " + size);
+            return DiskFiles.checksum(snapshot.index() + " " + snapshot.term() + " " + voters(snapshot.voters()) + " "
+                    + logChecksum + " " + applied + " " + size);
         }
     }
 
@@ -47,7 +45,8 @@ final class StateMachineTable {
 
     /** Reads the snapshot; null if the log starts at index 1 and the state machine was never saved. */
     static @Nullable Base base(Connection db, Path file) throws SQLException, StoreException {
-        if (!exists(db)) {
+        if (SqliteStore.text(db, "SELECT 1 FROM sqlite_master WHERE name = 'snapshot'")
+                .isEmpty()) {
             return null;
         }
         try (Statement statement = db.createStatement();
@@ -67,13 +66,6 @@ final class StateMachineTable {
             return base;
         } catch (IllegalArgumentException e) {
             throw new StoreException(file + ": invalid snapshot: " + e.getMessage());
-        }
-    }
-
-    private static boolean exists(Connection db) throws SQLException {
-        try (Statement statement = db.createStatement();
-                ResultSet row = statement.executeQuery("SELECT 1 FROM sqlite_master WHERE name = 'snapshot'")) {
-            return row.next();
         }
     }
 
@@ -100,13 +92,11 @@ final class StateMachineTable {
     /** Saves the changed rows and the snapshot in the current transaction. */
     static Base save(Connection db, Store.Checkpoint checkpoint, long logChecksum) throws SQLException {
         Base base = new Base(checkpoint.snapshot(), logChecksum, checkpoint.applied(), checkpoint.size());
-        try (Statement statement = db.createStatement()) {
-            for (String sql : SCHEMA) {
-                statement.execute(sql);
-            }
-            if (checkpoint.isInstalled()) {
-                statement.execute("DELETE FROM machine");
-            }
+        for (String sql : SCHEMA) {
+            SqliteStore.execute(db, sql);
+        }
+        if (checkpoint.isInstalled()) {
+            SqliteStore.execute(db, "DELETE FROM machine");
         }
         try (PreparedStatement put = db.prepareStatement("INSERT OR REPLACE INTO machine VALUES (?, ?, ?)");
                 PreparedStatement remove = db.prepareStatement("DELETE FROM machine WHERE name = ?")) {
@@ -125,17 +115,17 @@ final class StateMachineTable {
             remove.executeBatch();
             put.executeBatch();
         }
-        try (PreparedStatement insert =
-                db.prepareStatement("INSERT OR REPLACE INTO snapshot VALUES (1, ?, ?, ?, ?, ?, ?, ?)")) {
-            insert.setLong(1, base.snapshot.index());
-            insert.setLong(2, base.snapshot.term());
-            insert.setString(3, voters(base.snapshot.voters()));
-            insert.setLong(4, logChecksum);
-            insert.setLong(5, base.applied);
-            insert.setInt(6, base.size);
-            insert.setLong(7, base.checksum());
-            insert.execute();
-        }
+        Snapshot snapshot = base.snapshot;
+        SqliteStore.execute(
+                db,
+                "INSERT OR REPLACE INTO snapshot VALUES (1, ?, ?, ?, ?, ?, ?, ?)",
+                snapshot.index(),
+                snapshot.term(),
+                voters(snapshot.voters()),
+                logChecksum,
+                base.applied,
+                base.size,
+                base.checksum());
         return base;
     }
 
@@ -150,12 +140,6 @@ final class StateMachineTable {
     }
 
     private static long checksum(String name, String value) {
-        return checksum(name.length() + " " + name + value);
-    }
-
-    private static long checksum(String text) {
-        CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.UTF_8));
-        return crc.getValue();
+        return DiskFiles.checksum(name.length() + " " + name + value);
     }
 }

@@ -109,9 +109,9 @@ final class TraceHeaderFile {
         }
         Files.deleteIfExists(longer);
         try (FileChannel file = FileChannel.open(first, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer begin = ByteBuffer.allocate(MIN_BYTES * 4);
-            file.read(begin, 0);
-            String text = new String(begin.array(), 0, begin.position(), StandardCharsets.UTF_8);
+            String text = StandardCharsets.UTF_8
+                    .decode(DiskFiles.read(file, 0, MIN_BYTES * 4))
+                    .toString();
             String before = text.substring(0, text.indexOf('\n') + 1);
             try (TraceReader reader = TraceReader.open(
                     new ByteArrayInputStream(before.getBytes(StandardCharsets.UTF_8)),
@@ -124,7 +124,7 @@ final class TraceHeaderFile {
             for (Map<String, String> about : List.of(ABOUT, Map.<String, String>of())) {
                 byte[] line = padded(withVoters, about, before.length());
                 if (line.length == before.length()) {
-                    NodeTrace.write(file, ByteBuffer.wrap(line), 0);
+                    DiskFiles.write(file, ByteBuffer.wrap(line), 0);
                     return saved;
                 }
             }
@@ -142,7 +142,7 @@ final class TraceHeaderFile {
         long end = saved.part() == 1 ? NodeTrace.complete(old, first, saved) : old.size();
         Path longer = directory.resolve(LONGER_FILE);
         try (FileChannel file = FileChannel.open(longer, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-            NodeTrace.write(file, ByteBuffer.wrap(line), 0);
+            DiskFiles.write(file, ByteBuffer.wrap(line), 0);
             file.position(line.length);
             for (long at = length; at < end; ) {
                 at += old.transferTo(at, end - at, file);
@@ -162,6 +162,6 @@ final class TraceHeaderFile {
         if (Files.size(file) < saved.end()) {
             return false;
         }
-        return NodeTrace.checksum(NodeTrace.read(file, saved.position(), saved.length())) == saved.checksum();
+        return DiskFiles.checksum(DiskFiles.read(file, saved.position(), saved.length())) == saved.checksum();
     }
 }

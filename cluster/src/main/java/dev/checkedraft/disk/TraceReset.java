@@ -8,11 +8,9 @@ import dev.checkedraft.disk.Store.TraceTail;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateField;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,15 +95,13 @@ public final class TraceReset {
         try {
             Path first = directory.resolve(NEW_TRACE_FILE);
             Files.write(first, header);
-            store.save(new Changes(
-                    null, List.of(), new TraceTail(1, header.length, 0, NodeTrace.checksum(ByteBuffer.allocate(0)))));
-            List<Path> old = new ArrayList<>();
+            store.save(new Changes(null, List.of(), new TraceTail(1, header.length, 0, DiskFiles.checksum(""))));
             try (Stream<Path> files = Files.list(directory)) {
-                files.filter(file -> NodeTrace.isTraceFile(file) && !file.equals(first))
-                        .forEach(old::add);
-            }
-            for (Path file : old) {
-                Files.delete(file);
+                for (Path file : files.toList()) {
+                    if (NodeTrace.isTraceFile(file) && !file.equals(first)) {
+                        Files.delete(file);
+                    }
+                }
             }
             Files.move(first, directory.resolve(NodeTrace.file(1)), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {

@@ -1,6 +1,7 @@
 package dev.checkedraft.nodesim;
 
 import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.disk.DiskFiles;
 import dev.checkedraft.disk.NodeTrace;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLimits;
@@ -11,20 +12,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The temporary directory of a simulated node that stores files, as in production. Reports the events of its trace. */
 final class NodeFiles implements AutoCloseable {
     private static final int MAX_HEADER_BYTES = 4096;
 
-    private final Path directory;
+    private Path directory = newDirectory();
     private final TraceSink sink;
 
     /** How many bytes of the trace were read. */
@@ -32,8 +31,11 @@ final class NodeFiles implements AutoCloseable {
 
     NodeFiles(TraceSink sink) {
         this.sink = sink;
+    }
+
+    private static Path newDirectory() {
         try {
-            directory = Files.createTempDirectory("raft-node");
+            return Files.createTempDirectory("raft-node");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -66,9 +68,7 @@ final class NodeFiles implements AutoCloseable {
     }
 
     private static byte[] read(FileChannel file, long from, long to) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(to - from));
-        while (bytes.hasRemaining() && file.read(bytes, from + bytes.position()) > 0) {}
-        return bytes.array();
+        return DiskFiles.read(file, from, Math.toIntExact(to - from)).array();
     }
 
     /**
@@ -82,7 +82,7 @@ final class NodeFiles implements AutoCloseable {
             if (!Files.exists(log) || Files.size(log) == 0) {
                 return null;
             }
-            Path copy = Files.createTempDirectory("raft-damaged");
+            Path copy = newDirectory();
             for (String name : List.of("raft.db", "raft.db-wal", "raft.db-saves")) {
                 Files.copy(directory.resolve(name), copy.resolve(name));
             }
@@ -97,24 +97,14 @@ final class NodeFiles implements AutoCloseable {
 
     /** Deletes all files, as if the disk was replaced. The events of the next trace follow those of the old one. */
     void clear() {
-        deleteFiles(directory);
+        delete(directory);
+        directory = newDirectory();
         bytesRead = 0;
     }
 
-    private static void deleteFiles(Path directory) {
-        try (Stream<Path> files = Files.list(directory)) {
-            for (Path file : files.toList()) {
-                Files.delete(file);
-            }
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     static void delete(Path directory) {
-        deleteFiles(directory);
         try {
-            Files.delete(directory);
+            DiskFiles.delete(directory);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

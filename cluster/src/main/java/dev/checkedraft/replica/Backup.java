@@ -5,6 +5,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.disk.DiskFiles;
 import dev.checkedraft.disk.NodeIdentity;
 import dev.checkedraft.disk.SqliteStore;
 import dev.checkedraft.disk.Store;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /**
  * A copy of a node's database, with which a new cluster can start. All nodes then have the same keys and sessions, as a
@@ -43,12 +43,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
                 return of(owner, store, file);
             }
         } finally {
-            try (Stream<Path> files = Files.list(copy)) {
-                for (Path each : files.toList()) {
-                    Files.delete(each);
-                }
-            }
-            Files.delete(copy);
+            DiskFiles.delete(copy);
         }
     }
 

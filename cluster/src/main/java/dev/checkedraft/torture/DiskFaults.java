@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -119,9 +118,8 @@ final class DiskFaults implements Closeable {
     }
 
     private static void change(Path database) throws IOException {
-        try (Connection db = SqliteStore.connect(database);
-                Statement statement = db.createStatement()) {
-            statement.execute("UPDATE hard_state SET current_term = current_term + 1");
+        try (Connection db = SqliteStore.connect(database)) {
+            SqliteStore.execute(db, "UPDATE hard_state SET current_term = current_term + 1");
         } catch (SQLException e) {
             throw new IOException(e);
         }

@@ -20,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -80,9 +79,8 @@ public final class FaultyNode implements java.util.concurrent.Callable<Integer> 
 
     private static void overwriteOwner(Path database, String column, String value) throws StoreException {
         if (Files.exists(database)) {
-            try (Connection db = SqliteStore.connect(database);
-                    Statement statement = db.createStatement()) {
-                statement.execute("UPDATE owner SET " + column + " = '" + value + "'");
+            try (Connection db = SqliteStore.connect(database)) {
+                SqliteStore.execute(db, "UPDATE owner SET " + column + " = '" + value + "'");
             } catch (SQLException | IOException e) {
                 throw new StoreException(database + ": " + e.getMessage());
             }

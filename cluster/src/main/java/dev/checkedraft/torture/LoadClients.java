@@ -186,7 +186,7 @@ final class LoadClients {
         for (int n = 0; n < READS_FROM_NODE; n++) {
             String key = "k" + begun.get() / OPERATIONS_PER_KEY + "-" + n % KEYS;
             Operation asked = new Operation(Kind.GET, null, null, false, time.incrementAndGet(), Operation.OPEN);
-            KvResponse answer = KvClient.getFrom(http, url, key, READ_TIMEOUT);
+            KvResponse answer = KvClient.getFrom(http, url + KvClient.path(key), READ_TIMEOUT);
             if (answer != null && (answer.status() == 200 || answer.status() == 404)) {
                 end(COUNT, key, asked.answered(answer, time.incrementAndGet()));
             }

@@ -1,13 +1,8 @@
 package dev.checkedraft.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cluster.KvClient;
-import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,7 +17,6 @@ import java.util.concurrent.TimeoutException;
  * expected voters.
  */
 final class NodeStateCheck {
-    private static final JsonMapper JSON = new JsonMapper();
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final HttpClient http = KvClient.http();
@@ -39,16 +33,11 @@ final class NodeStateCheck {
     List<JsonNode> fetchAndCheck() throws InterruptedException, ProcessFaults.Violation {
         List<JsonNode> states = new ArrayList<>();
         for (String url : urls) {
-            try {
-                HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/status"))
-                        .timeout(PATIENCE)
-                        .build();
-                JsonNode state = JSON.readTree(
-                        http.send(request, HttpResponse.BodyHandlers.ofString()).body());
-                check(state);
-                states.add(state);
-            } catch (IOException e) {
-                // The node is not available because of a fault.
+            KvClient.KvResponse status = KvClient.getFrom(http, url + "/status", PATIENCE);
+            // A node may not answer because of a fault.
+            if (status != null) {
+                check(status.body());
+                states.add(status.body());
             }
         }
         return states;

@@ -1,5 +1,6 @@
 package dev.checkedraft.torture;
 
+import dev.checkedraft.disk.DiskFiles;
 import dev.checkedraft.disk.SqliteStore;
 import dev.checkedraft.disk.StoreException;
 import java.io.Closeable;
@@ -83,7 +84,8 @@ final class PageCache implements Closeable {
 
     /** Reads the index. Its numbers are in native byte order, but the salts are as in the log. */
     private static SyncRecord indexed(FileChannel index, int safe) throws IOException {
-        ByteBuffer bytes = read(index, 136);
+        // If the node was killed while SQLite created the index, the missing bytes count as 0.
+        ByteBuffer bytes = DiskFiles.read(index, 0, 136).clear();
         long salts = bytes.getLong(32);
         bytes.order(ByteOrder.nativeOrder());
         return new SyncRecord(salts, bytes.getInt(safe), bytes.getInt(128));
@@ -98,7 +100,7 @@ final class PageCache implements Closeable {
         }
         try (FileChannel wal = FileChannel.open(log, StandardOpenOption.READ, StandardOpenOption.WRITE);
                 FileChannel index = FileChannel.open(directory.resolve("raft.db-shm"), StandardOpenOption.READ)) {
-            ByteBuffer header = read(wal, WAL_HEADER);
+            ByteBuffer header = DiskFiles.read(wal, 0, WAL_HEADER);
             long salts = header.getLong(16);
             SyncRecord synced = SyncRecord.read(directory);
             SyncRecord current = indexed(index, COPIED);
@@ -108,12 +110,6 @@ final class PageCache implements Closeable {
             }
             wal.truncate(safe == 0 ? 0 : WAL_HEADER + (long) safe * (FRAME_HEADER + header.getInt(8)));
         }
-    }
-
-    private static ByteBuffer read(FileChannel file, int count) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(count);
-        while (bytes.hasRemaining() && file.read(bytes, bytes.position()) >= 0) {}
-        return bytes;
     }
 
     @Override

@@ -267,7 +267,7 @@ class SqliteStoreTest {
     @Test
     void syncsParentOfNewDirectory() throws IOException {
         List<Path> synced = new ArrayList<>();
-        FileSync.makeDirectories(directory.resolve("a/b"), synced::add);
+        DiskFiles.makeDirectories(directory.resolve("a/b"), synced::add);
         assertEquals(List.of(directory, directory.resolve("a")), synced);
         assertTrue(Files.isDirectory(directory.resolve("a/b")));
     }

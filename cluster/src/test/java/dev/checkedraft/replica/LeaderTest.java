@@ -5,12 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Config;
-import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.InvalidInputException;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
-import dev.checkedraft.disk.Store;
+import dev.checkedraft.disk.MemoryStore;
 import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.Command.Op;
@@ -19,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a leader sends, and how it answers when another leader replaces it. */
@@ -29,35 +27,11 @@ class LeaderTest {
     private final List<Replica> replicas = new ArrayList<>();
     private final List<Input.PeerMessage> network = new ArrayList<>();
 
-    /** A store that keeps nothing. */
-    private static final class NoStore implements Store {
-        @Override
-        public DurableState state() {
-            return DurableState.INITIAL;
-        }
-
-        @Override
-        public Machine machine() {
-            return Machine.INITIAL;
-        }
-
-        @Override
-        public @Nullable TraceTail traceTail() {
-            return null;
-        }
-
-        @Override
-        public void save(Changes changes) {}
-
-        @Override
-        public void close() {}
-    }
-
     LeaderTest() throws StoreException {
         for (String id : IDS) {
             Config config = new Config(id, IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, 1);
-            replicas.add(
-                    new Replica(config, new NoStore(), null, Replica.Parts.defaults(), network::add, new Metrics()));
+            replicas.add(new Replica(
+                    config, new MemoryStore(), null, Replica.Parts.defaults(), network::add, new Metrics()));
         }
     }
 

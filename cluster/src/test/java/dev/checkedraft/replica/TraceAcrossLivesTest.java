@@ -10,6 +10,7 @@ import dev.checkedraft.disk.NodeTrace;
 import dev.checkedraft.disk.SqliteStore;
 import dev.checkedraft.disk.Store;
 import dev.checkedraft.disk.StoreException;
+import dev.checkedraft.disk.TraceOptions;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.Command.Op;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class TraceAcrossLivesTest {
 
     private void runNode(boolean traced) throws StoreException {
         try (Store store = SqliteStore.open(directory, new NodeIdentity("c", "n1", List.of("n1")))) {
-            NodeTrace trace = traced ? NodeTrace.open(directory, ALONE, store, 1 << 20) : null;
+            NodeTrace trace = traced ? NodeTrace.open(directory, ALONE, false, store, new TraceOptions(1 << 20)) : null;
             Replica replica = new Replica(ALONE, store, trace, Replica.Parts.defaults(), message -> {}, new Metrics());
             for (int k = 0; k < 25; k++) {
                 replica.turn(List.of(new Input.Tick()));

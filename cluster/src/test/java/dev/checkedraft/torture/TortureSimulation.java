@@ -8,6 +8,7 @@ import dev.checkedraft.disk.NodeIdentity;
 import dev.checkedraft.disk.NodeTrace;
 import dev.checkedraft.disk.Store;
 import dev.checkedraft.disk.StoreException;
+import dev.checkedraft.disk.TraceOptions;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.Command.Op;
 import dev.checkedraft.kv.CommandResult;
@@ -174,7 +175,7 @@ final class TortureSimulation {
     private Replica start(String id) throws StoreException {
         Config config = new Config(id, IDS, 10, 20, 3, 60, random.nextLong());
         Store store = FaultyNode.store(plant, data(id), new NodeIdentity("c", id, IDS));
-        NodeTrace trace = NodeTrace.open(data(id), config, store, 1 << 20);
+        NodeTrace trace = NodeTrace.open(data(id), config, false, store, new TraceOptions(1 << 20));
         Replica.Parts defaults = Replica.Parts.defaults();
         Replica.Parts parts =
                 FaultyNode.parts(plant, new Replica.Parts(defaults.machine(), defaults.reads(), KEPT), store);

@@ -3,16 +3,20 @@ package dev.checkedraft.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 
-/** Syncs files and directories so that they survive a power failure. SQLite syncs its own files. */
-final class FileSync {
-    private static final int CHUNK = 1 << 16;
+/** Reads, writes, syncs and deletes the files in a node's directory. SQLite syncs its own files. */
+public final class DiskFiles {
+    /** How many bytes of a file are read at once. */
+    static final int CHUNK = 1 << 16;
 
     /** Syncs the entries of a directory. */
     @FunctionalInterface
@@ -20,7 +24,49 @@ final class FileSync {
         void sync(Path directory) throws IOException;
     }
 
-    private FileSync() {}
+    private DiskFiles() {}
+
+    /** Reads at most so many bytes of a file. */
+    public static ByteBuffer read(FileChannel file, long from, int length) throws IOException {
+        ByteBuffer bytes = ByteBuffer.allocate(length);
+        while (bytes.hasRemaining() && file.read(bytes, from + bytes.position()) > 0) {}
+        return bytes.flip();
+    }
+
+    static ByteBuffer read(Path file, long from, int length) throws IOException {
+        try (FileChannel in = FileChannel.open(file)) {
+            return read(in, from, length);
+        }
+    }
+
+    /** Writes all remaining bytes. */
+    static void write(FileChannel file, ByteBuffer bytes, long position) throws IOException {
+        long begin = position - bytes.position();
+        while (bytes.hasRemaining()) {
+            file.write(bytes, begin + bytes.position());
+        }
+    }
+
+    /** The CRC-32C of the remaining bytes. */
+    static long checksum(ByteBuffer bytes) {
+        CRC32C crc = new CRC32C();
+        crc.update(bytes.duplicate());
+        return crc.getValue();
+    }
+
+    static long checksum(String text) {
+        return checksum(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Deletes a directory that contains only files. */
+    public static void delete(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            for (Path file : files.toList()) {
+                Files.delete(file);
+            }
+        }
+        Files.delete(directory);
+    }
 
     /** Creates a directory and its parents. A new directory survives a power failure only if its parent is synced. */
     static void makeDirectories(Path directory, Sync sync) throws IOException {
@@ -56,14 +102,8 @@ final class FileSync {
             return;
         }
         try (FileChannel bytes = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            ByteBuffer chunk = ByteBuffer.allocate(CHUNK);
-            long position = 0;
-            while (bytes.read(chunk, position) > 0) {
-                chunk.flip();
-                while (chunk.hasRemaining()) {
-                    position += bytes.write(chunk, position);
-                }
-                chunk.clear();
+            for (long position = 0; position < bytes.size(); position += CHUNK) {
+                write(bytes, read(bytes, position, CHUNK), position);
             }
         }
     }
