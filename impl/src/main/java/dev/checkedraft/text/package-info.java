@@ -1,5 +1,5 @@
 /**
- * Decodes text from files, formats it for reports, and escapes invisible characters.
+ * Decodes text from files, formats values for reports and as JSON, and escapes invisible characters.
  *
  * <p>Internal: see API.md.
  */

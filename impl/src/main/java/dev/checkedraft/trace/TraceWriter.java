@@ -4,15 +4,11 @@ import com.fasterxml.jackson.core.JsonEncoding;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonFactoryBuilder;
 import com.fasterxml.jackson.core.JsonGenerator;
-import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.LogChange;
-import dev.checkedraft.core.Voters;
+import dev.checkedraft.text.JsonWriter;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -46,44 +42,22 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
         this(out);
         try {
             json.writeStartObject();
-            json.writeStringField("format", TraceHeader.FORMAT);
-            json.writeNumberField("version", header.version());
-            writeStrings("servers", header.servers());
-            writeStrings("observes", inOrder(header.observes()));
-            if (!header.late().isEmpty()) {
-                writeStrings("late", inOrder(header.late()));
-            }
-            if (!header.omits().isEmpty()) {
-                writeStrings(
-                        "omits",
-                        TraceHeader.OMITTABLE.stream()
-                                .filter(header.omits()::contains)
-                                .toList());
-            }
-            Quorums quorums = header.quorums();
-            if (quorums != null) {
-                json.writeFieldName("quorums");
-                writeValue(quorums);
-            }
+            field("format", TraceHeader.FORMAT);
+            field("version", header.version());
+            field("servers", header.servers());
+            field("observes", inOrder(header.observes()));
+            field("late", header.late().isEmpty() ? null : inOrder(header.late()));
+            List<String> omits = TraceHeader.OMITTABLE.stream().filter(header.omits()::contains).toList();
+            field("omits", header.omits().isEmpty() ? null : omits);
+            field("quorums", header.quorums());
             Membership membership = header.membership();
             if (membership != null) {
-                json.writeFieldName(TraceEvent.VOTERS);
-                writeValue(membership.voters());
-                json.writeStringField("votersTakeEffect", Membership.effect(membership.onAppend()));
-                if (!membership.quorums().isEmpty()) {
-                    json.writeFieldName("quorums");
-                    writeValue(membership.quorums());
-                }
+                field(TraceEvent.VOTERS, membership.voters());
+                field("votersTakeEffect", Membership.effect(membership.onAppend()));
+                field("quorums", membership.quorums().isEmpty() ? null : membership.quorums());
             }
-            if (!header.initial().isEmpty()) {
-                json.writeFieldName("initial");
-                writeValue(header.initial());
-            }
-            json.writeObjectFieldStart("about");
-            for (Map.Entry<String, String> fact : header.about().entrySet()) {
-                json.writeStringField(fact.getKey(), fact.getValue());
-            }
-            json.writeEndObject();
+            field("initial", header.initial().isEmpty() ? null : header.initial());
+            field("about", header.about());
             endLine();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -114,100 +88,25 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
     public void accept(TraceEvent event) {
         try {
             json.writeStartObject();
-            json.writeStringField("event", event.action().label());
-            json.writeStringField("node", event.node());
-            if (event.msg() != null) {
-                json.writeFieldName("msg");
-                writeValue(event.msg());
-            }
-            if (event.sent() != null) {
-                json.writeFieldName("sent");
-                writeValue(event.sent());
-            }
-            if (event.value() != null) {
-                json.writeStringField("value", event.value());
-            }
-            if (event.voters() != null) {
-                json.writeFieldName(TraceEvent.VOTERS);
-                writeValue(event.voters());
-            }
-            if (!event.state().isEmpty()) {
-                json.writeFieldName("state");
-                writeValue(event.state());
-            }
-            if (!event.unknown().isEmpty()) {
-                writeStrings("unknown", List.copyOf(event.unknown()));
-            }
+            field("event", event.action().label());
+            field("node", event.node());
+            field("msg", event.msg());
+            field("sent", event.sent());
+            field("value", event.value());
+            field(TraceEvent.VOTERS, event.voters());
+            field("state", event.state().isEmpty() ? null : event.state());
+            field("unknown", event.unknown().isEmpty() ? null : event.unknown());
             endLine();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private void writeStrings(String name, List<String> strings) throws IOException {
-        json.writeArrayFieldStart(name);
-        for (String string : strings) {
-            json.writeString(string);
-        }
-        json.writeEndArray();
-    }
-
-    private void writeValue(@Nullable Object value) throws IOException {
-        if (value == null) {
-            json.writeNull();
-        } else if (value instanceof Long number) {
-            json.writeNumber(number);
-        } else if (value instanceof String string) {
-            json.writeString(string);
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else if (value instanceof Optional<?> optional) {
-            writeValue(optional.isPresent() ? optional.get() : null);
-        } else if (value instanceof Map<?, ?> map) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> field : map.entrySet()) {
-                json.writeFieldName(String.valueOf(field.getKey()));
-                writeValue(field.getValue());
-            }
-            json.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            json.writeStartArray();
-            for (Object element : list) {
-                writeValue(element);
-            }
-            json.writeEndArray();
-        } else if (value instanceof Entry entry) {
-            json.writeStartObject();
-            json.writeNumberField("term", entry.term());
-            if (entry.voters() == null) {
-                json.writeStringField("value", entry.value());
-            } else {
-                json.writeFieldName(TraceEvent.VOTERS);
-                writeValue(entry.voters());
-            }
-            json.writeEndObject();
-        } else if (value instanceof Voters voters) {
-            writeValue(voters.sets());
-        } else if (value instanceof Quorums quorums) {
-            json.writeStartObject();
-            json.writeNumberField("election", quorums.election());
-            json.writeNumberField("commit", quorums.commit());
-            json.writeEndObject();
-        } else if (value instanceof LogSize size) {
-            json.writeStartObject();
-            json.writeNumberField("length", size.length());
-            if (size.lastTerm() != LogSize.UNKNOWN) {
-                json.writeNumberField("lastTerm", size.lastTerm());
-            }
-            json.writeEndObject();
-        } else if (value instanceof LogChange log) {
-            json.writeStartObject();
-            json.writeNumberField("from", log.from());
-            json.writeFieldName("entries");
-            writeValue(log.entries());
-            json.writeEndObject();
-        } else {
-            throw new IllegalArgumentException("cannot write a value of " + value.getClass() + " to a trace");
+    /** Writes a key and its value, unless that is null. */
+    private void field(String key, @Nullable Object value) throws IOException {
+        if (value != null) {
+            json.writeFieldName(key);
+            JsonWriter.write(json, value);
         }
     }
 

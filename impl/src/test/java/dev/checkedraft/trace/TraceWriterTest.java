@@ -142,7 +142,7 @@ class TraceWriterTest {
         TraceWriter writer = new TraceWriter(OutputStream.nullOutputStream(), HEADER);
 
         assertEquals(
-                "cannot write a value of class java.lang.Double to a trace",
+                "cannot write a value of class java.lang.Double as JSON",
                 assertThrows(IllegalArgumentException.class, () -> writer.accept(event))
                         .getMessage());
     }

@@ -72,11 +72,11 @@ class AnswerTest {
         {"stat":{}}                               | unknown field stat; expected one of action, persist, send, apply
         {"state":{"leader":"n1"}}                 | unknown field state.leader; expected one of currentTerm
         {"state":{"currentTerm":"2"}}             | state.currentTerm must be a whole number from 0 to 9007199254740991, not "2"
-        {"state":{"currentTerm":1.5}}             | the number 1.5 is not an integer
-        {"state":{"currentTerm":1.5e0}}           | the number 1.5e0 is not an integer
+        {"state":{"currentTerm":1.5}}             | state.currentTerm must be a whole number from 0 to 9007199254740991, not 1.5
+        {"state":{"currentTerm":1.5e0}}           | state.currentTerm must be a whole number from 0 to 9007199254740991, not 1.5e0
         {"state":{"currentTerm":-1}}              | state.currentTerm must be a whole number from 0 to 9007199254740991, not -1
         {"state":{"currentTerm":9007199254740992}}| state.currentTerm must be a whole number from 0 to 9007199254740991
-        {"state":{"currentTerm":99999999999999999999999}} | does not fit into 64 bits at column
+        {"state":{"currentTerm":99999999999999999999999}} | to 9007199254740991, not 99999999999999999999999
         {"state":{"currentTerm":NaN}}             | not JSON at column
         {"state":{"role":"Boss"}}                 | state.role must be one of Follower, Candidate, Leader, not "Boss"
         {"state":{"votedFor":"n9"}}               | state.votedFor must be one of n1, n2, n3, not "n9"

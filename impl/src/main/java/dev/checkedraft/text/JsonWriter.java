@@ -1,0 +1,123 @@
+package dev.checkedraft.text;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.SerializableString;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Voters;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
+import java.lang.reflect.RecordComponent;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.LongAdder;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Writes values as JSON, in the same form for traces, ports and the cluster: whole numbers, strings, booleans, null,
+ * optionals, collections, maps and public records. Throws {@link IllegalArgumentException} for any other value.
+ */
+public final class JsonWriter {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    /** A value that is written as another one. */
+    public interface Convertible {
+        Object asJson();
+    }
+
+    private JsonWriter() {}
+
+    /** Formats a value on one line. */
+    public static String text(@Nullable Object value) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator json = JSON.createGenerator(text)) {
+            write(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return text.toString();
+    }
+
+    /** Formats a value on one line, in UTF-8. */
+    public static byte[] bytes(Object value) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (JsonGenerator json = JSON.createGenerator(bytes)) {
+            write(json, value);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    public static void write(JsonGenerator json, @Nullable Object value) throws IOException {
+        if (value == null) {
+            json.writeNull();
+        } else if (value instanceof Long || value instanceof Integer || value instanceof LongAdder) {
+            json.writeNumber(((Number) value).longValue());
+        } else if (value instanceof String string) {
+            json.writeString(string);
+        } else if (value instanceof Boolean flag) {
+            json.writeBoolean(flag);
+        } else if (value instanceof Optional<?> optional) {
+            write(json, optional.isPresent() ? optional.get() : null);
+        } else if (value instanceof Entry entry) {
+            Voters voters = entry.voters();
+            json.writeStartObject();
+            json.writeNumberField("term", entry.term());
+            json.writeFieldName(voters == null ? "value" : "voters");
+            write(json, voters == null ? entry.value() : voters);
+            json.writeEndObject();
+        } else if (value instanceof LogChange log) {
+            // Too frequent in traces for reflection.
+            json.writeStartObject();
+            json.writeNumberField("from", log.from());
+            json.writeFieldName("entries");
+            write(json, log.entries());
+            json.writeEndObject();
+        } else if (value instanceof Voters voters) {
+            write(json, voters.sets());
+        } else if (value instanceof Map<?, ?> map) {
+            json.writeStartObject();
+            for (Map.Entry<?, ?> field : map.entrySet()) {
+                json.writeFieldName(String.valueOf(field.getKey()));
+                write(json, field.getValue());
+            }
+            json.writeEndObject();
+        } else if (value instanceof Collection<?> elements) {
+            json.writeStartArray();
+            for (Object element : elements) {
+                write(json, element);
+            }
+            json.writeEndArray();
+        } else if (value instanceof SerializableString formatted) {
+            json.writeRawValue(formatted);
+        } else if (value instanceof Convertible convertible) {
+            write(json, convertible.asJson());
+        } else if (value instanceof Record) {
+            write(json, components(value));
+        } else {
+            throw new IllegalArgumentException("cannot write a value of " + value.getClass() + " as JSON");
+        }
+    }
+
+    /** The components of a record by name, in their order, without those that are null. */
+    public static Map<String, Object> components(Object record) {
+        Map<String, Object> components = new LinkedHashMap<>();
+        for (RecordComponent component : record.getClass().getRecordComponents()) {
+            try {
+                Object value = component.getAccessor().invoke(record);
+                if (value != null) {
+                    components.put(component.getName(), value);
+                }
+            } catch (ReflectiveOperationException e) {
+                throw new IllegalArgumentException("cannot read the components of " + record.getClass(), e);
+            }
+        }
+        return components;
+    }
+}
