@@ -1,7 +1,6 @@
 package dev.checkedraft.core;
 
 import java.util.List;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -52,8 +51,7 @@ public enum MessageKind {
         this.code = code;
         this.label = label;
         this.ownFields = List.of(ownFields);
-        fields = Stream.concat(Stream.of("type", "term", "from", "to"), this.ownFields.stream())
-                .toList();
+        fields = NamedFields.names(ownFields);
     }
 
     /** The ordinal, 0 to 3, in the order above. */

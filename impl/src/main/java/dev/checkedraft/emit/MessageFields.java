@@ -2,6 +2,7 @@ package dev.checkedraft.emit;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
+import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
@@ -12,26 +13,26 @@ import java.util.Map;
 /** The fields of a message in a trace. They are not validated, so that the messages of a faulty Raft can be traced. */
 public final class MessageFields {
     private final TraceMessage kind;
-    private final Map<String, Object> fields = new LinkedHashMap<>();
+    private final Map<String, Object> fields;
 
-    private MessageFields(TraceMessage kind, long term, String from, String to) {
+    private MessageFields(TraceMessage kind, Map<String, Object> fields) {
         this.kind = kind;
-        fields.put("type", kind.label());
-        fields.put("term", term);
-        fields.put("from", from);
-        fields.put("to", to);
+        this.fields = fields;
+    }
+
+    /** @param own the values of {@link TraceMessage#ownFields}, in their order */
+    private MessageFields(TraceMessage kind, long term, String from, String to, Object... own) {
+        this(kind, NamedFields.of(kind.fields(), kind.label(), term, from, to, List.of(own)));
     }
 
     /** A candidate's request for a vote. */
     public static MessageFields requestVote(long term, String from, String to, long lastLogIndex, long lastLogTerm) {
-        return new MessageFields(TraceMessage.REQUEST_VOTE, term, from, to)
-                .with("lastLogIndex", lastLogIndex)
-                .with("lastLogTerm", lastLogTerm);
+        return new MessageFields(TraceMessage.REQUEST_VOTE, term, from, to, lastLogIndex, lastLogTerm);
     }
 
     /** The response to a RequestVote. */
     public static MessageFields requestVoteResponse(long term, String from, String to, boolean voteGranted) {
-        return new MessageFields(TraceMessage.REQUEST_VOTE_RESPONSE, term, from, to).with("voteGranted", voteGranted);
+        return new MessageFields(TraceMessage.REQUEST_VOTE_RESPONSE, term, from, to, voteGranted);
     }
 
     /** A slice of the leader's log. */
@@ -43,51 +44,42 @@ public final class MessageFields {
             long prevLogTerm,
             List<Entry> entries,
             long leaderCommit) {
-        return new MessageFields(TraceMessage.APPEND_ENTRIES, term, from, to)
-                .with("prevLogIndex", prevLogIndex)
-                .with("prevLogTerm", prevLogTerm)
-                .with("entries", List.copyOf(entries))
-                .with("leaderCommit", leaderCommit);
+        return new MessageFields(
+                TraceMessage.APPEND_ENTRIES,
+                term,
+                from,
+                to,
+                prevLogIndex,
+                prevLogTerm,
+                List.copyOf(entries),
+                leaderCommit);
     }
 
     /** A snapshot sent by the leader: the committed prefix of its log, whose last entry has this index and term. */
     public static MessageFields snapshot(long term, String from, String to, long lastIndex, long lastTerm) {
-        return new MessageFields(TraceMessage.APPEND_ENTRIES, term, from, to)
-                .with("prevLogIndex", 0L)
-                .with("prevLogTerm", 0L)
-                .with("entries", new LogSize(lastIndex, lastTerm))
-                .with("leaderCommit", lastIndex);
+        LogSize entries = new LogSize(lastIndex, lastTerm);
+        return new MessageFields(TraceMessage.APPEND_ENTRIES, NamedFields.wholeLog(term, from, to, entries, lastIndex));
     }
 
     /** The response to an AppendEntries, a snapshot or a heartbeat. */
     public static MessageFields appendEntriesResponse(
             long term, String from, String to, boolean success, long matchIndex) {
-        return new MessageFields(TraceMessage.APPEND_ENTRIES_RESPONSE, term, from, to)
-                .with("success", success)
-                .with("matchIndex", matchIndex);
+        return new MessageFields(TraceMessage.APPEND_ENTRIES_RESPONSE, term, from, to, success, matchIndex);
     }
 
     /** A heartbeat without a log position. */
     public static MessageFields heartbeat(long term, String from, String to, long leaderCommit) {
-        return new MessageFields(TraceMessage.HEARTBEAT, term, from, to).with("leaderCommit", leaderCommit);
+        return new MessageFields(TraceMessage.HEARTBEAT, term, from, to, leaderCommit);
     }
 
     /** Converts a message of this project's core. */
     public static MessageFields of(Message message) {
-        MessageFields result =
-                new MessageFields(TraceMessage.of(message.kind()), message.term(), message.from(), message.to());
-        result.fields.putAll(message.fields());
-        return result;
+        return new MessageFields(TraceMessage.of(message.kind()), message.fields());
     }
 
     /** A response to an AppendEntries, snapshot or heartbeat whose other fields are unknown. */
     static MessageFields anyAppendResponse(long term, String from, String to) {
         return new MessageFields(TraceMessage.APPEND_ENTRIES_RESPONSE, term, from, to);
-    }
-
-    private MessageFields with(String field, Object value) {
-        fields.put(field, value);
-        return this;
     }
 
     TraceMessage kind() {
@@ -131,8 +123,6 @@ public final class MessageFields {
 
     /** The fields that all messages sent by the same action share. */
     Map<String, Object> common() {
-        Map<String, Object> common = map();
-        common.keySet().removeAll(List.of("type", "from", "to"));
-        return common;
+        return NamedFields.keepCommon(map());
     }
 }

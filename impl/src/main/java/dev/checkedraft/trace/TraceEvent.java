@@ -3,6 +3,7 @@ package dev.checkedraft.trace;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
+import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.Voters;
 import java.util.List;
 import java.util.Map;
@@ -102,7 +103,7 @@ public record TraceEvent(
 
     /** This event with one of the messages that the action sent: a RequestVote or a response. */
     public TraceEvent withSent(Message message) {
-        return new TraceEvent(action, node, msg, Tracer.common(message), value, state);
+        return new TraceEvent(action, node, msg, NamedFields.keepCommon(message.fields()), value, state);
     }
 
     /** This event with the configuration that was appended. */

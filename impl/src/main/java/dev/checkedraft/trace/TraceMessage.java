@@ -1,8 +1,8 @@
 package dev.checkedraft.trace;
 
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.NamedFields;
 import java.util.List;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -32,8 +32,7 @@ public enum TraceMessage {
         this.code = code;
         this.label = label;
         this.ownFields = List.of(ownFields);
-        fields = Stream.concat(Stream.of("type", "term", "from", "to"), this.ownFields.stream())
-                .toList();
+        fields = NamedFields.names(ownFields);
     }
 
     /** The ordinal, 0 to 4, in the order above. */

@@ -47,7 +47,9 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
             field("servers", header.servers());
             field("observes", inOrder(header.observes()));
             field("late", header.late().isEmpty() ? null : inOrder(header.late()));
-            List<String> omits = TraceHeader.OMITTABLE.stream().filter(header.omits()::contains).toList();
+            List<String> omits = TraceHeader.OMITTABLE.stream()
+                    .filter(header.omits()::contains)
+                    .toList();
             field("omits", header.omits().isEmpty() ? null : omits);
             field("quorums", header.quorums());
             Membership membership = header.membership();

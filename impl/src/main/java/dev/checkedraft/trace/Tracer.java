@@ -5,6 +5,7 @@ import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.RaftState;
 import dev.checkedraft.core.Ready;
 import dev.checkedraft.core.Snapshot;
@@ -100,16 +101,8 @@ public final class Tracer {
 
     private static Map<String, Object> fields(InstallSnapshot message) {
         Snapshot snapshot = message.snapshot();
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("type", "AppendEntries");
-        fields.put("term", message.term());
-        fields.put("from", message.from());
-        fields.put("to", message.to());
-        fields.put("prevLogIndex", 0L);
-        fields.put("prevLogTerm", 0L);
-        fields.put("entries", new LogSize(snapshot.index(), snapshot.term()));
-        fields.put("leaderCommit", message.leaderCommit());
-        return fields;
+        LogSize entries = new LogSize(snapshot.index(), snapshot.term());
+        return NamedFields.wholeLog(message.term(), message.from(), message.to(), entries, message.leaderCommit());
     }
 
     /** Traces a restart from the durable state. */
@@ -174,18 +167,9 @@ public final class Tracer {
     private static @Nullable Map<String, Object> sentBy(Ready ready) {
         for (Message message : ready.messages()) {
             if (!(message instanceof AppendEntries)) {
-                return common(message);
+                return NamedFields.keepCommon(message.fields());
             }
         }
         return null;
-    }
-
-    /** The fields that a message shares with the others sent by the same action. */
-    static Map<String, Object> common(Message message) {
-        Map<String, Object> common = message.fields();
-        common.remove("type");
-        common.remove("from");
-        common.remove("to");
-        return common;
     }
 }

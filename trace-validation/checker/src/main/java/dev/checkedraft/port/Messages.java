@@ -4,9 +4,9 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.Snapshot;
-import dev.checkedraft.options.PreVoting;
-import dev.checkedraft.options.Transfer.TimeoutNow;
+import dev.checkedraft.text.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +22,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class Messages {
     private static final String INSTALL_SNAPSHOT = "InstallSnapshot";
 
-    private static final List<String> SNAPSHOT_FIELDS =
-            List.of("type", "term", "from", "to", "snapshot", "leaderCommit");
+    private static final List<String> SNAPSHOT_FIELDS = NamedFields.names("snapshot", "leaderCommit");
 
     private static final List<String> TYPES = Stream.of(
                     Stream.of(MessageKind.values()).map(MessageKind::label),
@@ -83,37 +82,15 @@ public final class Messages {
         }
     }
 
-    /** The fields of a message that the spec does not have, as in the protocol. */
-    static Map<String, Object> fields(Object message) {
-        if (message instanceof PreVoting.PreVote m) {
-            return of(OptionMessages.PRE_VOTE, m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm());
-        } else if (message instanceof PreVoting.PreVoteResponse m) {
-            return of(OptionMessages.PRE_VOTE_RESPONSE, m.term(), m.from(), m.to(), m.voteGranted());
-        } else if (message instanceof TimeoutNow m) {
-            return of(OptionMessages.TIMEOUT_NOW, m.term(), m.from(), m.to());
-        } else if (message instanceof Confirm m) {
-            return of(
-                    m.isAnswer() ? OptionMessages.CONFIRM_RESPONSE : OptionMessages.CONFIRM,
-                    m.term(),
-                    m.from(),
-                    m.to(),
-                    m.round());
+    /** The fields of a message as in the protocol. It is a record with the name of its type, or a {@link Confirm}. */
+    public static Map<String, Object> fields(Object message) {
+        if (message instanceof Confirm m) {
+            OptionMessages kind = m.isAnswer() ? OptionMessages.CONFIRM_RESPONSE : OptionMessages.CONFIRM;
+            return NamedFields.of(kind.fields(), kind.label(), m.term(), m.from(), m.to(), List.of(m.round()));
         }
-        InstallSnapshot m = (InstallSnapshot) message;
-        return of(SNAPSHOT_FIELDS, INSTALL_SNAPSHOT, m.term(), m.from(), m.to(), m.snapshot(), m.leaderCommit());
-    }
-
-    private static Map<String, Object> of(OptionMessages kind, Object... values) {
-        return of(
-                kind.fields(),
-                Stream.concat(Stream.of(kind.label()), Stream.of(values)).toArray());
-    }
-
-    private static Map<String, Object> of(List<String> names, Object... values) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        for (int k = 0; k < values.length; k++) {
-            fields.put(names.get(k), values[k]);
-        }
+        fields.put("type", message.getClass().getSimpleName());
+        fields.putAll(JsonWriter.components(message));
         return fields;
     }
 
@@ -146,14 +123,11 @@ public final class Messages {
         if (snapshot == null) {
             return message;
         }
-        Map<String, Object> append = new LinkedHashMap<>(message);
-        append.remove("snapshot");
-        append.remove("leaderCommit");
-        append.put("type", MessageKind.APPEND_ENTRIES.label());
-        append.put("prevLogIndex", 0L);
-        append.put("prevLogTerm", 0L);
-        append.put("entries", List.copyOf(committed.subList(0, (int) snapshot.index())));
-        append.put("leaderCommit", message.getOrDefault("leaderCommit", 0L));
-        return append;
+        return NamedFields.wholeLog(
+                (Long) message.getOrDefault("term", 0L),
+                String.valueOf(message.get("from")),
+                String.valueOf(message.get("to")),
+                List.copyOf(committed.subList(0, (int) snapshot.index())),
+                (Long) message.getOrDefault("leaderCommit", 0L));
     }
 }

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -14,6 +14,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * names.
  */
 public final class NodeNames {
+    /** The fields besides those of a server's state whose strings are names. */
+    private static final Set<String> NAME_FIELDS = Set.of("id", "from", "to", "servers", "voters");
+
     private final boolean isIdentity;
     private final Map<String, String> toPort = new LinkedHashMap<>();
     private final Map<String, String> fromPort = new LinkedHashMap<>();
@@ -33,7 +36,7 @@ public final class NodeNames {
     /** Translates an input to the port's names. */
     public String inputForPort(String input) {
         try {
-            return isIdentity ? input : PortJson.write(translate(PortJson.read(input), toPort));
+            return isIdentity ? input : PortJson.write(translate("", PortJson.read(input), toPort));
         } catch (ProtocolException e) {
             throw new IllegalArgumentException(input, e);
         }
@@ -45,83 +48,33 @@ public final class NodeNames {
      */
     public String answerFromPort(String answer) {
         try {
-            return isIdentity ? answer : PortJson.write(translate(PortJson.read(answer), fromPort));
+            return isIdentity ? answer : PortJson.write(translate("", PortJson.read(answer), fromPort));
         } catch (ProtocolException e) {
             return answer;
         }
     }
 
-    private static @Nullable Object translate(@Nullable Object value, Map<String, String> names) {
-        return translateFields(value, (field, item) -> {
-            StateField known = StateField.named(field);
-            if (known != null) {
-                return switch (known.type()) {
-                    case VOTE, SERVERS -> translateNames(item, names);
-                    case INDEXES -> translateKeys(item, names);
-                    case LOG -> translateEntries(item, names);
-                    case NUMBER, ROLE -> item;
-                };
-            }
-            return switch (field) {
-                case "id", "from", "to", "servers", "voters" -> translateNames(item, names);
-                case "entries", "apply" -> translateEntries(item, names);
-                // A client's value, not a name.
-                case "propose" -> item;
-                default -> translate(item, names);
-            };
-        });
-    }
-
-    /** Translates the voters in entries, or in a change to a log, but not the values that clients have proposed. */
-    private static @Nullable Object translateEntries(@Nullable Object value, Map<String, String> names) {
-        return translateFields(
-                value,
-                (field, item) -> field.equals("voters")
-                        ? translateNames(item, names)
-                        : field.equals("entries") ? translateEntries(item, names) : item);
-    }
-
-    private interface FieldTranslator {
-        @Nullable
-        Object translate(String name, @Nullable Object value);
-    }
-
-    /** Translates the fields of an object, or of the objects in a list. */
-    private static @Nullable Object translateFields(@Nullable Object value, FieldTranslator translator) {
-        if (!(value instanceof Map<?, ?> map)) {
-            return translateList(value, item -> translateFields(item, translator));
+    /** Translates the names in a field's value, but not the values that clients have proposed. */
+    private static @Nullable Object translate(String field, @Nullable Object value, Map<String, String> names) {
+        StateField known = StateField.named(field);
+        StateField.Type type = known == null ? null : known.type();
+        if (value instanceof List<?> list) {
+            List<@Nullable Object> all = new ArrayList<>();
+            list.forEach(item -> all.add(translate(field, item, names)));
+            return all;
+        } else if (value instanceof Map<?, ?> map) {
+            Map<String, @Nullable Object> all = new LinkedHashMap<>();
+            map.forEach((key, item) -> {
+                String name = String.valueOf(key);
+                if (type == StateField.Type.INDEXES) {
+                    all.put(names.getOrDefault(name, name), item);
+                } else {
+                    all.put(name, translate(name, item, names));
+                }
+            });
+            return all;
         }
-        Map<String, @Nullable Object> all = new LinkedHashMap<>();
-        map.forEach((key, item) -> all.put(String.valueOf(key), translator.translate(String.valueOf(key), item)));
-        return all;
-    }
-
-    /** Translates a name, or names in lists. */
-    private static @Nullable Object translateNames(@Nullable Object value, Map<String, String> names) {
-        return value instanceof String name
-                ? names.getOrDefault(name, name)
-                : translateList(value, item -> translateNames(item, names));
-    }
-
-    private static @Nullable Object translateList(
-            @Nullable Object value, Function<@Nullable Object, @Nullable Object> item) {
-        if (!(value instanceof List<?> list)) {
-            return value;
-        }
-        List<@Nullable Object> all = new ArrayList<>();
-        list.forEach(one -> all.add(item.apply(one)));
-        return all;
-    }
-
-    private static @Nullable Object translateKeys(@Nullable Object value, Map<String, String> names) {
-        if (!(value instanceof Map<?, ?> map)) {
-            return value;
-        }
-        Map<String, @Nullable Object> all = new LinkedHashMap<>();
-        map.forEach((key, item) -> {
-            String name = String.valueOf(key);
-            all.put(names.getOrDefault(name, name), item);
-        });
-        return all;
+        boolean isName = type == StateField.Type.VOTE || type == StateField.Type.SERVERS || NAME_FIELDS.contains(field);
+        return isName && value instanceof String name ? names.getOrDefault(name, name) : value;
     }
 }

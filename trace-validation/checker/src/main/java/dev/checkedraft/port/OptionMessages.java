@@ -1,7 +1,7 @@
 package dev.checkedraft.port;
 
+import dev.checkedraft.core.NamedFields;
 import java.util.List;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -28,8 +28,7 @@ public enum OptionMessages {
     OptionMessages(Extra extra, String label, String... fields) {
         this.extra = extra;
         this.label = label;
-        this.fields = Stream.concat(Stream.of("type", "term", "from", "to"), Stream.of(fields))
-                .toList();
+        this.fields = NamedFields.names(fields);
     }
 
     /** The feature that uses this message. */

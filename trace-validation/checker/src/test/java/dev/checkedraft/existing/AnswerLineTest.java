@@ -82,7 +82,9 @@ class AnswerLineTest {
         refused(
                 "{\"did\":[{\"write\":1,\"is\":{\"votedFor\":\"n1\"}}]," + STATE + "}",
                 "did[0].is has no field currentTerm");
-        refused("{\"state\":{\"currentTerm\":1.5,\"role\":\"Follower\",\"commitIndex\":0}}", "currentTerm must be a whole number");
+        refused(
+                "{\"state\":{\"currentTerm\":1.5,\"role\":\"Follower\",\"commitIndex\":0}}",
+                "currentTerm must be a whole number");
         refused("{" + STATE + "} x", "not JSON");
     }
 
