@@ -4,7 +4,7 @@ import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.drive.Level;
-import dev.checkedraft.drive.PortRun;
+import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.explore.SpecStepCheck;
@@ -365,7 +365,7 @@ final class ConformCommand implements Callable<Integer> {
             }
             for (Decision decision : schedule.decisions()) {
                 Decision input = decision instanceof CrashDuring crash ? crash.input() : decision;
-                Extra extra = input instanceof ForPorts forPorts ? PortRun.neededFor(forPorts) : null;
+                Extra extra = input instanceof ForPorts forPorts ? ClusterRun.neededFor(forPorts) : null;
                 boolean isEnabled = extra != null
                         && (options().extras().contains(extra)
                                 || schedule.setup().options().contains(extra.label()));

@@ -62,11 +62,11 @@ class LayersTest {
         Ports:
         explore          tlc core trace schedule safety
         port             text options core trace schedule
-        portchecks       port validate schedule core
-        drive            portchecks port explain validate replay safety schedule core trace
-        existing         drive port replay safety schedule emit text core trace
+        drive            port explain validate replay safety schedule core trace text
+        portadapter      drive core explain port replay schedule text trace validate
+        existing         drive port schedule emit core trace
         threads          existing explain replay emit trace
-        conform          existing drive portchecks port explore replay tlc safety search schedule core trace
+        conform          existing drive port explore replay tlc safety search schedule core trace portadapter text
         testkit          schedule core
         Reports:
         tlaexport        tlc core trace spec.run spec.manifest spec.result

@@ -2,8 +2,8 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.Scheduler;
-import dev.checkedraft.port.OriginPacket;
 import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.Tick;
 import java.util.List;
@@ -13,22 +13,16 @@ import java.util.List;
  * all faults end, and the cluster must elect a leader and keep it.
  */
 final class ClockSteps implements Scheduler {
-    private final Level level;
-
-    ClockSteps(Level level) {
-        this.level = level;
-    }
-
     @Override
-    public void decide(ClusterRun<?> run) {
+    public void decide(ClusterRun run) {
         int longest = run.setup().maxElectionTimeout();
         for (int tick = 0; tick < 3 * longest; tick++) {
             tick(run);
         }
-        if (level == Level.ELECTION) {
+        if (run.level == Level.ELECTION) {
             return;
         }
-        List<? extends OriginPacket<?>> all = run.network().packets();
+        List<NetworkMessage> all = run.messages();
         run.recover();
         int arrived = all.size();
         for (int tick = 0; tick < 2 * longest; tick++) {
@@ -41,7 +35,7 @@ final class ClockSteps implements Scheduler {
         }
     }
 
-    private static void tick(ClusterRun<?> run) {
+    private static void tick(ClusterRun run) {
         for (int node = 1; node <= run.setup().nodes(); node++) {
             run.step(new Tick(node));
         }

@@ -84,11 +84,6 @@ public record ConformReport(
         this(verdict, run, text, details, schedule, events, replayable, List.of(), "", totals);
     }
 
-    /** Creates a report without a failed run. */
-    ConformReport(Verdict verdict, String text, List<String> details, List<String> schedule, Totals totals) {
-        this(verdict, 0, text, details, schedule, List.of(), null, totals);
-    }
-
     public ConformReport {
         events = List.copyOf(events);
         details = List.copyOf(details);

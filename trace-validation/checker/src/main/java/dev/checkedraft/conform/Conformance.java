@@ -1,10 +1,9 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.RunResult;
-import dev.checkedraft.existing.JavaServerFactory;
-import dev.checkedraft.existing.ProcessServerFactory;
+import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.existing.RaftServer;
-import dev.checkedraft.existing.ServerFactory;
 import dev.checkedraft.existing.SharedProcess;
 import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.port.Failure;
@@ -17,6 +16,7 @@ import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -51,7 +51,7 @@ public final class Conformance {
 
     private final Pipe.Launcher launcher;
     private final ConformOptions options;
-    private final Function<Pipe.Launcher, ReusableCluster> clusterFactory;
+    private final Function<Pipe.Launcher, TestCluster> clusterFactory;
     private final RunTotals runTotals;
 
     /** Replaces this test once the port says that it is an existing implementation. Null before, or if it is not. */
@@ -62,7 +62,7 @@ public final class Conformance {
     private final AtomicInteger nextRun = new AtomicInteger(1);
 
     /** All clusters in use, so that {@link #stop} can kill their processes. */
-    private final Set<ReusableCluster> clusters = ConcurrentHashMap.newKeySet();
+    private final Set<TestCluster> clusters = ConcurrentHashMap.newKeySet();
 
     private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -76,25 +76,16 @@ public final class Conformance {
      * for only one check or replay.
      */
     public Conformance(Pipe.Launcher launcher, ConformOptions options) {
-        this(launcher, options, nodes -> new PortCluster(nodes, options), new RunTotals(options));
+        this(launcher, options, nodes -> TestCluster.ofPort(nodes, options));
     }
 
     private Conformance(
-            Pipe.Launcher launcher,
-            ConformOptions options,
-            Function<Pipe.Launcher, ReusableCluster> clusterFactory,
-            RunTotals runTotals) {
+            Pipe.Launcher launcher, ConformOptions options, Function<Pipe.Launcher, TestCluster> clusterFactory) {
         this.launcher = launcher;
         this.options = options;
         this.clusterFactory = clusterFactory;
-        this.runTotals = runTotals;
+        this.runTotals = new RunTotals(options);
         this.failures = new FailureLog(options.known());
-    }
-
-    /** Creates a test of an existing implementation. */
-    private static Conformance ofExisting(
-            Pipe.Launcher launcher, ConformOptions options, Function<Pipe.Launcher, ExistingCluster> clusters) {
-        return new Conformance(launcher, options, clusters::apply, new ExistingTotals(options));
     }
 
     /**
@@ -130,7 +121,7 @@ public final class Conformance {
         Pipe.Launcher none = () -> {
             throw new IOException("a server in this JVM has no process");
         };
-        return ofExisting(none, options, nodes -> new ExistingCluster(new JavaServerFactory(servers), null, options));
+        return new Conformance(none, options, nodes -> TestCluster.of(ExistingAdapter.of(servers), null, options));
     }
 
     private static ConformReport uninterrupted(Callable<ConformReport> test) {
@@ -154,43 +145,45 @@ public final class Conformance {
      * @param progress receives the totals after every run; called by several threads
      */
     public ConformReport check(Consumer<ConformReport.Totals> progress) throws InterruptedException {
+        return inProtocolOfPort(test -> test.checkAll(progress));
+    }
+
+    private interface Test {
+        ConformReport run(Conformance conformance) throws InterruptedException;
+    }
+
+    /** Runs a test, and begins it again with another adapter if the port's first answer is of protocol 3. */
+    private ConformReport inProtocolOfPort(Test test) throws InterruptedException {
         try {
-            return checkAll(progress);
+            return test.run(this);
         } catch (PortCapabilities.Found found) {
-            return replacement(found.abilities()).checkAll(progress);
+            Conformance next = ofExisting(found.abilities());
+            next.listen(eventListener);
+            replacement = next;
+            return test.run(next);
         }
     }
 
-    /** Creates the test that replaces this one, since existing implementations are driven in another way. */
-    private Conformance replacement(PortCapabilities capabilities) {
-        Function<Pipe.Launcher, ServerFactory> factories =
-                nodes -> new ProcessServerFactory(nodes, options.patience(), capabilities);
-        Conformance next = capabilities.many()
-                ? withSharedProcesses(factories)
-                : ofExisting(launcher, options, nodes -> new ExistingCluster(factories.apply(nodes), null, options));
-        next.listen(eventListener);
-        replacement = next;
-        return next;
-    }
-
-    /** Creates a test in which each process runs the servers of several runs. */
-    private Conformance withSharedProcesses(Function<Pipe.Launcher, ServerFactory> factories) {
+    /** Creates a test of an existing Raft. If it allows that, each process runs the servers of several runs. */
+    private Conformance ofExisting(PortCapabilities capabilities) {
+        Function<Pipe.Launcher, Adapter> adapter = nodes -> ExistingAdapter.of(nodes, options.patience(), capabilities);
+        if (!capabilities.many()) {
+            return new Conformance(launcher, options, nodes -> TestCluster.of(adapter.apply(nodes), null, options));
+        }
         List<SharedProcess> processes = Stream.generate(() -> new SharedProcess(launcher))
                 .limit(options.workers())
                 .toList();
         AtomicInteger next = new AtomicInteger();
-        return ofExisting(launcher, options.withWorkers(SharedProcess.RUNS * options.workers()), nodes -> {
+        return new Conformance(launcher, options.withWorkers(SharedProcess.RUNS * options.workers()), nodes -> {
             SharedProcess process = processes.get(next.getAndIncrement() % processes.size());
-            return new ExistingCluster(
-                    factories.apply(nodes),
-                    new ExistingCluster.SharedServers(process, factories.apply(process)),
-                    options);
+            return TestCluster.of(
+                    adapter.apply(nodes), new TestCluster.Shared(process, adapter.apply(process)), options);
         });
     }
 
     private ConformReport checkAll(Consumer<ConformReport.Totals> progress) throws InterruptedException {
         List<Thread> workers = new ArrayList<>();
-        try (ReusableCluster cluster = cluster()) {
+        try (TestCluster cluster = cluster(launcher)) {
             for (int k = 1; k < Math.min(options.workers(), options.runs()); k++) {
                 Thread worker = new Thread(() -> work(progress), "conform-" + k);
                 worker.setDaemon(true);
@@ -233,7 +226,7 @@ public final class Conformance {
             return next.stop();
         }
         stopped.countDown();
-        clusters.forEach(ReusableCluster::kill);
+        clusters.forEach(TestCluster::kill);
         FailureLog.FailedRun first = failures.decisive();
         if (first == null) {
             return runTotals.stopped().withDetails(failures.lines());
@@ -248,13 +241,10 @@ public final class Conformance {
                 .withDetails(failures.lines());
     }
 
-    private ReusableCluster cluster() {
-        return register(clusterFactory.apply(launcher));
-    }
-
-    private <T extends ReusableCluster> T register(T cluster) {
+    private TestCluster cluster(Pipe.Launcher nodes) {
+        TestCluster cluster = clusterFactory.apply(nodes);
         clusters.add(cluster);
-        return ReusableCluster.register(cluster);
+        return cluster;
     }
 
     /** Whether the test was stopped, or is about to be: Ctrl-C in a terminal also kills the nodes' processes. */
@@ -264,7 +254,7 @@ public final class Conformance {
     }
 
     private void work(Consumer<ConformReport.Totals> progress) {
-        try (ReusableCluster cluster = cluster()) {
+        try (TestCluster cluster = cluster(launcher)) {
             work(cluster, progress);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -277,7 +267,7 @@ public final class Conformance {
      * Carries out runs until all are done or one has failed, if the test ends there. Runs with a lower number than a
      * failed one are completed, so that the test reports the first run that fails.
      */
-    private void work(ReusableCluster cluster, Consumer<ConformReport.Totals> progress) throws InterruptedException {
+    private void work(TestCluster cluster, Consumer<ConformReport.Totals> progress) throws InterruptedException {
         Duration limit = options.limit();
         int run = nextRun.getAndIncrement();
         while (run <= options.runs()
@@ -300,7 +290,7 @@ public final class Conformance {
 
     /** Carries out a single run of {@link #check}, without shortening its schedule. */
     ConformReport checkRun(int run) throws InterruptedException {
-        try (ReusableCluster cluster = cluster()) {
+        try (TestCluster cluster = cluster(launcher)) {
             boolean special = isSpecial(run);
             RunResult result = cluster.run(run, special);
             runTotals.count(result, special);
@@ -310,7 +300,7 @@ public final class Conformance {
     }
 
     private static boolean isSpecial(int run) {
-        return run % SPECIAL_EVERY == 1 || run == PortCluster.FIRST_BY_CLOCK;
+        return run % SPECIAL_EVERY == 1 || run == RandomRun.FIRST_BY_CLOCK;
     }
 
     // ---------------------------------------------------------------------------------------------------------------
@@ -322,27 +312,25 @@ public final class Conformance {
      */
     public ConformReport cover(PathCover.Paths cover, Consumer<ConformReport.Totals> progress)
             throws InterruptedException {
+        return inProtocolOfPort(test -> test.coverAll(cover, progress));
+    }
+
+    private ConformReport coverAll(PathCover.Paths cover, Consumer<ConformReport.Totals> progress)
+            throws InterruptedException {
         int missing = 0;
-        try (PortCluster cluster = register(new PortCluster(launcher, options))) {
+        try (TestCluster cluster = cluster(launcher)) {
+            Setup setup = cluster.withSlices(Setup.of(cover.nodes(), options.seed()));
             int run = 0;
             for (List<PathCover.Move> path : cover.paths()) {
                 run++;
                 PathSteps steps = new PathSteps(path);
-                RunResult result =
-                        cluster.execute(Setup.of(cover.nodes(), options.seed()), steps, () -> false, run == 1, false);
+                RunResult result = cluster.execute(setup, steps, () -> false, run == 1);
                 progress.accept(runTotals.count(result, false));
                 missing += steps.missing();
                 if (result.failure() != null) {
                     return shortened(cluster, run, result);
                 }
             }
-        } catch (PortCapabilities.Found found) {
-            return new ConformReport(
-                    ConformReport.Verdict.UNDECIDED,
-                    "undecided: --cover does not support ports that speak version 3 of the protocol; leave it out",
-                    List.of(),
-                    List.of(),
-                    runTotals.totals());
         }
         return runTotals.covered(cover, missing);
     }
@@ -354,21 +342,17 @@ public final class Conformance {
 
     /** @param complete whether each decision must have an effect. Those of generated schedules need not */
     private ConformReport replay(Schedule schedule, boolean complete) throws InterruptedException {
-        try {
-            return replayed(schedule, complete);
-        } catch (PortCapabilities.Found found) {
-            return replacement(found.abilities()).replayed(schedule, complete);
-        }
+        return inProtocolOfPort(test -> test.replayed(schedule, complete));
     }
 
     private ConformReport replayed(Schedule schedule, boolean complete) throws InterruptedException {
-        try (ReusableCluster cluster = cluster()) {
+        try (TestCluster cluster = cluster(launcher)) {
             RunResult result = cluster.replay(LinkedSchedule.of(schedule), true);
             Failure failure = result.failure();
             runTotals.count(result, failure == null);
             if (failure == null) {
                 // Launched without a name, so that messages about the processes are not printed twice.
-                try (ReusableCluster second = register(clusterFactory.apply(() -> launcher.launch()))) {
+                try (TestCluster second = cluster(() -> launcher.launch())) {
                     for (int k = 0; k < second.tries() && failure == null; k++) {
                         RunResult repeated = second.repeat(result, true);
                         failure = repeated.failure();
@@ -392,17 +376,16 @@ public final class Conformance {
                     ConformReport.Verdict.CONFORMS,
                     0,
                     "conforms in this schedule of " + result.steps().size() + " steps",
-                    result.nodeDetails().known().stream()
-                            .sorted()
+                    result.checker().knownDivergences().stream()
                             .map(name -> "found: " + name + " (known)")
                             .toList(),
                     result.stepTexts(),
-                    result.events(),
+                    result.checker().events(),
                     schedule,
                     result.conversations(),
-                    result.asked(),
+                    result.checker().activeNode(),
                     runTotals.totals(),
-                    result.nodeDetails().header());
+                    header(result));
         }
     }
 
@@ -428,7 +411,7 @@ public final class Conformance {
         return null;
     }
 
-    private ConformReport shortened(ReusableCluster cluster, int run, RunResult failing) throws InterruptedException {
+    private ConformReport shortened(TestCluster cluster, int run, RunResult failing) throws InterruptedException {
         Failure failure = failing.failure();
         if (failure == null) {
             throw new IllegalArgumentException("the run has not failed");
@@ -473,7 +456,7 @@ public final class Conformance {
      * Shortens a failed run. For speed, the search reuses processes. The result must then also fail in new processes,
      * since replays use those. If the implementation makes random choices, each schedule is tried several times.
      */
-    private RunResult reproduced(ReusableCluster cluster, RunResult failing, Failure failure, List<String> notes)
+    private RunResult reproduced(TestCluster cluster, RunResult failing, Failure failure, List<String> notes)
             throws InterruptedException {
         boolean isRandom = false;
         for (int k = 1; k < cluster.tries() && !isRandom; k++) {
@@ -503,7 +486,7 @@ public final class Conformance {
     }
 
     private static RunResult replayUntilFailure(
-            ReusableCluster cluster, LinkedSchedule schedule, boolean fresh, Failure failure, int tries)
+            TestCluster cluster, LinkedSchedule schedule, boolean fresh, Failure failure, int tries)
             throws InterruptedException {
         RunResult result = cluster.replay(schedule, fresh);
         for (int k = 1; k < tries && !fails(result, failure); k++) {
@@ -553,13 +536,20 @@ public final class Conformance {
                 prefix + runDescription + at + ": " + failure.text(),
                 details,
                 result.stepTexts(),
-                result.events(),
+                result.checker().events(),
                 schedule(result),
                 result.conversations(),
-                result.asked(),
+                result.checker().activeNode(),
                 runTotals.totals(),
-                result.nodeDetails().header(),
+                header(result),
                 failure.kind());
+    }
+
+    /** The header for a trace of a run; null for a port, where the setup determines it. */
+    private static @Nullable TraceHeader header(RunResult result) {
+        return result.counts().protocol == PortCapabilities.PROTOCOL
+                ? result.checker().header()
+                : null;
     }
 
     /** Lists the nodes' names where they are not n1, n2 and so on. */

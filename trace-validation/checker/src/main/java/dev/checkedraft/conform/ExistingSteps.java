@@ -41,12 +41,12 @@ final class ExistingSteps implements Scheduler {
     }
 
     @Override
-    public void decide(ClusterRun<?> run) {
+    public void decide(ClusterRun run) {
         plan.run(run, decision -> adapt(decision, run));
         run.recover();
     }
 
-    private Decision adapt(Decision decision, ClusterRun<?> run) {
+    private Decision adapt(Decision decision, ClusterRun run) {
         if (!crashes && (decision instanceof CrashDuring || decision instanceof Crash)) {
             return decision instanceof CrashDuring crash ? adapt(crash.input(), run) : new Tick(decision.node());
         }
@@ -82,7 +82,7 @@ final class ExistingSteps implements Scheduler {
     }
 
     /** Sends reads to deposed leaders, which must not answer them: other servers have committed more entries since. */
-    private void readFromDeposedLeaders(ClusterRun<?> run) {
+    private void readFromDeposedLeaders(ClusterRun run) {
         long committed = 0;
         for (int node = 1; node <= run.setup().nodes(); node++) {
             committed = Math.max(committed, run.commitIndex(node));
@@ -100,7 +100,7 @@ final class ExistingSteps implements Scheduler {
                 || (decision instanceof Heartbeat && rng.chance(0.3));
     }
 
-    private int anyNode(ClusterRun<?> run) {
+    private int anyNode(ClusterRun run) {
         return 1 + rng.below(run.setup().nodes());
     }
 }

@@ -39,7 +39,7 @@ final class FailureLog {
     }
 
     synchronized void add(int run, RunResult result) {
-        Set<String> knownDivergences = result.nodeDetails().known();
+        Set<String> knownDivergences = result.checker().knownDivergences();
         knownDivergences.forEach(name -> found.merge(name, new Found(run, 1), Found::plus));
         Failure failure = result.failure();
         if (failure == null) {

@@ -32,7 +32,7 @@ final class OverlappingChangeSteps implements Scheduler {
     }
 
     @Override
-    public void decide(ClusterRun<?> run) {
+    public void decide(ClusterRun run) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
         // Reads and CheckQuorum need the other overlaps.
         boolean replaces =
@@ -54,7 +54,7 @@ final class OverlappingChangeSteps implements Scheduler {
     }
 
     /** Asks for all nodes as voters. With joint consensus, this takes two calls. */
-    private static void makeAllVoters(ClusterRun<?> run, ProgressCheck progress) {
+    private static void makeAllVoters(ClusterRun run, ProgressCheck progress) {
         int all = (1 << run.setup().nodes()) - 1;
         if (progress.leader() > 0) {
             run.step(new ChangeVoters(progress.leader(), NodeIds.members(all << 1)));
@@ -65,7 +65,7 @@ final class OverlappingChangeSteps implements Scheduler {
     }
 
     /** During the change, sends a read or partitions the leader for longer than an election timeout. */
-    private void overlap(ClusterRun<?> run, ProgressCheck progress, int leader) {
+    private void overlap(ClusterRun run, ProgressCheck progress, int leader) {
         if (run.hasOption(Extra.READS) && rng.chance(0.7)) {
             for (int ticks = rng.below(2 * run.setup().heartbeatInterval()); ticks > 0; ticks--) {
                 progress.round();
@@ -82,7 +82,7 @@ final class OverlappingChangeSteps implements Scheduler {
      * change its voters, and compacts its log if it can. The old leader then receives the new leader's entries or
      * snapshot, and starts an election, for which it must use the voters in them, not those of its own lost entry.
      */
-    private void replaceChange(ClusterRun<?> run, ProgressCheck progress, int leader) {
+    private void replaceChange(ClusterRun run, ProgressCheck progress, int leader) {
         int nodes = run.setup().nodes();
         int removed = 1 + (leader + rng.below(nodes - 1)) % nodes;
         List<Integer> voters = IntStream.rangeClosed(1, nodes)
@@ -119,19 +119,19 @@ final class OverlappingChangeSteps implements Scheduler {
     }
 
     /** Asks for random voters, often only one or two. Quorums of the old and the new voters then differ most. */
-    private void change(ClusterRun<?> run, int leader) {
+    private void change(ClusterRun run, int leader) {
         int all = (1 << run.setup().nodes()) - 1;
         int few = 1 << (leader - 1) | 1 << (randomNode(run) - 1);
         int voters = rng.chance(0.5) ? few : 1 + rng.below(all);
         run.step(new ChangeVoters(leader, NodeIds.members(voters << 1)));
     }
 
-    private int randomNode(ClusterRun<?> run) {
+    private int randomNode(ClusterRun run) {
         return 1 + rng.below(run.setup().nodes());
     }
 
     /** Runs for this many times the longest election timeout. */
-    private static void pass(ClusterRun<?> run, ProgressCheck progress, int times) {
+    private static void pass(ClusterRun run, ProgressCheck progress, int times) {
         for (int ticks = times * run.setup().maxElectionTimeout() + 5; ticks > 0; ticks--) {
             progress.round();
         }

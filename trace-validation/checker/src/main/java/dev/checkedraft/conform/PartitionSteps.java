@@ -4,6 +4,7 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.safety.ProgressCheck;
+import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Cut;
 import dev.checkedraft.schedule.Decision.HealAll;
@@ -30,7 +31,7 @@ final class PartitionSteps implements Scheduler {
     }
 
     @Override
-    public void decide(ClusterRun<?> run) {
+    public void decide(ClusterRun run) {
         ProgressCheck progress = new ProgressCheck(run, run::step);
         // Enough time to elect a leader, or to notice that there is none.
         int phase = 2 * run.setup().maxElectionTimeout() + 5;
@@ -43,7 +44,7 @@ final class PartitionSteps implements Scheduler {
             cut(run, before);
             if (before > 0) {
                 // If this fails, the leader must continue to accept proposals.
-                run.step(OptionSteps.transfer(before, run, rng));
+                run.step(transfer(before, run));
             }
             pass(progress, phase + rng.below(run.setup().minElectionTimeout()));
             useOptions(run, progress, k);
@@ -51,7 +52,7 @@ final class PartitionSteps implements Scheduler {
             int leader = progress.leader();
             if (leader > 0) {
                 run.step(new Propose(leader, "v" + k));
-                run.step(OptionSteps.transfer(leader, run, rng));
+                run.step(transfer(leader, run));
             }
         }
         run.recover();
@@ -61,7 +62,7 @@ final class PartitionSteps implements Scheduler {
      * Lets the clock of a follower run ahead, so that it asks for PreVotes with the whole log of a leader that is alive.
      * The leader and the other followers must refuse them.
      */
-    private void runAhead(ClusterRun<?> run, int leader) {
+    private void runAhead(ClusterRun run, int leader) {
         int nodes = run.setup().nodes();
         int follower = 1 + (leader + rng.below(Math.max(1, nodes - 1))) % nodes;
         if (follower != leader) {
@@ -75,7 +76,7 @@ final class PartitionSteps implements Scheduler {
      * Sends a proposal, a read and a compaction to every leader. One of them may have been deposed without noticing,
      * and must not answer the read.
      */
-    private static void useOptions(ClusterRun<?> run, ProgressCheck progress, int value) {
+    private static void useOptions(ClusterRun run, ProgressCheck progress, int value) {
         List<Integer> leaders = IntStream.rangeClosed(1, run.setup().nodes())
                 .filter(run::leads)
                 .boxed()
@@ -86,13 +87,18 @@ final class PartitionSteps implements Scheduler {
         leaders.forEach(leader -> run.step(new Compact(leader)));
     }
 
+    /** A transfer to any node. This may be the leader itself, which must refuse it. */
+    private Decision.Transfer transfer(int leader, ClusterRun run) {
+        return new Decision.Transfer(leader, 1 + rng.below(run.setup().nodes()));
+    }
+
     private static void pass(ProgressCheck progress, int ticks) {
         for (int tick = 0; tick < ticks; tick++) {
             progress.round();
         }
     }
 
-    private void cut(ClusterRun<?> run, int leader) {
+    private void cut(ClusterRun run, int leader) {
         int nodes = run.setup().nodes();
         if (leader == 0 || rng.chance(0.5)) {
             run.step(new Partition(List.of(1 + rng.below(nodes))));

@@ -2,10 +2,10 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.core.Message;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.explore.PathCover.Move;
-import dev.checkedraft.port.OriginPacket;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
@@ -26,12 +26,12 @@ final class PathSteps implements Scheduler {
     }
 
     @Override
-    public void decide(ClusterRun<?> run) {
+    public void decide(ClusterRun run) {
         int id = 0;
         for (Move move : moves) {
             Message message = move.arriving();
             Decision decision = move.decision();
-            OriginPacket<?> packet = message == null ? null : run.network().first(message.fields());
+            NetworkMessage packet = message == null ? null : run.firstMessage(message.fields());
             if (packet != null) {
                 run.carryOut(new Item(++id, new Deliver(packet.ref())));
             } else if (decision != null) {

@@ -2,12 +2,15 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
-import dev.checkedraft.portchecks.TimeoutStatistics;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.portadapter.TimeoutStatistics;
 import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.tlc.Branch;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -16,32 +19,30 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects totals over all runs. Thread-safe. */
-class RunTotals {
+final class RunTotals {
     /** The report names branches that were never taken if there are at most this many. */
     private static final int FEW = 3;
+    /** The report names this many differences from Raft.tla. */
+    private static final int MOST_CHOICES = 6;
 
-    final ConformOptions options;
+    private final ConformOptions options;
     private final long start = System.nanoTime();
-    long runs = 0;
-    long steps = 0;
-    private long repeated = 0;
-    long crashes = 0;
-    private long kills = 0;
-    long applied = 0;
-    private long heartbeats = 0;
-    long recoveries = 0;
-    private long elections = 0;
-    Evidence evidence = Evidence.NONE;
+    private final RunCounts counts = new RunCounts();
     private final TimeoutStatistics timeouts = new TimeoutStatistics();
-    private final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
+    /** For each option of an existing Raft, the number of runs that enabled it. */
+    private final Map<String, Integer> optionRuns = new TreeMap<>();
 
-    /** The version of the protocol that the port speaks; 0 if unknown. */
-    private int protocol = 0;
+    private long runs = 0;
+    private long steps = 0;
+    private long repeated = 0;
+    private long elections = 0;
+    private Evidence evidence = Evidence.NONE;
 
     RunTotals(ConformOptions options) {
         this.options = options;
@@ -49,19 +50,21 @@ class RunTotals {
 
     synchronized ConformReport.Totals count(RunResult result, boolean wasRepeated) {
         runs++;
-        repeated += wasRepeated ? 1 : 0;
         steps += result.steps().size();
-        crashes += result.crashes();
-        kills += result.nodeDetails().kills();
-        applied += result.nodeDetails().applied();
-        heartbeats += result.nodeDetails().heartbeats();
-        recoveries += result.recoveries();
-        elections += result.nodeDetails().waited().size();
-        timeouts.add(result.nodeDetails().waited());
-        evidence = evidence.plus(result.evidence());
-        protocol = Math.max(protocol, result.nodeDetails().protocol());
-        result.nodeDetails().optionUses().forEach((extra, count) -> optionUses.merge(extra, count, Integer::sum));
+        counts.add(result.counts());
+        repeated += wasRepeated && !isExisting() ? 1 : 0;
+        elections += result.counts().timeouts.size();
+        timeouts.add(result.counts().timeouts);
+        evidence = evidence.plus(result.checker().evidence());
+        result.setup().options().forEach(option -> optionRuns.merge(option, 1, Integer::sum));
+        if (result.setup().voters() > 0) {
+            optionRuns.merge(PortCapabilities.MEMBERS, 1, Integer::sum);
+        }
         return totals();
+    }
+
+    private boolean isExisting() {
+        return counts.protocol == PortCapabilities.PROTOCOL;
     }
 
     synchronized ConformReport.Totals totals() {
@@ -73,7 +76,15 @@ class RunTotals {
             }
         }
         return new ConformReport.Totals(
-                runs, steps, repeated, crashes, kills, applied, events, evidence.checked(), seconds());
+                runs,
+                steps,
+                repeated,
+                counts.crashes,
+                counts.kills,
+                counts.applied,
+                events,
+                evidence.checked(),
+                seconds());
     }
 
     /** Describes a failure that only shows in all runs together; null if there is none. */
@@ -87,106 +98,82 @@ class RunTotals {
 
     /** The report of a test that was stopped early. */
     synchronized ConformReport stopped() {
-        ConformReport.Totals totals = totals();
-        return new ConformReport(
+        return report(
                 ConformReport.Verdict.UNDECIDED,
-                String.format(
-                        Locale.ROOT,
+                format(
                         "undecided: stopped after %,d of %,d runs, none of which failed; seed %d, %.1f s",
-                        runs,
-                        options.runs(),
-                        options.seed(),
-                        totals.seconds()),
-                runs == 0 ? List.of() : evidence(totals),
-                List.of(),
-                totals);
+                        runs, options.runs(), options.seed(), seconds()));
     }
 
     /** The report of a test in which no run failed. */
     synchronized ConformReport passed() {
-        ConformReport.Totals totals = totals();
-        List<String> neverOccurred = neverOccurred(totals);
-        String tried = String.format(
-                Locale.ROOT,
-                "%,d %s of %,d steps%s, seed %d, in %.1f s",
-                runs,
-                runs == 1 ? "run" : "runs",
-                options.steps(),
-                level(),
-                options.seed(),
-                totals.seconds());
+        String level = isExisting() && options.level() == Level.ALL
+                ? ""
+                : " at level " + options.level().label();
+        String tried = format(
+                "%s of %,d steps%s, seed %d, in %.1f s",
+                Plurals.of(runs, "runs"), options.steps(), level, options.seed(), seconds());
         String wrong = wrong();
+        String never = String.join(", no ", neverOccurred());
         if (wrong != null) {
-            return new ConformReport(
-                    ConformReport.Verdict.DOES_NOT_CONFORM,
-                    "does not conform: " + wrong + "; in " + tried,
-                    evidence(totals),
-                    List.of(),
-                    totals);
+            return report(ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: " + wrong + "; in " + tried);
         }
-        boolean enough = neverOccurred.isEmpty();
-        String text = enough
-                ? "conforms: " + tried
-                : "undecided: no failure in " + tried + ", but there was no " + String.join(", no ", neverOccurred);
-        return new ConformReport(
-                enough ? ConformReport.Verdict.CONFORMS : ConformReport.Verdict.UNDECIDED,
-                text,
-                evidence(totals),
-                List.of(),
-                totals);
-    }
-
-    /** Describes the tested level, to follow the number of steps. */
-    String level() {
-        return " at level " + options.level().label();
+        return never.isEmpty()
+                ? report(ConformReport.Verdict.CONFORMS, "conforms: " + tried)
+                : report(
+                        ConformReport.Verdict.UNDECIDED,
+                        "undecided: no failure in " + tried + ", but there was no " + never);
     }
 
     /** The report of {@link Conformance#cover} if no path failed. */
     synchronized ConformReport covered(PathCover.Paths cover, int missing) {
-        ConformReport.Totals totals = totals();
-        String paths = String.format(
-                Locale.ROOT,
+        String paths = format(
                 "all %,d steps that a server can take in %,d states of a cluster, on %,d paths with %,d steps"
                         + " in total, in %.1f s",
-                cover.edges(),
-                cover.states(),
-                runs,
-                steps,
-                totals.seconds());
+                cover.edges(), cover.states(), runs, steps, seconds());
+        return missing == 0
+                ? report(ConformReport.Verdict.CONFORMS, "conforms: takes " + paths)
+                : report(
+                        ConformReport.Verdict.UNDECIDED,
+                        "undecided: the port never sent " + missing + " messages that were needed to test " + paths);
+    }
+
+    private ConformReport report(ConformReport.Verdict verdict, String text) {
         return new ConformReport(
-                missing == 0 ? ConformReport.Verdict.CONFORMS : ConformReport.Verdict.UNDECIDED,
-                missing == 0
-                        ? "conforms: takes " + paths
-                        : "undecided: the port never sent " + missing + " messages that were needed to test " + paths,
-                evidence(totals),
-                List.of(),
-                totals);
+                verdict, 0, text, runs == 0 ? List.of() : evidence(), List.of(), List.of(), null, totals());
+    }
+
+    @SuppressWarnings("AnnotateFormatMethod") // that annotation would be a dependency
+    private static String format(String pattern, Object... values) {
+        return String.format(Locale.ROOT, pattern, values);
     }
 
     /** The actions and uses of options that should occur in every test, but did not. */
-    List<String> neverOccurred(ConformReport.Totals totals) {
+    private List<String> neverOccurred() {
         List<Action> due = new ArrayList<>(List.of(Action.START_ELECTION));
-        if (options.nodes() != 1) {
-            due.add(Action.HANDLE_REQUEST_VOTE);
-            due.add(Action.HANDLE_REQUEST_VOTE_RESPONSE);
+        // An existing Raft may use other actions of AnyRaft.tla for its messages.
+        boolean hasMessages = options.nodes() != 1 && !isExisting();
+        if (hasMessages) {
+            due.addAll(List.of(Action.HANDLE_REQUEST_VOTE, Action.HANDLE_REQUEST_VOTE_RESPONSE));
         }
         if (options.level() != Level.ELECTION) {
             due.add(Action.PROPOSE);
-            if (options.nodes() != 1) {
-                due.add(Action.SEND_APPEND_ENTRIES);
-                due.add(Action.HANDLE_APPEND_ENTRIES);
-                due.add(Action.HANDLE_APPEND_ENTRIES_RESPONSE);
+            if (hasMessages) {
+                due.addAll(List.of(
+                        Action.SEND_APPEND_ENTRIES,
+                        Action.HANDLE_APPEND_ENTRIES,
+                        Action.HANDLE_APPEND_ENTRIES_RESPONSE));
             }
         }
-        due.removeIf(action -> totals.events().getOrDefault(action, 0L) > 0);
-        List<String> neverOccurred =
-                new ArrayList<>(due.stream().map(Action::label).toList());
-        for (Extra extra : Extra.values()) {
-            if (options.extras().contains(extra) && !optionUses.containsKey(extra)) {
-                neverOccurred.add(useOf(extra));
-            }
-        }
-        return neverOccurred;
+        due.removeIf(action -> evidence.byAction().getOrDefault(TraceAction.of(action), 0L) > 0);
+        Stream<Extra> unused =
+                requestedOptions().filter(extra -> !isExisting() && !counts.optionUses.containsKey(extra));
+        return Stream.concat(due.stream().map(Action::label), unused.map(RunTotals::useOf))
+                .toList();
+    }
+
+    private Stream<Extra> requestedOptions() {
+        return Stream.of(Extra.values()).filter(options.extras()::contains);
     }
 
     /** Describes one use of an option. */
@@ -201,78 +188,90 @@ class RunTotals {
         };
     }
 
-    List<String> evidence(ConformReport.Totals totals) {
+    /** What the runs have tested, and what they have not. */
+    private List<String> evidence() {
+        String spec = isExisting() && !options.strict()
+                ? "AnyRaft.tla"
+                : optionRuns.containsKey(PortCapabilities.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
         List<String> lines = new ArrayList<>();
-        lines.add(String.format(
-                Locale.ROOT,
-                "replayed against spec/%s: %,d events of %,d steps (%,.0f steps a second)",
-                spec(),
-                totals.allEvents(),
-                steps,
-                steps / totals.seconds()));
-        lines.add("by action: "
-                + totals.events().entrySet().stream()
-                        .map(entry -> String.format(
-                                Locale.ROOT, "%s %,d", entry.getKey().label(), entry.getValue()))
-                        .collect(Collectors.joining(", ")));
-        lines.add(branches());
-        lines.add(String.format(
-                Locale.ROOT,
-                "%,d crashes, of which %,d killed the process; %,d entries applied; %,d %s repeated, with the same"
-                        + " answers",
-                crashes,
-                kills,
-                applied,
-                repeated,
-                repeated == 1 ? "run" : "runs"));
-        if (elections + heartbeats + recoveries > 0) {
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "driven by ticks alone: %,d elections and %,d heartbeats in time; %,d %s recovered after the last"
-                            + " fault",
-                    elections,
-                    heartbeats,
-                    recoveries,
-                    recoveries == 1 ? "run" : "runs"));
-        }
-        if (!options.extras().isEmpty()) {
-            lines.add("options: "
-                    + Stream.of(Extra.values())
-                            .filter(options.extras()::contains)
-                            .map(extra -> String.format(
-                                    Locale.ROOT, "%s %,d", extra.label(), optionUses.getOrDefault(extra, 0)))
-                            .collect(Collectors.joining(", ")));
-        }
-        List<String> unchecked = new ArrayList<>(TraceEvent.STATE_FIELDS);
-        unchecked.removeIf(field -> totals.checked().getOrDefault(field, 0L) > 0);
-        if (applied == 0 && options.level() != Level.ELECTION) {
-            unchecked.add("apply");
-        }
-        lines.add("not checked, since the port does not report it: "
-                + (unchecked.isEmpty() ? "nothing" : String.join(", ", unchecked)));
-        if (protocol == 1) {
-            lines.add(String.format(
-                    Locale.ROOT,
-                    "terms above %d were not tested; if the port supports them, add \"protocol\":2 to its answer to"
-                            + " start",
-                    Answer.GREATEST_IN_1));
+        lines.add(format(
+                "checked against spec/%s: %,d events of %,d steps (%,.0f events a second)",
+                spec, evidence.events(), steps, evidence.events() / seconds()));
+        add(
+                lines,
+                "by action: ",
+                ", ",
+                evidence.byAction().entrySet().stream()
+                        .filter(action -> action.getValue() > 0)
+                        .map(action -> format("%s %,d", action.getKey().label(), action.getValue())));
+        add(
+                lines,
+                "safe differences from Raft.tla: ",
+                "; ",
+                evidence.choices().entrySet().stream()
+                        .sorted((a, b) ->
+                                Long.compare(b.getValue().count(), a.getValue().count()))
+                        .limit(MOST_CHOICES)
+                        .map(choice -> format(
+                                "%s (%,d times)",
+                                choice.getKey(), choice.getValue().count())));
+        lines.add(format(
+                "%,d crashes, of which %,d killed the process; %,d entries applied; %s recovered after the last fault",
+                counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "runs")));
+        if (isExisting()) {
+            add(
+                    lines,
+                    "options: ",
+                    ", ",
+                    optionRuns.entrySet().stream()
+                            .map(option -> option.getKey() + " in " + Plurals.of(option.getValue(), "runs")));
+            if (!optionRuns.containsKey(PortCapabilities.SLICES)) {
+                lines.add("not tested: messages that your own leader never sends, but another correct one might;"
+                        + " they need the option \"" + PortCapabilities.SLICES
+                        + "\" of your port, and runs in which no members change");
+            }
+        } else {
+            addEvidenceOfPort(lines, spec);
         }
         return lines;
     }
 
-    private String spec() {
-        return options.extras().contains(Extra.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
+    private void addEvidenceOfPort(List<String> lines, String spec) {
+        List<Branch> never = evidence.neverTaken();
+        int all = evidence.branches().size();
+        lines.add("branches of " + spec + " taken: " + (all - never.size()) + " of " + all
+                + (never.isEmpty() || never.size() > FEW
+                        ? ""
+                        : never.stream()
+                                .map(branch -> branch.operator() + " at " + branch.location())
+                                .collect(Collectors.joining(", ", "; not ", ""))));
+        lines.add(format(
+                "driven by ticks alone: %,d elections and %,d heartbeats in time; %s repeated, with the same answers",
+                elections, counts.heartbeats, Plurals.of(repeated, "runs")));
+        add(
+                lines,
+                "options: ",
+                ", ",
+                requestedOptions()
+                        .map(extra -> format("%s %,d", extra.label(), counts.optionUses.getOrDefault(extra, 0))));
+        List<String> unchecked = new ArrayList<>(TraceEvent.STATE_FIELDS);
+        unchecked.removeIf(field -> evidence.checked().getOrDefault(field, 0L) > 0);
+        if (counts.applied == 0 && options.level() != Level.ELECTION) {
+            unchecked.add("apply");
+        }
+        lines.add("not checked, since the port does not report it: "
+                + (unchecked.isEmpty() ? "nothing" : String.join(", ", unchecked)));
+        if (counts.protocol == 1) {
+            lines.add("terms above " + Answer.GREATEST_IN_1
+                    + " were not tested; if the port supports them, add \"protocol\":2 to its answer to start");
+        }
     }
 
-    private String branches() {
-        List<Branch> neverOccurred = evidence.neverTaken();
-        int all = evidence.branches().size();
-        return "branches of " + spec() + " taken: " + (all - neverOccurred.size()) + " of " + all
-                + (neverOccurred.isEmpty() || neverOccurred.size() > FEW
-                        ? ""
-                        : "; not "
-                                + neverOccurred.stream()
-                                        .map(branch -> branch.operator() + " at " + branch.location())
-                                        .collect(Collectors.joining(", ")));
+    /** Adds a line with a list, unless that is empty. */
+    private static void add(List<String> lines, String title, String separator, Stream<String> items) {
+        String list = items.collect(Collectors.joining(separator));
+        if (!list.isEmpty()) {
+            lines.add(title + list);
+        }
     }
 }

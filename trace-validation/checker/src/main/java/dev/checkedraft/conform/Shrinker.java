@@ -41,7 +41,7 @@ final class Shrinker {
 
     /** Returns the shortest failing run found. */
     RunResult shrink() throws InterruptedException {
-        if (best.nodeDetails().protocol() == PortCapabilities.PROTOCOL) {
+        if (best.counts().protocol == PortCapabilities.PROTOCOL) {
             removeIdleTicks();
         }
         Minimizer.minimize(

@@ -18,7 +18,7 @@ public final class RunAborted extends RuntimeException {
     }
 
     /** For a node that did something that no port may do. */
-    static RunAborted misbehaved(String text) {
+    public static RunAborted misbehaved(String text) {
         return new RunAborted(Failure.Kind.MISBEHAVED, text);
     }
 
@@ -31,7 +31,7 @@ public final class RunAborted extends RuntimeException {
                         + JsonFields.shorten(answer, 60));
     }
 
-    Failure.Kind kind() {
+    public Failure.Kind kind() {
         return kind;
     }
 }

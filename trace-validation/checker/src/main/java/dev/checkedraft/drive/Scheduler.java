@@ -7,7 +7,7 @@ import java.util.List;
 @FunctionalInterface
 public interface Scheduler {
     /** Carries out all steps of the run. */
-    void decide(ClusterRun<?> run);
+    void decide(ClusterRun run);
 
     /** Follows a list of steps. */
     static Scheduler of(List<Item> steps) {

@@ -1,6 +1,6 @@
 /**
- * Runs a schedule on a cluster, simulates its network, and checks what the nodes do against the spec. The nodes of a
- * port are in this package, servers of existing Raft implementations in {@code existing}.
+ * Runs a schedule on a cluster, simulates its network, and checks what the nodes do against the spec. An {@link
+ * dev.checkedraft.drive.Adapter} connects each kind of Raft implementation.
  *
  * <p>What API.md does not list is internal.
  */

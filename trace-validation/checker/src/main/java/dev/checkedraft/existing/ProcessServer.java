@@ -4,24 +4,24 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.drive.PortNodeProcess;
+import dev.checkedraft.drive.NodeProcess;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.trace.StateFields;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /** A server in a process that speaks version 3 of the protocol. Its messages and records are kept as JSON text. */
 final class ProcessServer implements RaftServer {
-    private final PortNodeProcess process;
+    private final NodeProcess process;
 
     // Set by the first input.
     private AnswerLine answers = new AnswerLine("", List.of());
     private Deeds actions = new Deeds();
 
-    ProcessServer(PortNodeProcess process) {
+    ProcessServer(NodeProcess process) {
         this.process = process;
     }
 
@@ -38,26 +38,13 @@ final class ProcessServer implements RaftServer {
     public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
         actions = deeds;
         answers = new AnswerLine(config.id(), config.servers());
-        Map<String, Object> start = new LinkedHashMap<>();
-        start.put("id", config.id());
-        start.put("servers", config.servers());
+        Map<String, Object> start = NodeProcess.startFields(config);
         start.put("voters", config.voters().sets());
-        start.put("seed", config.seed());
-        start.put("minElectionTimeout", config.minElectionTimeout());
-        start.put("maxElectionTimeout", config.maxElectionTimeout());
-        start.put("heartbeatInterval", config.heartbeatInterval());
-        start.put("maxEntries", config.maxEntries());
         start.put("with", with);
         String fields = PortJson.write(start);
-        StringBuilder line = new StringBuilder("{\"start\":")
-                .append(fields, 0, fields.length() - 1)
-                .append(",\"disk\":[");
-        String comma = "";
-        for (Object record : disk) {
-            line.append(comma).append(record);
-            comma = ",";
-        }
-        ask(line.append("]}}").toString());
+        // The records are JSON already.
+        String before = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";
+        ask(disk.stream().map(String::valueOf).collect(Collectors.joining(",", before, "]}}")));
     }
 
     @Override

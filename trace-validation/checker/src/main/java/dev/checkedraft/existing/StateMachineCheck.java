@@ -17,8 +17,6 @@ public final class StateMachineCheck {
     /** For each node, the last index that it has applied since it started; 0 if none. */
     private final long[] last;
 
-    private long count = 0;
-
     public StateMachineCheck(int nodes) {
         last = new long[nodes + 1];
     }
@@ -32,17 +30,12 @@ public final class StateMachineCheck {
         last[node] = Math.max(last[node], index);
     }
 
-    long count() {
-        return count;
-    }
-
     /**
      * Checks an applied value.
      *
      * @return what is wrong, to continue a sentence after the server's name; null if nothing
      */
     public @Nullable String wrong(int node, long index, String value, long commitIndex) {
-        count++;
         long before = last[node];
         last[node] = index;
         String what = "applied " + JsonFields.shorten(value) + " at index " + index;

@@ -354,7 +354,7 @@ public record Answer(
         return "action " + (action == null ? "null" : action.label()) + ", persist " + persist + ", send "
                 + send.stream()
                         .map(message ->
-                                message.get("type") + " to " + message.get("to") + " " + PortPacket.describe(message))
+                                message.get("type") + " to " + message.get("to") + " " + PortText.fields(message))
                         .toList()
                 + ", apply " + PortText.value(apply) + ", reads " + reads + ", state " + state + ", error "
                 + PortText.value(error);

@@ -5,6 +5,7 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.text.EntryText;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -12,6 +13,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Formats values for people to read, briefly and in the paper's terms. */
 public final class PortText {
     private PortText() {}
+
+    /** The contents of a message, such as {@code (term 2, voteGranted true)}. */
+    public static String fields(Map<String, Object> message) {
+        return message.entrySet().stream()
+                .filter(field -> !List.of("type", "from", "to").contains(field.getKey()))
+                .map(field -> field.getKey() + " " + value(field.getValue()))
+                .collect(Collectors.joining(", ", "(", ")"));
+    }
 
     public static String value(@Nullable Object value) {
         if (value instanceof Entry entry) {

@@ -105,8 +105,8 @@ class ExistingPortTest {
     void levelReplicationHasNoCrashes() throws InterruptedException {
         ConformReport report =
                 test(OPTIONS.withLevel(Level.REPLICATION)).check(totals -> {}).mustConform();
-        assertTrue(report.text().contains("steps without crashes"), report.text());
-        assertTrue(report.details().toString().contains(" 0 crashes;"), report.details()::toString);
+        assertTrue(report.text().contains("steps at level replication"), report.text());
+        assertTrue(report.details().toString().contains(" 0 crashes,"), report.details()::toString);
     }
 
     /** Other runs shared the process, and continue without it. */

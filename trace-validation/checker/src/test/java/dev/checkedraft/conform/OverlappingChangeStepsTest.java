@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.schedule.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -80,10 +80,8 @@ class OverlappingChangeStepsTest {
         Path port = PortingKit.broken(python, bug, folder);
         int found = 0;
         try (Interpreter interpreter = new Interpreter(python);
-                PortCluster right =
-                        new PortCluster(() -> interpreter.launch(python.extras), PortingKit.PATIENCE, Level.ALL, with);
-                PortCluster wrong =
-                        new PortCluster(() -> interpreter.launch(port), PortingKit.PATIENCE, Level.ALL, with)) {
+                TestCluster right = PortingKit.cluster(() -> interpreter.launch(python.extras), with);
+                TestCluster wrong = PortingKit.cluster(() -> interpreter.launch(port), with)) {
             for (int seed = 1; seed <= RUNS; seed++) {
                 assertEquals(null, run(right, seed).failure());
                 Failure failure = run(wrong, seed).failure();
@@ -93,8 +91,8 @@ class OverlappingChangeStepsTest {
         assertTrue(found > 1, "in " + found + " of " + RUNS + " runs");
     }
 
-    private static RunResult run(PortCluster cluster, int seed) throws InterruptedException {
+    private static RunResult run(TestCluster cluster, int seed) throws InterruptedException {
         return cluster.execute(
-                RandomSteps.setup(4, seed, 1).voting(3), new OverlappingChangeSteps(seed), () -> false, false, false);
+                Setup.of(4, seed).with(4, 1).voting(3), new OverlappingChangeSteps(seed), () -> false, false);
     }
 }

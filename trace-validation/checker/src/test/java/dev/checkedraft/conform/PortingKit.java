@@ -1,6 +1,8 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.JsonFields;
@@ -200,6 +202,19 @@ public final class PortingKit {
     /** The Java core as a port, in this JVM. */
     static Pipe.Launcher inProcess() {
         return PortLines.pipes(JavaPort::new);
+    }
+
+    /** A cluster of a port with these options. */
+    static TestCluster cluster(Pipe.Launcher launcher, Set<Extra> with) {
+        return TestCluster.ofPort(
+                launcher,
+                ConformOptions.DEFAULT.withPatience(PATIENCE, PATIENCE).withExtras(with));
+    }
+
+    /** Carries out 200 random steps, with the number of the run as their seed. */
+    static RunResult randomRun(TestCluster cluster, int run, boolean probes) throws InterruptedException {
+        Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0), run).setup(Answer.PROTOCOL);
+        return cluster.execute(setup, cluster.probing(probes, new PortSteps(run, setup, 200)), () -> false, false);
     }
 
     static Setup threeNodes() {

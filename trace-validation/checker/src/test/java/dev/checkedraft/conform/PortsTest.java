@@ -9,18 +9,17 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.plantedbugs.GeneratedSections;
-import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Schedule;
-import dev.checkedraft.schedule.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -72,11 +71,8 @@ class PortsTest {
     void sameSeedGivesSameSteps() throws InterruptedException {
         List<List<Item>> runs = Stream.of(1, 2)
                 .map(k -> {
-                    Setup setup = RandomSteps.setup(0, 42, 5, Answer.PROTOCOL);
-                    try (PortCluster cluster =
-                            new PortCluster(PortingKit.inProcess(), PortingKit.PATIENCE, Level.ALL)) {
-                        RunResult result =
-                                cluster.execute(setup, new RandomSteps(42, setup, 200), () -> false, false, false);
+                    try (TestCluster cluster = PortingKit.cluster(PortingKit.inProcess(), Set.of())) {
+                        RunResult result = PortingKit.randomRun(cluster, 5, false);
                         assertNull(result.failure());
                         return result.steps();
                     } catch (InterruptedException e) {
@@ -92,9 +88,8 @@ class PortsTest {
     void runsCoverAllActionsAndCrashes() throws InterruptedException {
         RunTotals tally = new RunTotals(PortingKit.options(0, 60, Level.ALL));
         for (int run = 1; run <= 60; run++) {
-            Setup setup = RandomSteps.setup(0, run, run, Answer.PROTOCOL);
-            try (PortCluster cluster = new PortCluster(PortingKit.inProcess(), PortingKit.PATIENCE, Level.ALL)) {
-                RunResult result = cluster.execute(setup, new RandomSteps(run, setup, 200), () -> false, false, true);
+            try (TestCluster cluster = PortingKit.cluster(PortingKit.inProcess(), Set.of())) {
+                RunResult result = PortingKit.randomRun(cluster, run, true);
                 assertNull(result.failure(), () -> String.valueOf(result.failure()));
                 tally.count(result, false);
             }

@@ -1,6 +1,5 @@
 package dev.checkedraft.conform;
 
-import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.Extra;
@@ -117,9 +116,9 @@ final class VectorMaker {
                 }
             }
         };
-        try (PortCluster cluster = new PortCluster(launcher, Duration.ofSeconds(1), Level.ALL, scenario.with())) {
-            cluster.trace(sink);
-            RunResult result = cluster.execute(scenario.schedule().setup(), plan, () -> false, false, false);
+        try (TestCluster cluster = PortingKit.cluster(launcher, scenario.with())) {
+            RunResult result = cluster.execute(scenario.schedule().setup(), plan, () -> false, false);
+            result.checker().events().forEach(sink::accept);
             if (result.failure() != null || result.steps().size() < steps.size()) {
                 throw new AssertionError(scenario.file() + ": " + scenario.title() + ": "
                         + (result.failure() == null ? "a step does not apply" : result.failure()) + "\n"

@@ -1,6 +1,5 @@
 package dev.checkedraft.existing;
 
-import dev.checkedraft.drive.StepRecord;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
@@ -8,44 +7,19 @@ import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortText;
-import dev.checkedraft.schedule.Decision;
-import dev.checkedraft.schedule.Decision.CrashWithin;
-import dev.checkedraft.schedule.DecisionText;
-import dev.checkedraft.schedule.LinkedSchedule;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Records a step of a run with the actions of the servers, and describes it in one line. */
-final class StepDescription implements StepRecord {
-    /** What a server did for one input. */
-    private record ServerActions(List<Deed> deeds, boolean wasLeader) {
-        boolean hasSent() {
-            return deeds.stream().anyMatch(Sent.class::isInstance);
-        }
-    }
+/** Describes the actions of a server in words. */
+final class DeedText {
+    private DeedText() {}
 
-    private final Decision decision;
-    private final @Nullable NativeMessage packet;
-    private final List<ServerActions> serverActions = new ArrayList<>();
-
-    /** @param packet the message that the decision is about; null if none */
-    StepDescription(Decision decision, @Nullable NativeMessage packet) {
-        this.decision = decision;
-        this.packet = packet;
-    }
-
-    /** Adds what a server did for an input; {@code wasLeader} says whether it was the leader before. */
-    void add(List<Deed> deeds, boolean wasLeader) {
-        serverActions.add(new ServerActions(List.copyOf(deeds), wasLeader));
-    }
-
-    private List<String> describe(ServerActions actions) {
-        List<Deed> deeds = actions.deeds;
-        int end = decision instanceof CrashWithin crash ? Math.min(crash.deeds(), deeds.size()) : deeds.size();
+    /** @param completed the number of actions before the server crashes, if it has more */
+    static List<String> of(List<Deed> deeds, int completed) {
+        int end = Math.min(completed, deeds.size());
         List<String> lines = new ArrayList<>();
         // For messages sent one after another: those that went to several servers are described once.
         Map<String, List<String>> receivers = new LinkedHashMap<>();
@@ -78,7 +52,7 @@ final class StepDescription implements StepRecord {
                     .collect(Collectors.joining(", "));
             return "writes " + (changes.isEmpty() ? "a record" : changes);
         } else if (deed instanceof Sent sent) {
-            return "sends " + NativeMessage.text(sent);
+            return "sends " + sent;
         } else if (deed instanceof Applied applied && !applied.value().isEmpty()) {
             return "applies " + JsonFields.shorten(applied.value());
         } else if (deed instanceof Told read) {
@@ -90,26 +64,5 @@ final class StepDescription implements StepRecord {
             return file == null ? "syncs" : "syncs " + JsonFields.shorten(file);
         }
         return deed instanceof Deeds.Ended ? "stops by itself" : "";
-    }
-
-    @Override
-    public String text() {
-        Decision input = decision instanceof CrashWithin crash ? crash.input() : decision;
-        String what = DecisionText.of(input, packet);
-        if (decision instanceof CrashWithin crash) {
-            what += ", and crashes"
-                    + (crash.kept() == 0 ? "" : ", after which " + crash.kept() + " unsynced writes remain");
-        }
-        List<String> done = serverActions.stream()
-                .flatMap(actions -> describe(actions).stream())
-                .toList();
-        return done.isEmpty() ? what : what + ": " + String.join("; ", done);
-    }
-
-    @Override
-    public @Nullable Decision timeless() {
-        boolean elects = serverActions.stream().anyMatch(actions -> !actions.wasLeader && actions.hasSent());
-        boolean sends = serverActions.stream().anyMatch(actions -> actions.wasLeader && actions.hasSent());
-        return LinkedSchedule.timeless(decision, elects, sends);
     }
 }

@@ -1,8 +1,7 @@
 package dev.checkedraft.existing;
 
-import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.emit.Emitter;
 import dev.checkedraft.emit.MessageFields;
@@ -15,50 +14,33 @@ import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.schedule.Decision.CrashWithin;
-import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.LogSize;
-import dev.checkedraft.trace.Membership;
-import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A node of a run: a server with its disk, log and trace. Turns the server's actions into trace events, up to a crash,
- * and sends its messages.
+ * Turns the actions of an existing Raft's server into trace events, up to a crash. Passes its writes to its disk, and
+ * sends its messages.
  */
-final class DrivenNode {
-    final int number;
-    final String name;
-
-    /** The server; null while it is down. */
-    @Nullable
-    RaftServer server = null;
-
-    /** Receives the actions of the server. */
-    Deeds actions = new Deeds();
-
-    /** The last state that it reported. */
-    Map<String, Object> state = Map.of();
-
+final class StepTracer {
+    private final String name;
+    private final Emitter emitter;
+    private final SimulatedDisk disk;
     private final Consumer<Sent> sender;
 
     private final boolean changesVoters;
@@ -140,11 +122,8 @@ final class DrivenNode {
     /** The messages that have arrived since the last start, in order. */
     private final List<Sent> received = new ArrayList<>();
 
-    /** Null until all servers have started for the first time. */
-    private @Nullable Emitter emitter = null;
-
     /** The last state that was traced. */
-    private StateFields lastState = new StateFields();
+    private StateFields lastState;
 
     /** The term after the last step that was traced. */
     private long tracedTerm = 0;
@@ -152,137 +131,30 @@ final class DrivenNode {
     /** The fields of all responses that were traced. */
     private final Set<Map<String, Object>> responses = new HashSet<>();
 
-    /** The log before it wrote anything. */
-    private List<Entry> initialLog = List.of();
-
-    private final SimulatedDisk disk = new SimulatedDisk();
-
-    /** The log in memory. Each entry that is only known from a snapshot is represented by the snapshot's last entry. */
-    private final List<Entry> log = new ArrayList<>();
-
-    /** The index of the last entry that is only known from a snapshot; 0 if there is none. */
-    private int snapshotEnd = 0;
-
     /**
-     * @param changesVoters whether the voters may change
+     * @param first the server's state after its first start
      * @param sender sends a message
      */
-    DrivenNode(int number, boolean changesVoters, SpecChecker specChecker, Consumer<Sent> sender) {
-        this.changesVoters = changesVoters;
+    StepTracer(
+            String name,
+            TraceHeader header,
+            SpecChecker specChecker,
+            SimulatedDisk disk,
+            StateFields first,
+            Consumer<Sent> sender) {
+        this.name = name;
+        this.emitter = new Emitter(name, header, specChecker);
+        this.changesVoters = header.membership() != null;
         this.specChecker = specChecker;
-        this.number = number;
-        this.name = NodeIds.name(number);
+        this.disk = disk;
+        this.lastState = first;
         this.sender = sender;
     }
 
-    /** Sets the log with which the server starts for the first time. */
-    void setInitialLog(List<Entry> entries) {
-        initialLog = List.copyOf(entries);
-        log.addAll(initialLog);
-    }
-
-    /** Begins the trace, once all servers have started. */
-    void beginTrace(TraceHeader header) {
-        emitter = new Emitter(name, header, specChecker);
-        lastState = call(its -> {});
-    }
-
-    /** Creates the header of a run's trace. */
-    static TraceHeader header(List<DrivenNode> nodes, Setup setup, boolean onAppend) {
-        Set<String> observes = new TreeSet<>(nodes.get(0).state.keySet());
-        nodes.forEach(node -> observes.retainAll(node.state.keySet()));
-        observes.add("log");
-        // The trace format cannot express that a leader drops the matchIndex of a removed server.
-        observes.remove(setup.voters() > 0 ? "matchIndex" : "voters");
-        Map<String, Map<String, Object>> initial = new LinkedHashMap<>();
-        for (DrivenNode node : nodes) {
-            if (!node.log.isEmpty()) {
-                Map<String, Object> begins = new LinkedHashMap<>(node.state);
-                begins.keySet().retainAll(List.of("currentTerm", "commitIndex"));
-                begins.put("log", new LogChange(1, List.copyOf(node.log)));
-                initial.put(node.name, begins);
-            }
-        }
-        RaftServer started = nodes.get(0).server;
-        Map<Integer, Quorums> quorums = new HashMap<>();
-        for (int size = 1; started != null && size <= setup.nodes(); size++) {
-            Quorums quorum = started.quorums(size);
-            if (!quorum.areMajorities(size)) {
-                quorums.put(size, quorum);
-            }
-        }
-        return new TraceHeader(
-                setup.voters() > 0 ? TraceHeader.MEMBERS : TraceHeader.ANY_RAFT,
-                NodeIds.names(setup.nodes()),
-                observes,
-                Map.of("seed", String.valueOf(setup.seed())),
-                Set.of(),
-                setup.voters() > 0 ? null : quorums.get(setup.nodes()),
-                initial,
-                setup.voters() > 0 ? new Membership(setup.firstVoters(), onAppend, quorums) : null);
-    }
-
-    private Emitter emitter() {
-        Emitter current = emitter;
-        if (current == null) {
-            throw new IllegalStateException(name + " reported something before all servers had started");
-        }
-        return current;
-    }
-
-    /** Gives the server an input, and returns its state after that. An exception fails the run. */
-    StateFields call(Consumer<RaftServer> input) {
-        RaftServer current = server;
-        if (current == null) {
-            throw new IllegalStateException(name + " is down");
-        }
-        try {
-            input.accept(current);
-            return current.state();
-        } catch (RunAborted e) {
-            throw e;
-        } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            List<String> frames = Stream.of(e.getStackTrace())
-                    .limit(6)
-                    .map(frame -> "at " + frame)
-                    .toList();
-            throw specChecker.failed(Failure.Kind.DIED, name + " threw " + e, frames);
-        }
-    }
-
-    /** The records on its disk, oldest first. */
-    List<Object> records() {
-        return disk.records().stream().map(written -> written.record).toList();
-    }
-
-    List<Entry> log() {
-        return log;
-    }
-
-    /** Up to this index, the log is only known from a snapshot. */
-    int snapshotEnd() {
-        return snapshotEnd;
-    }
-
-    boolean isUp() {
-        return server != null;
-    }
-
-    boolean leads() {
-        return isUp() && "Leader".equals(state.get("role"));
-    }
-
-    long number(String field) {
-        return isUp() ? number(state, field) : 0;
-    }
-
-    // ---------------------------------------------------------------------------------------------------------- events
-
     void restarted(StateFields after) {
-        Emitter current = emitter();
-        current.log(log);
-        current.flushed();
-        current.restarted(tracedState(after, null));
+        emitter.log(disk.log());
+        emitter.flushed();
+        emitter.restarted(tracedState(after, null));
         tracedTerm = number(after.map(), "currentTerm");
         lastState = after;
     }
@@ -359,7 +231,7 @@ final class DrivenNode {
     /** The earlier message that a server handles now, in terms of the spec; null if the spec has no such message. */
     private @Nullable MessageFields find(Handles handles) {
         for (int k = received.size() - 1; k >= 0; k--) {
-            if (NativeMessage.isMeant(received.get(k), handles.message())) {
+            if (isMeant(received.get(k), handles.message())) {
                 return received.get(k).is;
             }
         }
@@ -367,6 +239,21 @@ final class DrivenNode {
                 Failure.Kind.MISBEHAVED,
                 name + " handles a message that it has not received since its start: "
                         + JsonFields.shorten(String.valueOf(handles.message())));
+    }
+
+    /** Whether a server means this message by what it received. Processes may write the same JSON in another way. */
+    private static boolean isMeant(Sent sent, Object received) {
+        Object message = sent.message instanceof ExistingNode.Slice slice ? slice.message() : sent.message;
+        if (!(received instanceof String text)) {
+            return message == received || message.equals(received);
+        }
+        try {
+            String json =
+                    message instanceof AppendEntries slice ? PortJson.write(slice.fields()) : String.valueOf(message);
+            return text.equals(message) || Objects.equals(PortJson.read(text), PortJson.read(json));
+        } catch (ProtocolException e) {
+            return false;
+        }
     }
 
     /**
@@ -395,9 +282,9 @@ final class DrivenNode {
 
     private void begin(@Nullable MessageFields input) {
         if (input == null) {
-            emitter().begin();
+            emitter.begin();
         } else {
-            emitter().begin(input);
+            emitter.begin(input);
         }
     }
 
@@ -406,7 +293,7 @@ final class DrivenNode {
         carryOut(deeds);
         untraced.add(new Step(withoutLateMessages(deeds, after), tracedState(after, input), input));
         lastState = after;
-        boolean tracesAll = disk.isSynced() || deeds.stream().anyMatch(DrivenNode::isVisible);
+        boolean tracesAll = disk.isSynced() || deeds.stream().anyMatch(StepTracer::isVisible);
         while (tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) {
             traceNextStep();
         }
@@ -416,7 +303,7 @@ final class DrivenNode {
     private void carryOut(List<Deed> deeds) {
         for (Deed deed : deeds) {
             if (deed instanceof Written written) {
-                write(written);
+                disk.write(written);
             } else if (deed instanceof Synced synced) {
                 disk.sync(synced.file());
             } else if (deed instanceof Sent sent && sent.is == null) {
@@ -484,7 +371,7 @@ final class DrivenNode {
             if (deed instanceof Written written) {
                 traceWrite(written);
             } else if (deed instanceof Synced && (k < end || isStored)) {
-                emitter().flushed();
+                emitter.flushed();
             } else if (deed instanceof Sent sent && sent.is != null && (k < end || isStored)) {
                 boolean leaves = k < end;
                 traceSend(step, sent.is, () -> {
@@ -495,11 +382,11 @@ final class DrivenNode {
             }
         }
         if (isStored) {
-            emitter().flushed();
+            emitter.flushed();
         }
         traceMissingResponse(step);
-        emitter().state(step.after);
-        emitter().end();
+        emitter.state(step.after);
+        emitter.end();
         tracedTerm = number(step.after.map(), "currentTerm");
     }
 
@@ -518,11 +405,11 @@ final class DrivenNode {
             specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));
             transmit.run();
         } else {
-            emitter().send(message, transmit);
+            emitter.send(message, transmit);
         }
     }
 
-    private static long number(Map<String, Object> fields, String name) {
+    static long number(Map<String, Object> fields, String name) {
         return fields.get(name) instanceof Long number ? number : 0;
     }
 
@@ -541,7 +428,7 @@ final class DrivenNode {
                 && step.deeds.stream().noneMatch(Synced.class::isInstance)
                 && step.after.map().get("currentTerm") instanceof Long term) {
             String leader = String.valueOf(input.map().get("from"));
-            emitter().send(MessageFields.appendEntriesResponse(term, name, leader, true, 0), () -> {});
+            emitter.send(MessageFields.appendEntriesResponse(term, name, leader, true, 0), () -> {});
         }
     }
 
@@ -549,7 +436,7 @@ final class DrivenNode {
     private void traceReads(List<Deed> deeds) {
         for (Deed deed : deeds) {
             if (deed instanceof Told read) {
-                emitter().read(read.event(), read.read());
+                emitter.read(read.event(), read.read());
             }
         }
     }
@@ -564,7 +451,7 @@ final class DrivenNode {
             List<Deed> deeds, int end, int kept, StateFields after, @Nullable MessageFields input) {
         carryOut(deeds.subList(0, end));
         disk.syncOldest(kept);
-        boolean isSeen = deeds.subList(0, end).stream().anyMatch(DrivenNode::isVisible);
+        boolean isSeen = deeds.subList(0, end).stream().anyMatch(StepTracer::isVisible);
         List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
         boolean hasSent = completed.stream().anyMatch(deed -> deed instanceof Sent sent && sent.is != null);
         if (isSeen) {
@@ -587,77 +474,33 @@ final class DrivenNode {
                 for (Written written : writes) {
                     if (disk.isDurable(written)) {
                         traceWrite(written);
-                        emitter().flushed();
+                        emitter.flushed();
                     }
                 }
                 break;
             }
         }
-        crash();
     }
 
-    void stop() {
-        RaftServer current = server;
-        server = null;
+    /** Traces a crash. The steps that are not traced yet are lost. */
+    void crash() {
+        emitter.crash();
         received.clear();
         untraced.clear();
-        if (current != null) {
-            current.stop();
-        }
-    }
-
-    /** Crashes the server, which loses all unsynced writes. */
-    void crash() {
-        emitter().crash();
-        stop();
-        disk.crash();
-        log.clear();
-        log.addAll(initialLog);
-        snapshotEnd = 0;
-        disk.records().forEach(this::applyToLog);
-    }
-
-    /** Writes a record to the simulated disk. */
-    private void write(Written written) {
-        LogChange change = written.log;
-        if (change != null && change.from() > Math.max(log.size(), written.snapshotIndex) + 1) {
-            throw specChecker.failed(
-                    Failure.Kind.MISBEHAVED,
-                    name + " wrote log entries from index " + change.from() + " on, but its log has only " + log.size()
-                            + " entries");
-        }
-        disk.write(written);
-        applyToLog(written);
     }
 
     private void traceWrite(Written written) {
         Long term = written.term;
         if (term != null) {
-            emitter().persisted(term, written.vote);
+            emitter.persisted(term, written.vote);
         }
         if (written.snapshotIndex > 0) {
-            emitter().installed(written.snapshotIndex, written.snapshotTerm);
+            emitter.installed(written.snapshotIndex, written.snapshotTerm);
         }
         LogChange change = written.log;
         if (change != null) {
-            emitter().truncated(change.from());
-            emitter().appended(change.entries());
-        }
-    }
-
-    /** Applies a record to the log in memory. */
-    private void applyToLog(Written written) {
-        int index = (int) written.snapshotIndex;
-        if (index > 0 && (index > log.size() || log.get(index - 1).term() != written.snapshotTerm)) {
-            log.subList(0, Math.min(index, log.size())).clear();
-            log.addAll(0, Collections.nCopies(index, new Entry(written.snapshotTerm, Entry.NO_OP)));
-            snapshotEnd = index;
-        }
-        LogChange change = written.log;
-        if (change != null) {
-            log.subList((int) Math.min(change.from() - 1, log.size()), log.size())
-                    .clear();
-            log.addAll(change.entries());
+            emitter.truncated(change.from());
+            emitter.appended(change.entries());
         }
     }
 }

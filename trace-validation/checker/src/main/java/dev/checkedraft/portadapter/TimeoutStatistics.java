@@ -1,6 +1,6 @@
-package dev.checkedraft.portchecks;
+package dev.checkedraft.portadapter;
 
-import dev.checkedraft.portchecks.TimingCheck.Waited;
+import dev.checkedraft.drive.RunCounts.Waited;
 import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;

@@ -1,4 +1,4 @@
-package dev.checkedraft.drive;
+package dev.checkedraft.portadapter;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,32 +1,60 @@
 package dev.checkedraft.drive;
 
-import dev.checkedraft.port.*;
+import dev.checkedraft.core.Config;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.PortProcess;
+import dev.checkedraft.schedule.NodeIds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The process of a node. If the port allows it, the process is reused when the node restarts. */
-public final class PortNodeProcess implements AutoCloseable {
+public final class NodeProcess implements AutoCloseable {
     /** A new process may take longer for its first answer, since interpreters and JVMs have to start. */
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
 
-    final String node;
+    private final String node;
     private final Pipe.Launcher launcher;
     private final Duration patience;
     private volatile @Nullable Pipe pipe = null;
     private boolean isFresh = true;
     private final List<Conversation> conversations = new ArrayList<>();
 
-    public PortNodeProcess(String node, Pipe.Launcher launcher, Duration patience) {
+    private NodeProcess(String node, Pipe.Launcher launcher, Duration patience) {
         this.node = node;
         this.launcher = launcher;
         this.patience = patience;
     }
 
+    /** One for each node of the largest cluster. None is started yet. */
+    public static List<NodeProcess> pool(Pipe.Launcher launcher, Duration patience) {
+        return NodeIds.names(NodeIds.MOST).stream()
+                .map(node -> new NodeProcess(node, launcher, patience))
+                .toList();
+    }
+
+    /** The fields of the input {@code start} that all versions of the protocol have. */
+    public static Map<String, Object> startFields(Config config) {
+        Map<String, Object> start = new LinkedHashMap<>();
+        start.put("id", config.id());
+        start.put("servers", config.servers());
+        start.put("seed", config.seed());
+        start.put("minElectionTimeout", config.minElectionTimeout());
+        start.put("maxElectionTimeout", config.maxElectionTimeout());
+        start.put("heartbeatInterval", config.heartbeatInterval());
+        start.put("maxEntries", config.maxEntries());
+        return start;
+    }
+
     /** Prepares for a new run. */
-    public void beginRun() {
+    void beginRun() {
         conversations.clear();
     }
 
@@ -81,12 +109,12 @@ public final class PortNodeProcess implements AutoCloseable {
     }
 
     /** The input and output of each process since the run began. */
-    public List<Conversation> conversations() {
+    List<Conversation> conversations() {
         return conversations;
     }
 
     /** Fails if the process has written a line that does not answer an input. */
-    public void checkQuiet() {
+    void checkQuiet() {
         Pipe current = pipe;
         if (current != null) {
             try {
@@ -98,21 +126,20 @@ public final class PortNodeProcess implements AutoCloseable {
     }
 
     /** Closes the input of the process. Returns the line written after the last answer; null if there is none. */
-    @Nullable
-    String closeInput() throws InterruptedException {
+    public @Nullable String closeInput() throws InterruptedException {
         Pipe current = pipe;
         return current == null ? null : current.end(patience);
     }
 
     /** Kills the process, and returns the last lines that it wrote to stderr. */
-    public List<String> lastWords() throws InterruptedException {
+    List<String> lastWords() throws InterruptedException {
         Pipe current = pipe;
         pipe = null;
         return current == null ? List.of() : current.lastWords();
     }
 
     /** Whether the node runs in an operating system process, not as an object in this JVM. */
-    boolean isOperatingSystemProcess() {
+    public boolean isOperatingSystemProcess() {
         return pipe instanceof PortProcess;
     }
 

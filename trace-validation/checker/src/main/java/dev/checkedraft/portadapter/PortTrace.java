@@ -1,67 +1,73 @@
-package dev.checkedraft.drive;
+package dev.checkedraft.portadapter;
 
+import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.explain.Difference;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.explain.OmittedLogChange;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.replay.Divergence;
-import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.schedule.RebasedTrace;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.TraceEvent;
-import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks the events of a port against Raft.tla, and explains failures with the port's own terms and indexes. */
-final class PortSpecChecker extends SpecChecker {
+/**
+ * The trace of a run of a port. Passes events to the checker, relative to the term and log with which the cluster
+ * started, and explains failures with the port's own terms and indexes.
+ */
+final class PortTrace {
     private static final Pattern NUMBER = Pattern.compile("\\d+");
     private static final Pattern TERM_OF_ENTRY = Pattern.compile("(?<=@)\\d+");
 
     private final Setup setup;
-    private final TraceSink sink;
+    private final SpecChecker checker;
 
     /** The last event, as its node reported it. */
     private @Nullable TraceEvent reportedEvent = null;
 
-    /** @param sink receives every event, including one that is not a step of the spec */
-    PortSpecChecker(Setup setup, TraceSink sink) {
+    PortTrace(Setup setup, SpecChecker checker) {
         this.setup = setup;
-        this.sink = sink;
-        start(setup.traceHeader(Map.of(), Set.of()), ValidatorOptions.DEFAULT);
+        this.checker = checker;
     }
 
-    /** The node's current state in the spec; null if there are several possibilities. */
+    void start() {
+        checker.start(setup.traceHeader(Map.of(), Set.of()));
+        checker.rewordWith(this::explain);
+    }
+
+    /** A node's current state in the spec; null if there are several possibilities. */
     @Nullable
-    ServerView view(PortNode node) {
-        ServerView view = validator().server(node.name);
+    ServerView view(String node) {
+        ServerView view = checker.validator().server(node);
         return view == null ? null : view.from(setup.baseTerm(), setup.baseLog());
     }
 
     /** Replays an event reported by a node. Fails if no step of the spec explains it. */
     void feed(TraceEvent reported) {
         reportedEvent = reported;
-        // The spec starts from the empty state, so terms and indexes are made relative to the initial ones.
-        TraceEvent event = RebasedTrace.rebased(setup, reported);
-        sink.accept(event);
-        accept(event);
+        checker.accept(RebasedTrace.rebased(setup, reported));
     }
 
-    @Override
-    List<String> explain(TraceEvent event, Divergence divergence) {
+    private List<String> explain(Divergence divergence, List<String> general) {
+        TraceEvent event = reportedEvent == null ? divergence.event() : reportedEvent;
         List<String> lines =
-                new ArrayList<>(explainInPortNumbers(divergence, reportedEvent == null ? event : reportedEvent));
-        ServerView view = validator().server(event.node());
-        int cut = view == null ? -1 : OmittedLogChange.cut(events(), view.lastIndex());
+                new ArrayList<>(general.stream().map(PortTrace::forPort).toList());
+        if (setup.baseTerm() > 0) {
+            usePortNumbers(lines, Explanation.ofCompleteTrace(divergence), event);
+        }
+        ServerView view = checker.validator().server(event.node());
+        int cut = view == null ? -1 : OmittedLogChange.cut(checker.events(), view.lastIndex());
         if (cut >= 0) {
             lines.add(
                     1,
-                    "likely: " + event.node() + " truncated its log in step " + stepOf(cut)
+                    "likely: " + event.node() + " truncated its log in step " + checker.stepOf(cut)
                             + ", after the last entry of that AppendEntries. It must keep later entries unless one"
                             + " conflicts. If the port reports \"persist\", conform finds this in the step itself");
         }
@@ -78,39 +84,24 @@ final class PortSpecChecker extends SpecChecker {
                 .replace(". Only a restart may lower it; a Restart event may be missing", ". It must never go back");
     }
 
-    /**
-     * Explains a divergence. The first line gives the reason, and begins with the node's name.
-     *
-     * @param reportedEvent the event as the port reported it. The terms and indexes in {@code divergence} are relative
-     *     to those with which the cluster started
-     */
-    private List<String> explainInPortNumbers(Divergence divergence, TraceEvent reportedEvent) {
-        Explanation explanation = Explanation.ofCompleteTrace(divergence);
-        List<String> lines = lines(explanation, divergence).stream()
-                .map(PortSpecChecker::forPort)
-                .toList();
-        if (setup.baseTerm() == 0 && setup.baseLog() == 0) {
-            return lines;
-        }
+    /** Rewrites an explanation, whose terms and indexes are relative to those with which the cluster started. */
+    private void usePortNumbers(List<String> lines, Explanation explanation, TraceEvent reported) {
+        String start =
+                "This cluster started in term " + setup.baseTerm() + " with a log of " + setup.baseLog() + " entries.";
         List<Difference> differences = explanation.reasons().get(0).differences();
-        List<String> own = new ArrayList<>();
         if (differences.isEmpty()) {
-            own.addAll(lines);
-            own.add("This cluster started in term " + setup.baseTerm() + " with a log of " + setup.baseLog()
-                    + " entries. The lines above count from there.");
-            return own;
+            lines.add(start + " The lines above count from there.");
+            return;
         }
-        own.add(reportedEvent.node() + " " + reportedEvent.action().label() + ": "
-                + String.join(
-                        "; ",
-                        differences.stream()
-                                .map(difference -> inPortNumbers(difference, reportedEvent))
-                                .toList()));
+        lines.clear();
+        lines.add(differences.stream()
+                .map(difference -> inPortNumbers(difference, reported))
+                .collect(Collectors.joining(
+                        "; ", reported.node() + " " + reported.action().label() + ": ", "")));
         if (!explanation.rule().isEmpty()) {
-            own.add("rule: " + explanation.rule());
+            lines.add("rule: " + explanation.rule());
         }
-        own.add("This cluster started in term " + setup.baseTerm() + " with a log of " + setup.baseLog() + " entries.");
-        return own;
+        lines.add(start);
     }
 
     private String inPortNumbers(Difference difference, TraceEvent reportedEvent) {

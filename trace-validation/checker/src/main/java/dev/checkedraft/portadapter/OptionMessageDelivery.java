@@ -1,4 +1,4 @@
-package dev.checkedraft.portchecks;
+package dev.checkedraft.portadapter;
 
 import dev.checkedraft.core.SplitMix64;
 import dev.checkedraft.schedule.Network;
@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * it works again. This depends only on the seed, the message and the step that sent
  * it, so that it stays the same when other steps are removed from the schedule.
  */
-public final class OptionMessageDelivery {
+final class OptionMessageDelivery {
     private static final int MAX_DELAY = 60;
 
     /** @param waits whether it waits while its link is cut */
@@ -25,13 +25,13 @@ public final class OptionMessageDelivery {
     private final List<PendingMessage> pending = new ArrayList<>();
     private boolean isReliable = false;
 
-    public OptionMessageDelivery(long seed, Network<?> links) {
+    OptionMessageDelivery(long seed, Network<?> links) {
         this.seed = seed;
         this.links = links;
     }
 
     /** Stops all faults: drops the pending messages, and delivers all later ones at once. */
-    public void calm() {
+    void endFaults() {
         isReliable = true;
         pending.clear();
     }
@@ -42,7 +42,7 @@ public final class OptionMessageDelivery {
      * @param step the number of the step that sends it
      * @param id the step's id, which stays the same when other steps are removed
      */
-    public void send(Map<String, Object> message, int step, int id) {
+    void send(Map<String, Object> message, int step, int id) {
         long hash = SplitMix64.mix(seed ^ SplitMix64.mix(message.toString().hashCode() * 31L + id));
         int fate = isReliable ? 2 : (int) (hash & 15);
         if (fate > 0) {
@@ -52,7 +52,8 @@ public final class OptionMessageDelivery {
     }
 
     /** Removes and returns the next message that arrives by this step; null if there is none. */
-    public @Nullable Map<String, Object> next(int step) {
+    @Nullable
+    Map<String, Object> next(int step) {
         pending.removeIf(message -> message.due <= step && !message.waits && isCut(message));
         for (int k = 0; k < pending.size(); k++) {
             if (pending.get(k).due <= step && !isCut(pending.get(k))) {

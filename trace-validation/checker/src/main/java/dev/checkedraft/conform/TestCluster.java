@@ -1,0 +1,201 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.drive.Adapter;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.drive.SpecChecker;
+import dev.checkedraft.existing.ExistingAdapter;
+import dev.checkedraft.existing.SharedProcess;
+import dev.checkedraft.port.Answer;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.portadapter.PortAdapter;
+import dev.checkedraft.schedule.LinkedSchedule;
+import dev.checkedraft.schedule.Setup;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The nodes of a test, which are reused for one schedule after another. Not thread-safe, except for {@link #kill}. */
+final class TestCluster implements AutoCloseable {
+    /** One crash in this many kills the process. The rest only stop the node within it, which is much faster. */
+    private static final int KILL_EVERY = 20;
+
+    /** The clusters whose processes are killed when this JVM exits. */
+    private static final Set<TestCluster> OPEN = ConcurrentHashMap.newKeySet();
+
+    static {
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> OPEN.forEach(TestCluster::kill), "conform-cleanup"));
+    }
+
+    private final Adapter adapter;
+    private final ConformOptions options;
+    /** The process that this cluster shares with other runs; null if there is none. */
+    private volatile @Nullable Shared shared;
+
+    /** A process that several runs share, and the servers in it. */
+    record Shared(SharedProcess process, Adapter servers) {}
+
+    private TestCluster(Adapter adapter, @Nullable Shared shared, ConformOptions options) {
+        this.adapter = adapter;
+        this.shared = shared;
+        this.options = options;
+    }
+
+    /** Creates a cluster without starting any process. Its processes do not outlive this JVM. */
+    static TestCluster of(Adapter adapter, @Nullable Shared shared, ConformOptions options) {
+        TestCluster cluster = new TestCluster(adapter, shared, options);
+        OPEN.add(cluster);
+        return cluster;
+    }
+
+    /** Creates a cluster of a port that speaks version 1 or 2 of the protocol. */
+    static TestCluster ofPort(Pipe.Launcher launcher, ConformOptions options) {
+        return of(new PortAdapter(launcher, options.patience(), options.extras()), null, options);
+    }
+
+    /** See {@link Adapter#isExact}. */
+    boolean isExact() {
+        return adapter.isExact();
+    }
+
+    /**
+     * Carries out a random run. The first one begins in new processes, with inputs that must be refused.
+     *
+     * @param special whether to use processes of its own and, for a port, to kill them at every crash and to repeat
+     *     the run
+     */
+    RunResult run(int run, boolean special) throws InterruptedException {
+        RandomRun plan = new RandomRun(options, run);
+        Setup setup = adapter instanceof ExistingAdapter existing
+                ? plan.setup(existing.capabilities())
+                : plan.setup(plan.isHigh() ? protocol() : Answer.PROTOCOL);
+        Shared current = special ? null : shared;
+        if (current != null) {
+            current.process.beginRun();
+            try {
+                RunResult result = execute(current.servers, setup, plan.steps(setup, false), () -> false, false);
+                Failure failure = result.failure();
+                if (failure == null || !failure.kind().isOfTheProcess()) {
+                    return result;
+                }
+            } finally {
+                current.process.endRun();
+            }
+            // Another run may have caused the failure, so repeat this one in processes of its own.
+            shared = null;
+        }
+        AtomicInteger crashes = new AtomicInteger(run);
+        boolean repeats = special && isExact();
+        BooleanSupplier kills = () -> repeats || crashes.getAndIncrement() % KILL_EVERY == 0;
+        RunResult result = execute(setup, probing(run == 1, plan.steps(setup, isExact())), kills, run == 1);
+        return repeats && result.failure() == null ? repeat(result, run == 1) : result;
+    }
+
+    /** A plan that begins with inputs that a port must refuse, if {@code probes}. */
+    Scheduler probing(boolean probes, Scheduler plan) {
+        return run -> {
+            if (probes && adapter instanceof PortAdapter port) {
+                port.probe();
+            }
+            plan.decide(run);
+        };
+    }
+
+    /** A setup for a path of {@code --cover}, whose slices an existing Raft must be asked to accept. */
+    Setup withSlices(Setup setup) {
+        return isExact() ? setup : setup.doing(List.of(PortCapabilities.SLICES));
+    }
+
+    /**
+     * Carries out a plan.
+     *
+     * @param kills decides for each crash whether it kills the process
+     * @param fresh whether to start every node in a new process
+     */
+    RunResult execute(Setup setup, Scheduler plan, BooleanSupplier kills, boolean fresh) throws InterruptedException {
+        return execute(adapter, setup, plan, kills, fresh);
+    }
+
+    private RunResult execute(Adapter nodes, Setup setup, Scheduler plan, BooleanSupplier kills, boolean fresh)
+            throws InterruptedException {
+        Set<String> known = options.known();
+        SpecChecker checker =
+                new SpecChecker(isExact() || options.strict(), known == null || isExact() ? Set.of() : known);
+        return new ClusterRun(setup, options.level(), nodes, checker, kills).execute(plan, fresh);
+    }
+
+    /** The version of the protocol that a port speaks; 0 if it does not start. Starts a node if none has run yet. */
+    private int protocol() throws InterruptedException {
+        PortAdapter port = (PortAdapter) adapter;
+        if (port.protocol() == 0) {
+            execute(Setup.of(1, 0), run -> {}, () -> false, false);
+        }
+        return port.protocol();
+    }
+
+    /**
+     * Follows a schedule.
+     *
+     * @param fresh whether to use new processes, and to kill them at every crash
+     */
+    RunResult replay(LinkedSchedule schedule, boolean fresh) throws InterruptedException {
+        return execute(schedule.setup(), Scheduler.of(schedule.items()), () -> fresh, fresh);
+    }
+
+    /**
+     * How often to follow a schedule until it fails: more than once for an implementation that may make random choices,
+     * such as those of a thread scheduler.
+     */
+    int tries() {
+        return isExact() ? 1 : 5;
+    }
+
+    /** Repeats a run. It fails if a port's answers differ; an existing Raft may choose other timeouts each time. */
+    RunResult repeat(RunResult first, boolean fresh) throws InterruptedException {
+        RunResult second = replay(first.schedule(), fresh);
+        List<Answer> a = first.answers();
+        List<Answer> b = second.answers();
+        for (int k = 0; k < Math.min(a.size(), b.size()) && second.failure() == null; k++) {
+            if (!a.get(k).equals(b.get(k))) {
+                // The first answers are those to the start inputs, one per node.
+                int step = Math.max(0, k + 1 - first.setup().nodes());
+                return second.with(new Failure(
+                        Failure.Kind.NOT_DETERMINISTIC,
+                        Math.min(step, second.steps().size()),
+                        "the same inputs with the same seed gave different answers",
+                        List.of(
+                                "first:  " + a.get(k).summary(),
+                                "second: " + b.get(k).summary(),
+                                a.get(k).isReordered(b.get(k))
+                                        ? "Only the order of \"send\" differs: does it come from a hash map?"
+                                        : "Derive all randomness from the seed, id and durable state in start.")));
+            }
+        }
+        return second;
+    }
+
+    private Stream<NodeProcess> processes() {
+        Shared current = shared;
+        return Stream.concat(
+                adapter.processes().stream(), current == null ? Stream.of() : current.servers.processes().stream());
+    }
+
+    /** Kills all processes; another thread may be using them. */
+    void kill() {
+        processes().forEach(NodeProcess::kill);
+    }
+
+    @Override
+    public void close() {
+        OPEN.remove(this);
+        processes().forEach(NodeProcess::close);
+    }
+}

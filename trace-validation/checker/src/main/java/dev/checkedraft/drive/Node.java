@@ -1,0 +1,88 @@
+package dev.checkedraft.drive;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A node of a run. Gives inputs to its Raft implementation, passes its events to the run's {@link SpecChecker}, and
+ * sends its messages. Any method may end the run with a {@link RunAborted} or {@link NonConformance}.
+ */
+public abstract class Node {
+    protected final ClusterRun run;
+    public final int number;
+    public final String name;
+
+    protected Node(ClusterRun run, int number) {
+        this.run = run;
+        this.number = number;
+        this.name = NodeIds.name(number);
+    }
+
+    /** Starts the node from its disk. */
+    protected abstract void restart();
+
+    /** Stops the node, which loses everything that is not durable. */
+    protected abstract void crash();
+
+    /**
+     * Handles an input, and returns whether it applies.
+     *
+     * @param message the message that arrives; null for other inputs
+     * @param decision the input, or a crash during it. The run calls {@link #crash} afterwards if the node is still up
+     */
+    protected abstract boolean handle(Input input, @Nullable NetworkMessage message, Decision decision);
+
+    /** Sends an AppendEntries as if this leader had created it, and returns whether that is possible. */
+    protected abstract boolean sendSlice(AppendEntries slice);
+
+    /** Called when a message of this node has arrived, or its last copy was lost. */
+    protected void notifySender(NetworkMessage message) {}
+
+    /** Called for the leader of a cluster that has recovered, for further checks. */
+    protected void checkRecoveredLeader() {}
+
+    /** Called after the last step of a run that has not failed. */
+    protected abstract void finish() throws InterruptedException;
+
+    /** Called after the node has caused a failure. Returns that failure, or its real cause. */
+    protected Failure confirm(Failure failure) throws InterruptedException {
+        return failure;
+    }
+
+    /** Releases what the node holds, at the end of any run. */
+    protected void stop() {}
+
+    protected abstract boolean isUp();
+
+    protected abstract boolean leads();
+
+    protected abstract long currentTerm();
+
+    protected abstract long commitIndex();
+
+    /** The last index of the log; while the node is down, of the log on its disk. */
+    protected abstract int lastIndex();
+
+    /** The {@code count} entries after an index. */
+    protected abstract List<Entry> entries(int after, int count);
+
+    protected abstract Voters voters();
+
+    /** Whether a read that this node has accepted in the current step must still be answered. */
+    protected boolean owesRead() {
+        return false;
+    }
+
+    /** The term of the entry at an index; 0 at index 0. */
+    final long termAt(int index) {
+        List<Entry> entry = index == 0 ? List.of() : entries(index - 1, 1);
+        return entry.isEmpty() ? 0 : entry.get(0).term();
+    }
+}

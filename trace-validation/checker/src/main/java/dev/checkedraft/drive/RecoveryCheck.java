@@ -1,0 +1,145 @@
+package dev.checkedraft.drive;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.safety.ProgressCheck;
+import dev.checkedraft.safety.StallDiagnosis;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Drop;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.text.Plurals;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Stops all faults, then checks that the cluster elects a leader, which accepts a proposal, and that all voters commit
+ * it without any further proposal, after which the messages end. The leader of an existing Raft may start without a
+ * no-op entry, drop some proposals, and ignore servers that are not voters. That of a port must bring all nodes up to
+ * date, before the proposal and after it, and answer a read.
+ */
+final class RecoveryCheck {
+    private static final String VALUE = "recovered";
+
+    private final ClusterRun run;
+    private final boolean isExact;
+    private final StallDiagnosis steps;
+
+    private int proposals = 0;
+    /** The term of the leader that got the last proposal, and its last index before that. */
+    private long proposedTerm = -1;
+
+    private int proposedAfter = 0;
+
+    /**
+     * @param isExact see {@link Adapter#isExact}
+     * @param steps carries out a decision
+     */
+    RecoveryCheck(ClusterRun run, boolean isExact, Consumer<Decision> steps) {
+        this.run = run;
+        this.isExact = isExact;
+        this.steps = new StallDiagnosis(run, run.messages(), steps);
+    }
+
+    /** Returns what was still missing after this many ticks; null if the cluster recovered. */
+    @Nullable
+    String run(int ticks) {
+        for (NetworkMessage message : List.copyOf(run.links().inFlight())) {
+            while (message.isInFlight()) {
+                steps.accept(new Drop(message.ref()));
+            }
+        }
+        ProgressCheck progress = new ProgressCheck(run, steps);
+        progress.endFaults();
+        String missing = isExact ? progress.settle(ticks, "after the last fault") : null;
+        missing = missing == null ? commitProposal(progress, ticks) : missing;
+        missing = missing == null && isExact ? progress.settle(ticks, "after a proposal") : missing;
+        missing = missing == null ? progress.endlessMessages() : missing;
+        return missing == null && isExact && run.hasOption(Extra.READS) ? answerRead(progress, ticks) : missing;
+    }
+
+    /** The likely cause of a failed recovery; empty if it is unclear. */
+    List<String> why() {
+        // The diagnosis does not understand these options in an existing Raft's own messages.
+        boolean isOpaque =
+                Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
+        return isExact || !isOpaque ? steps.why(leader()) : List.of();
+    }
+
+    /** The leader of the highest term; 0 if there is none. */
+    int leader() {
+        int newest = 0;
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            if (run.leads(node) && (newest == 0 || run.currentTerm(node) > run.currentTerm(newest))) {
+                newest = node;
+            }
+        }
+        return newest;
+    }
+
+    private @Nullable String commitProposal(ProgressCheck progress, int ticks) {
+        // An existing Raft may take its time with a proposal; a port accepts or refuses it at once.
+        int patience = isExact ? 1 : run.setup().maxElectionTimeout();
+        int next = 0;
+        String missing = "no server leads";
+        for (int tick = 0; tick < ticks; tick++) {
+            int leader = leader();
+            if (leader > 0 && tick >= next && acceptedIndex(run.node(leader)) == 0) {
+                proposals++;
+                proposedTerm = run.currentTerm(leader);
+                proposedAfter = run.lastIndex(leader);
+                next = tick + patience;
+                steps.accept(new Propose(leader, VALUE));
+            }
+            missing = leader() == 0 ? "no server leads" : missingCommit(run.node(leader()));
+            if (missing == null) {
+                return null;
+            }
+            progress.round();
+            String flood = progress.flood();
+            if (flood != null) {
+                return flood;
+            }
+        }
+        return missing + ", " + ticks + " ticks after the last fault";
+    }
+
+    /** The index at which a leader has appended the proposal; 0 if it has not. */
+    private int acceptedIndex(Node leader) {
+        long term = leader.currentTerm();
+        int after =
+                term == proposedTerm ? proposedAfter : term > proposedTerm && proposals > 0 ? 0 : leader.lastIndex();
+        int found = leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE));
+        return found < 0 ? 0 : after + found + 1;
+    }
+
+    private @Nullable String missingCommit(Node leader) {
+        int index = acceptedIndex(leader);
+        if (index == 0) {
+            return leader.name + " leads, but has accepted none of " + proposals + " proposals";
+        }
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            String name = NodeIds.name(node);
+            if (leader.voters().include(name) && Math.min(run.commitIndex(node), run.lastIndex(node)) < index) {
+                return leader.name + " leads with a log of " + Plurals.of(leader.lastIndex(), "entries") + ", but "
+                        + name + " has " + Plurals.of(run.lastIndex(node), "entries") + " and commitIndex "
+                        + run.commitIndex(node);
+            }
+        }
+        return null;
+    }
+
+    private @Nullable String answerRead(ProgressCheck progress, int ticks) {
+        Node leader = run.node(leader());
+        steps.accept(new Read(leader.number));
+        for (int tick = 0; tick < ticks && leader.owesRead(); tick++) {
+            progress.round();
+        }
+        return leader.owesRead()
+                ? leader.name + " leads, but has not answered a read within " + ticks + " ticks"
+                : null;
+    }
+}

@@ -1,0 +1,44 @@
+package dev.checkedraft.drive;
+
+import dev.checkedraft.port.Extra;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Counts what happened in one run, or in several. */
+public final class RunCounts {
+    public long crashes = 0;
+    /** The crashes that killed the process. */
+    public long kills = 0;
+    /** How often the cluster recovered after all faults had ended. */
+    public long recoveries = 0;
+    /** The entries applied on all nodes. */
+    public long applied = 0;
+    /** How often a tick made a leader send. */
+    public long heartbeats = 0;
+    /** The version of the protocol that the nodes speak; 0 if none has started. */
+    public int protocol = 0;
+    /** How often each option was used. */
+    public final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
+    /** The election timeouts that elapsed through ticks alone, in order. */
+    public final List<Waited> timeouts = new ArrayList<>();
+
+    /** An election timeout, and its length since the last reset. */
+    public record Waited(int node, int ticks) {}
+
+    public void used(Extra option) {
+        optionUses.merge(option, 1, Integer::sum);
+    }
+
+    /** Adds the numbers of another run, but not its timeouts. */
+    public void add(RunCounts other) {
+        crashes += other.crashes;
+        kills += other.kills;
+        recoveries += other.recoveries;
+        applied += other.applied;
+        heartbeats += other.heartbeats;
+        protocol = Math.max(protocol, other.protocol);
+        other.optionUses.forEach((option, count) -> optionUses.merge(option, count, Integer::sum));
+    }
+}

@@ -1,0 +1,152 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.drive.Adapter;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.TraceHeader;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+
+/** Runs the servers of an existing Raft implementation: processes, or objects in this JVM. */
+public final class ExistingAdapter implements Adapter {
+    private final PortCapabilities capabilities;
+    private final List<NodeProcess> processes;
+    /** Creates the server for a node's next start. */
+    private final IntFunction<RaftServer> servers;
+
+    private ExistingAdapter(
+            PortCapabilities capabilities, List<NodeProcess> processes, IntFunction<RaftServer> servers) {
+        this.capabilities = capabilities;
+        this.processes = processes;
+        this.servers = servers;
+    }
+
+    /** Runs each server in its own process, which is reused if the port allows it. */
+    public static ExistingAdapter of(Pipe.Launcher launcher, Duration patience, PortCapabilities capabilities) {
+        List<NodeProcess> processes = NodeProcess.pool(launcher, patience);
+        return new ExistingAdapter(capabilities, processes, node -> {
+            processes.get(node - 1).ensureProcess(!capabilities.reuse());
+            return new ProcessServer(processes.get(node - 1));
+        });
+    }
+
+    /** Creates a new object for each start of a server. */
+    public static ExistingAdapter of(Supplier<? extends RaftServer> servers) {
+        RaftServer one = servers.get();
+        return new ExistingAdapter(
+                new PortCapabilities(
+                        one.abilities(), true, false, one.changesVotersOnAppend(), one.needsOrderedLinks()),
+                List.of(),
+                node -> servers.get());
+    }
+
+    public PortCapabilities capabilities() {
+        return capabilities;
+    }
+
+    @Override
+    public List<NodeProcess> processes() {
+        return processes;
+    }
+
+    @Override
+    public List<String> options(Setup setup) {
+        return setup.options();
+    }
+
+    @Override
+    public boolean isExact() {
+        return false;
+    }
+
+    @Override
+    public boolean hasOrderedLinks() {
+        return capabilities.orderedLinks();
+    }
+
+    @Override
+    public void start(ClusterRun run, boolean fresh) {
+        Setup setup = run.setup();
+        List<String> with = new ArrayList<>(setup.options());
+        if (setup.voters() > 0) {
+            with.add(0, PortCapabilities.MEMBERS);
+        }
+        for (String option : with) {
+            if (!capabilities.with().contains(option)) {
+                throw run.checker.failed(
+                        Failure.Kind.UNDECIDED,
+                        "the port does not support " + option + ": its answer to start does not list this in \"with\"");
+            }
+        }
+        if (run.checker.isStrict() && setup.voters() > 0 && !capabilities.onAppend()) {
+            throw run.checker.failed(
+                    Failure.Kind.UNDECIDED,
+                    "this Raft uses new voters only once they are committed, unlike Raft.tla: leave out --strict or"
+                            + " --members");
+        } else if (fresh) {
+            processes.forEach(NodeProcess::kill);
+        }
+        run.counts.protocol = PortCapabilities.PROTOCOL;
+        StateMachineCheck machines = new StateMachineCheck(setup.nodes());
+        List<ExistingNode> nodes = new ArrayList<>();
+        for (int number = 1; number <= setup.nodes(); number++) {
+            ExistingNode node = new ExistingNode(run, number, servers, with, machines);
+            nodes.add(node);
+            run.add(node);
+            node.startFirst();
+        }
+        TraceHeader header = header(nodes, setup);
+        run.checker.start(header);
+        nodes.forEach(node -> node.beginTrace(header));
+    }
+
+    /** Creates the header of a run's trace, from what the servers have reported at their first start. */
+    private TraceHeader header(List<ExistingNode> nodes, Setup setup) {
+        Set<String> observes = new TreeSet<>(nodes.get(0).state().keySet());
+        Map<String, Map<String, Object>> initial = new LinkedHashMap<>();
+        for (ExistingNode node : nodes) {
+            observes.retainAll(node.state().keySet());
+            if (node.lastIndex() > 0) {
+                Map<String, Object> begins = new LinkedHashMap<>(node.state());
+                begins.keySet().retainAll(List.of("currentTerm", "commitIndex"));
+                begins.put("log", new LogChange(1, node.entries(0, node.lastIndex())));
+                initial.put(node.name, begins);
+            }
+        }
+        observes.add("log");
+        // The trace format cannot express that a leader drops the matchIndex of a removed server.
+        observes.remove(setup.voters() > 0 ? "matchIndex" : "voters");
+        Map<Integer, Quorums> quorums = new HashMap<>();
+        for (int size = 1; size <= setup.nodes(); size++) {
+            Quorums quorum = nodes.get(0).server().quorums(size);
+            if (!quorum.areMajorities(size)) {
+                quorums.put(size, quorum);
+            }
+        }
+        return new TraceHeader(
+                setup.voters() > 0 ? TraceHeader.MEMBERS : TraceHeader.ANY_RAFT,
+                NodeIds.names(setup.nodes()),
+                observes,
+                Map.of("seed", String.valueOf(setup.seed())),
+                Set.of(),
+                setup.voters() > 0 ? null : quorums.get(setup.nodes()),
+                initial,
+                setup.voters() > 0 ? new Membership(setup.firstVoters(), capabilities.onAppend(), quorums) : null);
+    }
+}

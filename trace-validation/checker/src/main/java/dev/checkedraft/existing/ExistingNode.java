@@ -1,0 +1,365 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.Node;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Applied;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Stepped;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.schedule.Decision.Heartbeat;
+import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** A server of an existing Raft implementation in a run. Gives it inputs, and simulates its clock and its disk. */
+final class ExistingNode extends Node {
+    private final IntFunction<RaftServer> servers;
+    /** The options to enable. */
+    private final List<String> with;
+
+    private final StateMachineCheck machines;
+    private final SimulatedDisk disk = new SimulatedDisk();
+
+    /** Null while it is down. */
+    private @Nullable RaftServer server = null;
+    /** Null until all servers have started for the first time. */
+    private @Nullable StepTracer tracer = null;
+    /** Receives the actions of the server. */
+    private Deeds actions = new Deeds();
+    /** The last state that it reported. */
+    private Map<String, Object> state = Map.of();
+    /** Whether it is handling a message, so that messages it sends now are responses. */
+    private boolean isResponding = false;
+    /** The number of reads so far. */
+    private int reads = 0;
+
+    /** An AppendEntries with a slice of a leader's log, which the test sends in the leader's name. */
+    record Slice(AppendEntries message) {}
+
+    ExistingNode(
+            ClusterRun run,
+            int number,
+            IntFunction<RaftServer> servers,
+            List<String> with,
+            StateMachineCheck machines) {
+        super(run, number);
+        this.servers = servers;
+        this.with = with;
+        this.machines = machines;
+    }
+
+    // Start and end ---------------------------------------------------------------------------------------------------
+
+    /** Starts the server with an empty disk. */
+    void startFirst() {
+        run.checker.setActiveNode(name);
+        start();
+        disk.setInitialLog(server().firstLog());
+    }
+
+    /** Begins the trace, once all servers have started. */
+    void beginTrace(TraceHeader header) {
+        run.checker.setActiveNode(name);
+        tracer = new StepTracer(name, header, run.checker, disk, call(its -> {}), this::transmit);
+        handleStart();
+    }
+
+    @Override
+    protected void restart() {
+        StateFields started = start();
+        tracer().restarted(actions.firstState(started));
+        machines.restarted(number);
+        handleStart();
+    }
+
+    private StateFields start() {
+        server = servers.apply(number);
+        actions = new Deeds();
+        List<Object> records =
+                disk.records().stream().map(written -> written.record).toList();
+        StateFields started = call(its -> its.start(run.setup().config(number), with, records, actions));
+        state = started.map();
+        if (!state.keySet().containsAll(List.of("currentTerm", "role", "commitIndex"))) {
+            throw new RunAborted(Failure.Kind.MALFORMED, "does not report all of currentTerm, role and commitIndex");
+        }
+        return started;
+    }
+
+    /** Handles what the server did during its start. */
+    private void handleStart() {
+        List<Deed> deeds = actions.take();
+        if (!deeds.isEmpty()) {
+            handled(deeds, call(its -> {}), null, null);
+        }
+    }
+
+    @Override
+    protected void crash() {
+        tracer().crash();
+        stop();
+        disk.crash();
+    }
+
+    @Override
+    protected void finish() {
+        tracer().traceSteps();
+    }
+
+    @Override
+    protected void stop() {
+        RaftServer current = server;
+        server = null;
+        if (current != null) {
+            current.stop();
+        }
+    }
+
+    // Inputs ----------------------------------------------------------------------------------------------------------
+
+    @Override
+    protected boolean handle(Input input, @Nullable NetworkMessage message, Decision decision) {
+        CrashWithin crash = decision instanceof CrashWithin within ? within : null;
+        if (message != null) {
+            deliver((Sent) message.payload, crash);
+        } else if (input instanceof Timeout) {
+            // If the server has no call for this, its clock ticks instead.
+            return !leads()
+                    && (give(RaftServer::electionTimeout, null, crash)
+                            || tick(2 * run.setup().maxElectionTimeout(), crash));
+        } else if (input instanceof Heartbeat) {
+            return leads() && tick(run.setup().heartbeatInterval(), crash);
+        } else if (input instanceof Propose propose) {
+            give(its -> its.propose(propose.value()), null, crash);
+        } else if (input instanceof ChangeVoters change) {
+            Voters next = voters().next(change.names());
+            // A cluster of two cannot remove a server safely, so no configuration of one server is requested.
+            if (change.names().size() == 1 || next.equals(voters())) {
+                return false;
+            }
+            give(its -> its.changeVoters(next), null, crash);
+        } else if (input instanceof Transfer transfer) {
+            give(its -> its.transfer(NodeIds.name(transfer.to())), null, crash);
+        } else if (input instanceof Read) {
+            if (!leads()) {
+                return false;
+            }
+            // Unique among the reads of all nodes.
+            String read = "r" + (++reads * 10 + number);
+            give(its -> its.read(read), null, crash);
+        } else {
+            give(input instanceof Compact ? RaftServer::compact : RaftServer::tick, null, crash);
+        }
+        return true;
+    }
+
+    private void deliver(Sent sent, @Nullable CrashWithin crash) {
+        tracer().receives(sent);
+        isResponding = true;
+        give(
+                sent.message instanceof Slice slice
+                        ? its -> its.receiveSlice(slice.message())
+                        : its -> its.receive(sent.message),
+                sent.is,
+                crash);
+        isResponding = false;
+    }
+
+    /** Lets the clock tick until the server does something, and returns whether it did. */
+    private boolean tick(int most, @Nullable CrashWithin crash) {
+        boolean acts = false;
+        for (int k = 0; k < most && !acts; k++) {
+            acts = give(RaftServer::tick, null, crash);
+        }
+        return acts;
+    }
+
+    /** Needs the option, and entries that are not only known from a snapshot. */
+    @Override
+    protected boolean sendSlice(AppendEntries slice) {
+        boolean isPossible = with.contains(PortCapabilities.SLICES) && slice.prevLogIndex() >= disk.snapshotEnd();
+        if (isPossible) {
+            Sent sent = new Sent(new Slice(slice), slice.to(), MessageFields.of(slice), false);
+            handled(List.of(sent), call(its -> {}), null, null);
+        }
+        return isPossible;
+    }
+
+    /** Notifies the server once, if it asked for that. */
+    @Override
+    protected void notifySender(NetworkMessage message) {
+        Sent sent = (Sent) message.payload;
+        if (sent.notifiesSender && isUp()) {
+            sent.notifiesSender = false;
+            give(message.isDelivered() ? its -> its.arrived(sent.message) : its -> its.lost(sent.message), null, null);
+        }
+    }
+
+    /**
+     * Gives the server an input, and handles what it does.
+     *
+     * @param is the message that it handles, in terms of the spec; null for other inputs
+     * @param crash where it crashes, if it does anything
+     * @return whether it did anything
+     */
+    private boolean give(Consumer<RaftServer> input, @Nullable MessageFields is, @Nullable CrashWithin crash) {
+        run.checker.setActiveNode(name);
+        StateFields after = call(input);
+        List<Deed> deeds = actions.take();
+        Map<String, Object> now = after.map();
+        boolean acts = !now.equals(state)
+                || !deeds.stream()
+                        .allMatch(deed -> deed instanceof Stepped step
+                                && step.state().map().equals(state));
+        if (acts || is != null) {
+            boolean sends = deeds.stream().anyMatch(Sent.class::isInstance);
+            run.record().acted(sends && !leads(), sends);
+            state = now;
+            handled(deeds, after, is, crash);
+        }
+        return acts;
+    }
+
+    /** Calls the server, and returns its state after that. An exception fails the run. */
+    private StateFields call(Consumer<RaftServer> input) {
+        RaftServer current = server();
+        try {
+            input.accept(current);
+            return current.state();
+        } catch (RunAborted e) {
+            throw e;
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            List<String> frames = Stream.of(e.getStackTrace())
+                    .limit(6)
+                    .map(frame -> "at " + frame)
+                    .toList();
+            throw run.checker.failed(Failure.Kind.DIED, name + " threw " + e, frames);
+        }
+    }
+
+    // Actions ---------------------------------------------------------------------------------------------------------
+
+    private void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields is, @Nullable CrashWithin crash) {
+        run.record().add(() -> DeedText.of(deeds, crash == null ? deeds.size() : crash.deeds()));
+        try {
+            tracer().handled(deeds, after, is, crash);
+        } catch (IllegalArgumentException e) {
+            throw RunAborted.misbehaved("reports something that a trace cannot represent: " + e.getMessage());
+        }
+        if (crash == null) {
+            deeds.forEach(this::apply);
+        }
+        if (crash != null || deeds.contains(new Deeds.Ended())) {
+            crash();
+        }
+    }
+
+    private void apply(Deed deed) {
+        if (deed instanceof Written written && isResponding) {
+            // The server installed a snapshot from another one. Its own snapshots only have what it has applied.
+            machines.tookSnapshot(number, written.snapshotIndex);
+        } else if (deed instanceof Applied applied) {
+            run.counts.applied++;
+            String wrong = machines.wrong(number, applied.index(), applied.value(), commitIndex());
+            if (wrong != null) {
+                throw new RunAborted(Failure.Kind.APPLIED, wrong);
+            }
+        }
+    }
+
+    /**
+     * Sends a message. In schedules, one that is not part of the spec counts as a RequestVote, or as a
+     * RequestVoteResponse if it was sent while another message was handled, and a heartbeat as an AppendEntries.
+     */
+    private void transmit(Sent sent) {
+        Map<String, Object> fields = sent.is == null ? Map.of() : sent.is.map();
+        MessageKind kind = fields.isEmpty()
+                ? isResponding ? MessageKind.REQUEST_VOTE_RESPONSE : MessageKind.REQUEST_VOTE
+                : MessageKind.named(String.valueOf(fields.get("type")));
+        int to = NodeIds.number(sent.to);
+        if (to != number && to > 0) {
+            run.send(number, to, kind == null ? MessageKind.APPEND_ENTRIES : kind, fields, sent);
+        }
+    }
+
+    // State -----------------------------------------------------------------------------------------------------------
+
+    RaftServer server() {
+        if (server == null) {
+            throw new IllegalStateException(name + " is down");
+        }
+        return server;
+    }
+
+    private StepTracer tracer() {
+        if (tracer == null) {
+            throw new IllegalStateException(name + " reported something before all servers had started");
+        }
+        return tracer;
+    }
+
+    Map<String, Object> state() {
+        return state;
+    }
+
+    @Override
+    protected boolean isUp() {
+        return server != null;
+    }
+
+    @Override
+    protected boolean leads() {
+        return isUp() && "Leader".equals(state.get("role"));
+    }
+
+    @Override
+    protected long currentTerm() {
+        return StepTracer.number(state, "currentTerm");
+    }
+
+    @Override
+    protected long commitIndex() {
+        return StepTracer.number(state, "commitIndex");
+    }
+
+    @Override
+    protected int lastIndex() {
+        return disk.log().size();
+    }
+
+    @Override
+    protected List<Entry> entries(int after, int count) {
+        return List.copyOf(disk.log().subList(after, after + count));
+    }
+
+    @Override
+    protected Voters voters() {
+        return state.get("voters") instanceof Voters voters
+                ? voters
+                : run.setup().firstVoters();
+    }
+}
