@@ -1,6 +1,8 @@
 package dev.checkedraft.kv;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.text.JsonWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -100,15 +102,19 @@ public record Command(
      * @throws IllegalArgumentException if the JSON is not a valid command
      */
     public static Command parse(byte[] json) {
-        JsonNode object = RequestJson.object(json, FIELDS);
-        String key = RequestJson.stringOrNull(object, "key");
-        return new Command(
-                Op.named(RequestJson.string(object, "op")),
-                RequestJson.numberOrZero(object, "session"),
-                RequestJson.numberOrZero(object, "seq"),
-                key == null ? "" : key,
-                RequestJson.stringOrNull(object, "expect"),
-                RequestJson.stringOrNull(object, "value"));
+        try {
+            JsonFields command = JsonFields.read(json, "command").only(FIELDS);
+            String key = command.textOrNull("key");
+            return new Command(
+                    Op.named(command.string("op")),
+                    command.numberOrZero("session"),
+                    command.numberOrZero("seq"),
+                    key == null ? "" : key,
+                    command.textOrNull("expect"),
+                    command.textOrNull("value"));
+        } catch (ProtocolException e) {
+            throw new IllegalArgumentException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     /** The command as an entry's value. */
@@ -133,6 +139,6 @@ public record Command(
         if (value != null) {
             fields.put("value", value);
         }
-        return RequestJson.text(fields);
+        return JsonWriter.text(fields);
     }
 }

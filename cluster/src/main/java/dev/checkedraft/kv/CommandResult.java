@@ -1,5 +1,6 @@
 package dev.checkedraft.kv;
 
+import dev.checkedraft.text.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -16,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public record CommandResult(
         int status, String json, @Nullable String leader) {
     public static CommandResult of(int status, Map<String, Object> body) {
-        return new CommandResult(status, RequestJson.text(body), null);
+        return new CommandResult(status, JsonWriter.text(body), null);
     }
 
     public static CommandResult error(int status, String problem) {
@@ -35,7 +36,7 @@ public record CommandResult(
     public static CommandResult notLeader(@Nullable String leader) {
         return leader == null
                 ? error(503, "this node knows no leader, try again")
-                : new CommandResult(307, RequestJson.text(Map.of("leader", leader)), leader);
+                : new CommandResult(307, JsonWriter.text(Map.of("leader", leader)), leader);
     }
 
     /** The result if it is not known yet whether a write will be applied. */

@@ -1,12 +1,13 @@
 package dev.checkedraft.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.CommandResult;
-import dev.checkedraft.kv.RequestJson;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.replica.Input;
 import dev.checkedraft.replica.Metrics;
 import dev.checkedraft.replica.Status;
+import dev.checkedraft.text.JsonWriter;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
@@ -160,7 +161,7 @@ final class HttpApi {
     }
 
     private static byte[] problem(String text) {
-        return line(RequestJson.text(Map.of("error", text)));
+        return line(JsonWriter.text(Map.of("error", text)));
     }
 
     private static FullHttpResponse response(int code, String type, byte[] body) {
@@ -201,13 +202,13 @@ final class HttpApi {
             Exchange exchange = new Exchange(context, request);
             try {
                 route(request, exchange);
-            } catch (IllegalArgumentException e) {
+            } catch (IllegalArgumentException | ProtocolException e) {
                 exchange.error(400, String.valueOf(e.getMessage()));
             }
         }
     }
 
-    private void route(FullHttpRequest request, Exchange exchange) {
+    private void route(FullHttpRequest request, Exchange exchange) throws ProtocolException {
         if (!request.decoderResult().isSuccess()) {
             exchange.error(
                     400,
@@ -249,8 +250,7 @@ final class HttpApi {
         } else if (path.equals("/voters")) {
             changeVoters(request, exchange);
         } else if (path.equals("/leader")) {
-            JsonNode successor = RequestJson.object(ByteBufUtil.getBytes(request.content()), List.of("leader"));
-            inputs.accept(new Input.TransferLeadership(RequestJson.string(successor, "leader"), exchange));
+            inputs.accept(new Input.TransferLeadership(body(request, "leader").string("leader"), exchange));
         } else if (path.startsWith("/kv/")) {
             inputs.accept(input(request, key(path.substring(4)), exchange));
         } else {
@@ -258,10 +258,14 @@ final class HttpApi {
         }
     }
 
-    private void changeVoters(FullHttpRequest request, Exchange exchange) {
-        JsonNode change = RequestJson.object(ByteBufUtil.getBytes(request.content()), List.of("add", "remove"));
-        List<String> add = RequestJson.stringsOrNone(change, "add");
-        List<String> remove = RequestJson.stringsOrNone(change, "remove");
+    private static JsonFields body(FullHttpRequest request, String... fields) throws ProtocolException {
+        return JsonFields.read(ByteBufUtil.getBytes(request.content()), "body").only(List.of(fields));
+    }
+
+    private void changeVoters(FullHttpRequest request, Exchange exchange) throws ProtocolException {
+        JsonFields change = body(request, "add", "remove");
+        List<String> add = change.has("add") ? change.strings("add") : List.of();
+        List<String> remove = change.has("remove") ? change.strings("remove") : List.of();
         if (options.voters() == null) {
             exchange.error(409, "the voters of this cluster never change: start its nodes with --voters");
         } else {
@@ -306,7 +310,7 @@ final class HttpApi {
             Map<String, Object> fields = status.get().fields();
             fields.put("sent", metrics.sent());
             fields.put("nodes", options.urls());
-            exchange.answer(200, "application/json", line(RequestJson.text(fields)));
+            exchange.answer(200, "application/json", line(JsonWriter.text(fields)));
         } else if (path.equals("/metrics")) {
             byte[] text = metrics.text(status.get(), bytes(options.data())).getBytes(StandardCharsets.UTF_8);
             exchange.answer(200, "text/plain; version=0.0.4; charset=utf-8", text);

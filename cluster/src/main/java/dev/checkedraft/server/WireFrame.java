@@ -1,28 +1,24 @@
 package dev.checkedraft.server;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import dev.checkedraft.core.MessageKind;
-import dev.checkedraft.core.Voters;
 import dev.checkedraft.kv.Command;
-import dev.checkedraft.kv.RequestJson;
-import dev.checkedraft.options.PreVoting;
 import dev.checkedraft.options.PreVoting.PreVote;
 import dev.checkedraft.options.PreVoting.PreVoteResponse;
 import dev.checkedraft.options.Transfer.TimeoutNow;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.Messages;
+import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.replica.AppendSize;
 import dev.checkedraft.replica.Input;
 import dev.checkedraft.snapshot.SnapshotMessage;
+import dev.checkedraft.text.JsonWriter;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A message between nodes: four bytes with the length, then one JSON object. It contains the Raft message in the same
@@ -49,62 +45,18 @@ record WireFrame(String cluster, boolean traced, Input.PeerMessage message) {
             fields.put("lease", raft.lease());
         }
         fields.put("msg", msg());
-        return RequestJson.bytes(fields);
+        return JsonWriter.bytes(fields);
     }
 
     private Map<String, Object> msg() {
         if (message instanceof Input.SnapshotTransfer transfer) {
             return transfer.message().fields();
+        } else if (message instanceof Input.PreVoteMessage preVote) {
+            return Messages.fields(preVote.message());
+        } else if (message instanceof Input.LeadershipTransfer transfer) {
+            return Messages.fields(transfer.message());
         }
-        if (message instanceof Input.PreVoteMessage preVote) {
-            Map<String, Object> msg = vote(preVote.message()).fields();
-            msg.put("type", preVote.type());
-            return msg;
-        }
-        if (message instanceof Input.LeadershipTransfer transfer) {
-            return Map.of(
-                    "type",
-                    transfer.type(),
-                    "term",
-                    transfer.message().term(),
-                    "from",
-                    transfer.from(),
-                    "to",
-                    transfer.to());
-        }
-        Message raft = ((Input.RaftMessage) message).message();
-        Map<String, Object> msg = raft.fields();
-        if (raft instanceof Message.AppendEntries append) {
-            // List the fields explicitly: the JSON mapper would take a further method of Entry for a field.
-            msg.put("entries", append.entries().stream().map(WireFrame::fields).toList());
-        }
-        return msg;
-    }
-
-    private static Map<String, Object> fields(Entry entry) {
-        Voters voters = entry.voters();
-        return voters == null
-                ? Map.of("term", entry.term(), "value", entry.value())
-                : Map.of("term", entry.term(), "voters", voters.sets());
-    }
-
-    /** Converts a PreVote message to the vote message that has the same fields. */
-    private static Message vote(PreVoting.Message message) {
-        return message instanceof PreVote m
-                ? new RequestVote(m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm())
-                : new RequestVoteResponse(
-                        ((PreVoteResponse) message).term(),
-                        message.from(),
-                        message.to(),
-                        ((PreVoteResponse) message).voteGranted());
-    }
-
-    private static PreVoting.Message preVote(Message vote) {
-        if (vote instanceof RequestVote m) {
-            return new PreVote(m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm());
-        }
-        RequestVoteResponse m = (RequestVoteResponse) vote;
-        return new PreVoteResponse(m.term(), m.from(), m.to(), m.voteGranted());
+        return ((Input.RaftMessage) message).message().fields();
     }
 
     /**
@@ -114,81 +66,60 @@ record WireFrame(String cluster, boolean traced, Input.PeerMessage message) {
      */
     static WireFrame parse(byte[] json) throws RefusedException {
         try {
-            JsonNode frame = RequestJson.object(json, FIELDS);
-            if (RequestJson.number(frame, "version") != VERSION) {
+            JsonFields frame = JsonFields.read(json, "frame").only(FIELDS);
+            if (frame.number("version", 0) != VERSION) {
                 throw new RefusedException("version", "expected version " + VERSION);
             }
             return new WireFrame(
-                    RequestJson.string(frame, "cluster"),
-                    RequestJson.flag(frame, "traced"),
+                    frame.string("cluster"),
+                    frame.flag("traced"),
                     message(
-                            frame.get("msg"),
-                            RequestJson.number(frame, "round"),
-                            RequestJson.numberOrZero(frame, "lease")));
-        } catch (IllegalArgumentException e) {
+                            frame.object("msg"),
+                            frame.number("round", 0, Long.MAX_VALUE),
+                            frame.numberOrZero("lease")));
+        } catch (IllegalArgumentException | ProtocolException e) {
             throw new RefusedException("frame", e.getMessage() + "; does the other node run another version of raft?");
         }
     }
 
-    private static Input.PeerMessage message(@Nullable JsonNode json, long round, long lease) {
-        if (!(json instanceof ObjectNode object)) {
-            throw new IllegalArgumentException("msg: expected a JSON object");
+    private static Input.PeerMessage message(JsonFields json, long round, long lease) throws ProtocolException {
+        SnapshotMessage snapshot = SnapshotMessage.parse(json);
+        if (snapshot != null) {
+            return new Input.SnapshotTransfer(snapshot);
         }
-        String type = RequestJson.string(json, "type");
-        SnapshotMessage aboutSnapshot = SnapshotMessage.parse(json);
-        if (aboutSnapshot != null) {
-            return new Input.SnapshotTransfer(aboutSnapshot);
-        }
+        Map<String, Object> fields = Messages.read(json);
+        String type = json.string("type");
         if (type.equals("TimeoutNow")) {
-            JsonNode m = RequestJson.object(json, List.of("type", "term", "from", "to"));
-            return new Input.LeadershipTransfer(new TimeoutNow(
-                    RequestJson.number(m, "term"), RequestJson.string(m, "from"), RequestJson.string(m, "to")));
+            return new Input.LeadershipTransfer(
+                    new TimeoutNow(json.number("term", 0), json.string("from"), json.string("to")));
         }
-        if (type.startsWith("PreVote")) {
-            return new Input.PreVoteMessage(
-                    preVote(message(object.put("type", type.replace("PreVote", "RequestVote")))));
-        }
-        return new Input.RaftMessage(message(json), round, lease);
-    }
-
-    private static Message message(JsonNode json) {
-        MessageKind kind = MessageKind.named(RequestJson.string(json, "type"));
+        // A PreVote message has the fields of a vote message, and must pass the same checks.
+        MessageKind kind = MessageKind.named(type.replace("PreVote", "RequestVote"));
         if (kind == null) {
-            throw new IllegalArgumentException("type: expected a type of message");
+            throw new ProtocolException("nodes send no messages of type " + type);
         }
-        JsonNode m = RequestJson.object(json, kind.fields());
-        Map<String, Object> fields = new LinkedHashMap<>();
-        for (String name : kind.fields()) {
-            fields.put(
-                    name,
-                    switch (MessageKind.FieldType.of(name)) {
-                        case TYPE, SERVER -> RequestJson.string(m, name);
-                        case FLAG -> RequestJson.flag(m, name);
-                        case ENTRIES -> entries(m.get(name));
-                        case NUMBER -> RequestJson.number(m, name);
-                    });
+        Message raft = Message.of(kind, fields);
+        if (type.equals("PreVote") && raft instanceof RequestVote m) {
+            return new Input.PreVoteMessage(new PreVote(m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm()));
+        } else if (type.equals("PreVoteResponse") && raft instanceof RequestVoteResponse m) {
+            return new Input.PreVoteMessage(new PreVoteResponse(m.term(), m.from(), m.to(), m.voteGranted()));
+        } else if (kind == MessageKind.APPEND_ENTRIES) {
+            checkEntries(json.objects("entries"));
         }
-        return Message.of(kind, fields);
+        return new Input.RaftMessage(raft, round, lease);
     }
 
-    private static List<Entry> entries(@Nullable JsonNode json) {
-        if (json == null || !json.isArray() || json.size() > AppendSize.MAX_ENTRIES) {
-            throw new IllegalArgumentException("entries: expected a list of at most " + AppendSize.MAX_ENTRIES);
+    private static void checkEntries(List<JsonFields> entries) throws ProtocolException {
+        if (entries.size() > AppendSize.MAX_ENTRIES) {
+            throw new ProtocolException("a message has at most " + AppendSize.MAX_ENTRIES + " entries");
         }
-        List<Entry> entries = new ArrayList<>();
-        for (JsonNode entry : json) {
-            JsonNode fields = RequestJson.object(entry, List.of("term", entry.has("voters") ? "voters" : "value"));
-            long term = RequestJson.number(fields, "term");
-            Entry read = fields.has("voters")
-                    ? Entry.of(term, new Voters(RequestJson.texts(fields, "voters", 2)))
-                    : new Entry(term, RequestJson.string(fields, "value"));
-            if (!read.isNoOp()) {
+        for (JsonFields entry : entries) {
+            String value = entry.textOrNull("value");
+            if (value != null && !value.isEmpty()) {
                 // Refuse a command that no node could apply, before it gets into the log.
-                Command.parse(read.value().getBytes(StandardCharsets.UTF_8));
+                Command.parse(value.getBytes(StandardCharsets.UTF_8));
             }
-            entries.add(read);
         }
-        return entries;
     }
 
     /** Thrown if a frame is refused. The reason is one word, for metrics; the message is one line. */

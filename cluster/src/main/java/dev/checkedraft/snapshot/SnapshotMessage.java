@@ -1,13 +1,10 @@
 package dev.checkedraft.snapshot;
 
-import static dev.checkedraft.kv.RequestJson.number;
-import static dev.checkedraft.kv.RequestJson.string;
-
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.Snapshot;
-import dev.checkedraft.core.Voters;
-import dev.checkedraft.kv.RequestJson;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.text.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,18 +99,11 @@ public sealed interface SnapshotMessage {
                     "rows",
                     part.rows.stream().map(row -> List.of(row.name, row.value)).toList());
             fields.put("isLast", part.isLast);
-        } else if (this instanceof SnapshotTaken taken) {
-            fields.put("term", taken.term);
-            fields.put("index", taken.index);
-            fields.put("next", taken.next);
-        } else if (this instanceof StateDigest digest) {
-            fields.put("term", digest.term);
-            fields.put("index", digest.index);
-            fields.put("digest", Long.toHexString(digest.digest));
-        } else if (this instanceof StateRequest request) {
-            fields.put("start", request.start);
         } else {
-            fields.put("start", ((NoState) this).start);
+            fields.putAll(JsonWriter.components(this));
+        }
+        if (this instanceof StateDigest digest) {
+            fields.put("digest", Long.toHexString(digest.digest));
         }
         return fields;
     }
@@ -121,54 +111,49 @@ public sealed interface SnapshotMessage {
     /**
      * Parses a message. Returns null if its type is not that of a snapshot message.
      *
-     * @throws IllegalArgumentException if it is invalid
+     * @throws ProtocolException if it is malformed
+     * @throws IllegalArgumentException if no node could send it
      */
-    static @Nullable SnapshotMessage parse(JsonNode json) {
-        String from = string(json, "from");
-        String to = string(json, "to");
-        SnapshotMessage message = switch (string(json, "type")) {
+    static @Nullable SnapshotMessage parse(JsonFields json) throws ProtocolException {
+        String from = json.string("from");
+        String to = json.string("to");
+        SnapshotMessage message = switch (json.string("type")) {
             case "SnapshotPart" -> part(json, from, to);
             case "SnapshotTaken" ->
-                new SnapshotTaken(from, to, number(json, "term"), number(json, "index"), count(json, "next"));
+                new SnapshotTaken(from, to, json.number("term", 0), json.number("index", 0), count(json, "next"));
             case "StateDigest" ->
                 new StateDigest(
                         from,
                         to,
-                        number(json, "term"),
-                        number(json, "index"),
-                        Long.parseUnsignedLong(string(json, "digest"), 16));
-            case "StateRequest" -> new StateRequest(from, to, number(json, "start"));
-            case "NoState" -> new NoState(from, to, number(json, "start"));
+                        json.number("term", 0),
+                        json.number("index", 0),
+                        Long.parseUnsignedLong(json.string("digest"), 16));
+            case "StateRequest" -> new StateRequest(from, to, json.number("start", 0, Long.MAX_VALUE));
+            case "NoState" -> new NoState(from, to, json.number("start", 0, Long.MAX_VALUE));
             default -> null;
         };
         if (message != null) {
             // Refuses any other field.
-            RequestJson.object(json, List.copyOf(message.fields().keySet()));
+            json.only(List.copyOf(message.fields().keySet()));
         }
         return message;
     }
 
-    private static SnapshotPart part(JsonNode json, String from, String to) {
-        Voters voters = new Voters(RequestJson.texts(json, "voters", 2));
-        Snapshot snapshot = new Snapshot(number(json, "index"), number(json, "lastTerm"), voters);
-        return new SnapshotPart(
-                new InstallSnapshot(number(json, "term"), from, to, snapshot, number(json, "leaderCommit")),
-                RequestJson.numberOrZero(json, "start"),
-                count(json, "first"),
-                RequestJson.texts(json, "rows", MAX_ROWS).stream()
-                        .map(SnapshotMessage::row)
-                        .toList(),
-                RequestJson.flag(json, "isLast"));
-    }
-
-    private static int count(JsonNode json, String field) {
-        return (int) Math.min(number(json, field), Integer.MAX_VALUE);
-    }
-
-    private static StateRow row(List<String> texts) {
-        if (texts.size() != 2) {
-            throw new IllegalArgumentException("rows: expected a name and a value in each");
+    private static SnapshotPart part(JsonFields json, String from, String to) throws ProtocolException {
+        List<List<String>> rows = json.stringLists("rows");
+        if (rows.size() > MAX_ROWS || rows.stream().anyMatch(row -> row.size() != 2)) {
+            throw new ProtocolException("rows must be at most " + MAX_ROWS + " pairs of a name and a value");
         }
-        return new StateRow(texts.get(0), texts.get(1));
+        Snapshot snapshot = new Snapshot(json.number("index", 0), json.number("lastTerm", 0), json.voters("voters"));
+        return new SnapshotPart(
+                new InstallSnapshot(json.number("term", 0), from, to, snapshot, json.number("leaderCommit", 0)),
+                json.numberOrZero("start"),
+                count(json, "first"),
+                rows.stream().map(row -> new StateRow(row.get(0), row.get(1))).toList(),
+                json.flag("isLast"));
+    }
+
+    private static int count(JsonFields json, String field) throws ProtocolException {
+        return (int) Math.min(json.number(field, 0), Integer.MAX_VALUE);
     }
 }

@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
@@ -17,9 +15,12 @@ import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.KvStore;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.snapshot.SnapshotMessage.SnapshotPart;
 import dev.checkedraft.snapshot.SnapshotMessage.SnapshotTaken;
-import java.io.IOException;
+import dev.checkedraft.text.JsonWriter;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,17 +45,19 @@ class TransferTest {
         return rows;
     }
 
-    private static SnapshotMessage serialized(SnapshotMessage message) throws IOException {
-        JsonMapper mapper = new JsonMapper();
-        JsonNode json = mapper.readTree(mapper.writeValueAsBytes(message.fields()));
-        SnapshotMessage read = SnapshotMessage.parse(json);
+    private static SnapshotMessage parse(String json) throws ProtocolException {
+        return SnapshotMessage.parse(JsonFields.read(json.getBytes(StandardCharsets.UTF_8), "msg"));
+    }
+
+    private static SnapshotMessage serialized(SnapshotMessage message) throws ProtocolException {
+        SnapshotMessage read = parse(JsonWriter.text(message.fields()));
         assertEquals(message, read);
         return read;
     }
 
     /** All rows arrive over a network that loses, duplicates and reorders messages. */
     @Test
-    void transfersCompleteSnapshot() throws IOException {
+    void transfersCompleteSnapshot() throws ProtocolException {
         for (int seed = 1; seed <= 100; seed++) {
             Random random = new Random(seed);
             Map<String, String> rows = rows(random.nextInt(4000), random.nextInt(200));
@@ -211,7 +214,7 @@ class TransferTest {
     }
 
     @Test
-    void serializesDigest() throws IOException {
+    void serializesDigest() throws ProtocolException {
         for (long digest : new long[] {0, 7, -1, Long.MIN_VALUE}) {
             serialized(new SnapshotMessage.StateDigest("b", "a", 3, 8, digest));
         }
@@ -228,23 +231,17 @@ class TransferTest {
                 "'StateRequest','from':'a','to':'b','start':1",
                 "'NoState','from':'a','to':'b','start':1"
             })
-    void keepsFormatOfMessages(String fields) throws IOException {
+    void keepsFormatOfMessages(String fields) throws ProtocolException {
         String json = ("{'type':" + fields + "}").replace('\'', '"');
-        JsonMapper mapper = new JsonMapper();
-        assertEquals(
-                json,
-                mapper.writeValueAsString(
-                        SnapshotMessage.parse(mapper.readTree(json)).fields()));
-        JsonNode more = mapper.readTree(json.replace("}", ",\"more\":1}"));
-        assertThrows(IllegalArgumentException.class, () -> SnapshotMessage.parse(more));
+        assertEquals(json, JsonWriter.text(parse(json).fields()));
+        assertThrows(ProtocolException.class, () -> parse(json.replace("}", ",\"more\":1}")));
     }
 
     @Test
-    void refusesInvalidMessages() throws IOException {
+    void refusesInvalidMessages() throws ProtocolException {
         String part = "{\"type\":\"SnapshotPart\",\"from\":\"a\",\"to\":\"b\",\"term\":1,\"index\":1,\"lastTerm\":1,"
                 + "\"voters\":[[\"a\"]],\"leaderCommit\":1,\"first\":0,\"rows\":[[\"k\",\"v\"]],\"isLast\":true}";
-        JsonMapper mapper = new JsonMapper();
-        assertTrue(SnapshotMessage.parse(mapper.readTree(part)) instanceof SnapshotPart);
+        assertTrue(parse(part) instanceof SnapshotPart);
         for (String[] change : new String[][] {
             {"[\"k\",\"v\"]", "[\"k\"]"},
             {"[\"k\",\"v\"]", "[\"k\",1]"},
@@ -259,8 +256,8 @@ class TransferTest {
             {"\"first\":0", "\"more\":1,\"first\":0"}
         }) {
             assertTrue(part.contains(change[0]));
-            JsonNode json = mapper.readTree(part.replace(change[0], change[1]));
-            assertThrows(IllegalArgumentException.class, () -> SnapshotMessage.parse(json), change[1]);
+            Exception e = assertThrows(Exception.class, () -> parse(part.replace(change[0], change[1])), change[1]);
+            assertTrue(e instanceof ProtocolException || e instanceof IllegalArgumentException, e::toString);
         }
     }
 }

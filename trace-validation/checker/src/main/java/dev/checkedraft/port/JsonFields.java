@@ -4,20 +4,26 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** The fields of a JSON object of the protocol. A field of the wrong type throws an exception that says where it is. */
+/**
+ * The fields of a JSON object from a port, or from a client or peer of the cluster. A field of the wrong type throws an
+ * exception that says where it is.
+ */
 public final class JsonFields {
     /** The largest integer that JavaScript and others with 64-bit floating-point numbers represent exactly. */
     private static final long MAX_INTEGER = (1L << 53) - 1;
 
     /** The fields in which null is a value. */
     private static final List<String> NULLABLE_FIELDS = List.of("action", "votedFor");
+
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
 
     private final String path;
     private final Map<?, ?> object;
@@ -37,6 +43,11 @@ public final class JsonFields {
             return new JsonFields(path, object);
         }
         throw new ProtocolException((path.isEmpty() ? "the line" : path) + " must be an object, not " + show(value));
+    }
+
+    /** Parses bytes that must be an object; {@code what} is its name in error messages. */
+    public static JsonFields read(byte[] json, String what) throws ProtocolException {
+        return of(PortJson.read(json), what);
     }
 
     /** Checks that there are no fields with other names. */
@@ -63,18 +74,18 @@ public final class JsonFields {
         return object.get(name) == null;
     }
 
-    /** Returns a field of any type, which must not be null. */
-    public Object value(String name) throws ProtocolException {
-        return require(name);
-    }
-
     public JsonFields object(String name) throws ProtocolException {
-        return of(require(name), path(name));
+        return of(value(name), path(name));
     }
 
     /** A term or an index. */
     public long number(String name, int least) throws ProtocolException {
         return number(name, least, MAX_INTEGER);
+    }
+
+    /** A number of up to 63 bits; 0 if there is no such field, not even with null. */
+    public long numberOrZero(String name) throws ProtocolException {
+        return object.containsKey(name) ? number(name, 0, Long.MAX_VALUE) : 0;
     }
 
     /** A number of ticks or of entries. */
@@ -87,8 +98,8 @@ public final class JsonFields {
         return (int) number(name, 1, most);
     }
 
-    private long number(String name, int least, long most) throws ProtocolException {
-        if (require(name) instanceof Long number && number >= least && number <= most) {
+    public long number(String name, int least, long most) throws ProtocolException {
+        if (value(name) instanceof Long number && number >= least && number <= most) {
             return number;
         }
         throw wrong(name, "a whole number from " + least + " to " + most);
@@ -96,24 +107,33 @@ public final class JsonFields {
 
     /** A 64-bit integer. */
     public long integer(String name) throws ProtocolException {
-        if (require(name) instanceof Long number) {
+        if (value(name) instanceof Long number) {
             return number;
         }
         throw wrong(name, "a whole number");
     }
 
     public boolean flag(String name) throws ProtocolException {
-        if (require(name) instanceof Boolean flag) {
+        if (value(name) instanceof Boolean flag) {
             return flag;
         }
         throw wrong(name, "true or false");
     }
 
     public String string(String name) throws ProtocolException {
-        if (require(name) instanceof String string) {
+        if (value(name) instanceof String string) {
             return string;
         }
         throw wrong(name, "a string");
+    }
+
+    /** A string that UTF-8 can encode; null if the field is missing. */
+    public @Nullable String textOrNull(String name) throws ProtocolException {
+        String text = has(name) ? string(name) : null;
+        if (text != null && !StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
+            throw new ProtocolException(path(name) + " must be text, but has an unpaired surrogate");
+        }
+        return text;
     }
 
     /** One of the given strings. */
@@ -152,7 +172,7 @@ public final class JsonFields {
     }
 
     List<?> list(String name) throws ProtocolException {
-        if (require(name) instanceof List<?> list) {
+        if (value(name) instanceof List<?> list) {
             return list;
         }
         throw wrong(name, "an array");
@@ -181,17 +201,21 @@ public final class JsonFields {
         return entries;
     }
 
-    /** A configuration: one set of voters or two. */
-    public Voters voters(String name) throws ProtocolException {
-        List<List<String>> sets = new ArrayList<>();
-        for (Object set : list(name)) {
-            if (!(set instanceof List<?> voters) || !voters.stream().allMatch(String.class::isInstance)) {
+    public List<List<String>> stringLists(String name) throws ProtocolException {
+        List<List<String>> lists = new ArrayList<>();
+        for (Object element : list(name)) {
+            if (!(element instanceof List<?> strings) || !strings.stream().allMatch(String.class::isInstance)) {
                 throw wrong(name, "an array of arrays of strings");
             }
-            sets.add(voters.stream().map(String::valueOf).toList());
+            lists.add(strings.stream().map(String::valueOf).toList());
         }
+        return lists;
+    }
+
+    /** A configuration: one set of voters or two. */
+    public Voters voters(String name) throws ProtocolException {
         try {
-            return new Voters(sets);
+            return new Voters(stringLists(name));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(path(name) + ": " + e.getMessage());
         }
@@ -220,7 +244,8 @@ public final class JsonFields {
         return new LogChange(change.number("from", 1), change.entries("entries"));
     }
 
-    private Object require(String name) throws ProtocolException {
+    /** Returns a field of any type, which must not be null. */
+    public Object value(String name) throws ProtocolException {
         Object value = object.get(name);
         if (value == null) {
             throw object.containsKey(name) ? new ProtocolException(path(name) + " must not be null") : missing(name);
@@ -251,14 +276,7 @@ public final class JsonFields {
 
     /** Shortens text to the given length and replaces unprintable characters. */
     public static String shorten(String text, int most) {
-        char[] printable = text.toCharArray();
-        for (int k = 0; k < printable.length; k++) {
-            if (Character.isISOControl(printable[k])) {
-                printable[k] = ' ';
-            }
-        }
-        return printable.length <= most
-                ? new String(printable)
-                : new String(Arrays.copyOf(printable, most - 3)) + "...";
+        String printable = CONTROL.matcher(text).replaceAll(" ");
+        return printable.length() <= most ? printable : printable.substring(0, most - 3) + "...";
     }
 }

@@ -34,7 +34,7 @@ public final class Messages {
     private Messages() {}
 
     /** Parses a well-formed message. Whether it makes sense is left to the spec or the receiver. */
-    static Map<String, Object> read(JsonFields fields) throws ProtocolException {
+    public static Map<String, Object> read(JsonFields fields) throws ProtocolException {
         String type = fields.oneOf("type", TYPES);
         MessageKind kind = MessageKind.named(type);
         OptionMessages optionMessage = OptionMessages.named(type);
