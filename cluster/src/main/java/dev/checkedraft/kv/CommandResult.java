@@ -1,7 +1,6 @@
 package dev.checkedraft.kv;
 
 import dev.checkedraft.text.JsonWriter;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -26,10 +25,7 @@ public record CommandResult(
 
     /** The result of an applied write. */
     public static CommandResult applied(long index, boolean changed) {
-        Map<String, Object> body = new LinkedHashMap<>();
-        body.put("index", index);
-        body.put("changed", changed);
-        return of(200, body);
+        return new CommandResult(200, "{\"index\":" + index + ",\"changed\":" + changed + "}", null);
     }
 
     /** The result from a node that does not lead. It names the leader, if known. */

@@ -5,6 +5,7 @@ import java.net.URI;
 import java.util.HashSet;
 import java.util.Locale;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /**
  * Decides which web pages may send requests to a node: those of the cluster's nodes, but not those of other sites in a
@@ -12,6 +13,8 @@ import java.util.Set;
  * site's name resolves to this machine, and its pages send no origin.
  */
 final class AllowedOrigins {
+    private static final Pattern PORT = Pattern.compile(":[0-9]*$");
+
     private final Set<String> origins = new HashSet<>();
     private final Set<String> hosts = new HashSet<>();
     private final boolean isSecure;
@@ -39,7 +42,7 @@ final class AllowedOrigins {
 
     /** Whether requests may name this host, with or without a port. With TLS, the certificate decides that. */
     boolean isHost(String authority) {
-        String host = authority.replaceFirst(":[0-9]*$", "").toLowerCase(Locale.ROOT);
+        String host = PORT.matcher(authority).replaceFirst("").toLowerCase(Locale.ROOT);
         return isSecure
                 || host.equals("localhost")
                 || hosts.contains(host)

@@ -230,15 +230,17 @@ final class HttpApi {
             exchange.error(400, "expected one Host: an address, localhost or a node's host, found " + hosts);
             return;
         }
-        String path = exchange.uri.replaceFirst("[?].*", "");
-        String allowed = List.of("/kv", "/voters", "/leader").contains(path)
-                ? "POST"
-                : path.startsWith("/kv/") ? "GET, HEAD, PUT, DELETE" : "GET, HEAD";
-        if (!path.startsWith("/kv/")
-                && !List.of("/kv", "/voters", "/leader", "/status", "/metrics", "/")
-                        .contains(path)) {
+        int query = exchange.uri.indexOf('?');
+        String path = query < 0 ? exchange.uri : exchange.uri.substring(0, query);
+        List<String> methods = switch (path) {
+            case "/kv", "/voters", "/leader" -> List.of("POST");
+            case "/status", "/metrics", "/" -> List.of("GET", "HEAD");
+            default -> path.startsWith("/kv/") ? List.of("GET", "HEAD", "PUT", "DELETE") : List.of();
+        };
+        if (methods.isEmpty()) {
             exchange.error(404, "expected /kv, /kv/KEY, /voters, /leader, /status, /metrics or /");
-        } else if (!List.of(allowed.split(", ")).contains(request.method().name())) {
+        } else if (!methods.contains(request.method().name())) {
+            String allowed = String.join(", ", methods);
             exchange.answer(
                     405,
                     "application/json",
@@ -338,7 +340,8 @@ final class HttpApi {
         Exchange(ChannelHandlerContext context, FullHttpRequest request) {
             this.context = context;
             // The request may contain the server's URL, as for a proxy.
-            uri = request.uri().replaceFirst("^https?://[^/?]*(?=[/?]|$)", "").replaceFirst("^(?!/)", "/");
+            String target = request.uri();
+            uri = target.startsWith("/") ? target : target.replaceFirst("^(https?://[^/?]*)?/?", "/");
             keepAlive = HttpUtil.isKeepAlive(request) && request.decoderResult().isSuccess();
             origin = request.headers().get(HttpHeaderNames.ORIGIN);
         }

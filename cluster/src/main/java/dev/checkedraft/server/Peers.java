@@ -6,7 +6,6 @@ import dev.checkedraft.replica.Transport;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
@@ -207,12 +206,9 @@ final class Peers implements Transport {
             link.unansweredSince = clock.getAsLong();
         }
         byte[] json = frame.encoded();
-        ByteBuf bytes = Unpooled.wrappedBuffer(length(json.length), json);
+        ByteBuf bytes =
+                channel.alloc().ioBuffer(4 + json.length).writeInt(json.length).writeBytes(json);
         channel.writeAndFlush(bytes, channel.voidPromise());
-    }
-
-    private static byte[] length(int length) {
-        return new byte[] {(byte) (length >>> 24), (byte) (length >>> 16), (byte) (length >>> 8), (byte) length};
     }
 
     private void connect(PeerLink link) {
