@@ -19,6 +19,7 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.net.ssl.SSLContext;
@@ -33,6 +34,10 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 public final class Tls {
     /** The name in the certificates of clients. */
     public static final String CLIENT = "client";
+
+    /** The JDK's messages for an alert about a certificate. OpenSSL sends the alert's two bytes without encryption. */
+    private static final Pattern REFUSED_BY_PEER =
+            Pattern.compile("Received fatal alert: (\\w*certificate|unknown_ca)|AEAD cipher fragment \\(2\\)");
 
     private final Path directory;
     private final String name;
@@ -154,7 +159,11 @@ public final class Tls {
                         + shown.getNotAfter().toInstant();
             }
         }
-        return String.valueOf(failure.getMessage());
+        String message = String.valueOf(failure.getMessage());
+        return REFUSED_BY_PEER.matcher(message).find()
+                ? "the other side refuses this node's certificate: has it expired, or does the other side have another"
+                        + " ca.pem?"
+                : message;
     }
 
     private static String name(X509Certificate shown) {

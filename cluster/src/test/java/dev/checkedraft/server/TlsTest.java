@@ -276,6 +276,19 @@ class TlsTest {
         assertEquals(8, metrics.refusals("certificate"));
     }
 
+    /** The messages are those that the JDK gave when a node and OpenSSL refused an expired certificate. */
+    @Test
+    void saysThatOwnCertificateIsRefused() {
+        for (String message : List.of(
+                "Received fatal alert: certificate_unknown",
+                "Insufficient buffer remaining for AEAD cipher fragment (2). Needs to be more than tag size (16)")) {
+            String problem = Tls.problem(new SSLHandshakeException(message));
+            assertTrue(problem.startsWith("the other side refuses this node's certificate"), problem);
+        }
+        String other = "Received fatal alert: protocol_version";
+        assertEquals(other, Tls.problem(new SSLHandshakeException(other)));
+    }
+
     /** One node's page sends requests to the others, for which the browser must use its certificate, too. */
     @Test
     void servesPageThatMayQueryOtherNodes() throws IOException, InterruptedException {
