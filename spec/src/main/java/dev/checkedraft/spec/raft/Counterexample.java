@@ -1,6 +1,10 @@
 package dev.checkedraft.spec.raft;
 
-import dev.checkedraft.spec.value.*;
+import dev.checkedraft.spec.value.Change;
+import dev.checkedraft.spec.value.PrettyPrinter;
+import dev.checkedraft.spec.value.SourceText;
+import dev.checkedraft.spec.value.TlaValue;
+import dev.checkedraft.spec.value.TraceStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -20,9 +24,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * the action is the definition that TLC reports, and the node is the one whose variables changed.
  *
  * @param steps the steps, starting with an initial state
- * @param ending what follows the last step
+ * @param ending what follows the last step forever, in words; empty if the steps alone violate the property
  */
-public record Counterexample(List<Step> steps, Ending ending) {
+public record Counterexample(List<Step> steps, String ending) {
     /** The variable that records the step leading to a state. */
     static final String EVENT = "event";
 
@@ -32,53 +36,19 @@ public record Counterexample(List<Step> steps, Ending ending) {
         steps = List.copyOf(steps);
     }
 
-    /** What follows the last step of a behavior. */
-    public sealed interface Ending {
-        /** A description for people to read; may be empty. */
-        String describe();
-
-        /** Nothing: the behavior up to this point violates the property. */
-        record End() implements Ending {
-            @Override
-            public String describe() {
-                return "";
-            }
-        }
-
-        /** Nothing changes any more. */
-        record Stuttering() implements Ending {
-            @Override
-            public String describe() {
-                return "and then nothing changes any more";
-            }
-        }
-
-        /** A loop: the action leads back to the state of an earlier step, forever. */
-        record BackTo(int step, String action) implements Ending {
-            @Override
-            public String describe() {
-                return "and then " + action + " leads back to step " + step;
-            }
-        }
-    }
-
     /**
      * A step, with the state it leads to.
      *
-     * @param number the number of the step, starting at 1
      * @param action the action's name in the spec; "Init" for an initial state
      * @param node the server that took the step; null if unknown
      * @param detail the message handled or the value proposed; null if not recorded
-     * @param place the action's location according to TLC, such as "Raft.tla:12:3"; empty for an initial state
      * @param state the value of each variable after the step, except {@code event}
      * @param changes the changes made by the step; empty for an initial state
      */
     public record Step(
-            int number,
             String action,
             @Nullable String node,
             @Nullable TlaValue detail,
-            String place,
             Map<String, TlaValue> state,
             List<Change> changes) {
         public Step {
@@ -86,20 +56,11 @@ public record Counterexample(List<Step> steps, Ending ending) {
             changes = List.copyOf(changes);
         }
 
-        public boolean isInitial() {
-            return number == 1;
-        }
-
         /** The fields of the message handled, if any. */
         public Optional<Map<String, TlaValue>> message() {
             return detail instanceof TlaValue.Struct message && message.fields().containsKey("type")
                     ? Optional.of(ReadingOrder.ofFields(message.fields()))
                     : Optional.empty();
-        }
-
-        /** The servers' state, by server and variable: all variables whose domain is the set of servers. */
-        public Map<String, Map<String, TlaValue>> nodes() {
-            return Servers.of(state).split(state);
         }
     }
 
@@ -117,10 +78,10 @@ public record Counterexample(List<Step> steps, Ending ending) {
     }
 
     /** A state as printed by TLC. */
-    public record Printed(int number, String label, String location, Map<String, TlaValue> state) {}
+    public record Printed(String label, String location, Map<String, TlaValue> state) {}
 
     /** Creates a counterexample from the states that TLC printed. */
-    public static Counterexample of(List<Printed> printed, Ending ending, SourceText sources) {
+    public static Counterexample of(List<Printed> printed, String ending, SourceText sources) {
         List<Step> steps = new ArrayList<>();
         Map<String, TlaValue> before = Map.of();
         for (Printed state : printed) {
@@ -141,28 +102,20 @@ public record Counterexample(List<Step> steps, Ending ending) {
             List<Change> changes,
             SourceText sources) {
         if (before.isEmpty()) {
-            return new Step(printed.number(), "Init", null, null, "", after, List.of());
+            return new Step("Init", null, null, after, List.of());
         }
-        Optional<SourceText.Place> place = SourceText.Place.in(printed.location());
-        String where = place.map(SourceText.Place::toString).orElse("");
         if (event instanceof TlaValue.Struct said && said.fields().get("action") instanceof TlaValue.Str action) {
             TlaValue node = said.fields().get("node");
             TlaValue detail = said.fields().get("detail");
             boolean empty =
                     detail instanceof TlaValue.Tuple tuple && tuple.elements().isEmpty();
             return new Step(
-                    printed.number(),
-                    action.value(),
-                    node == null ? null : Servers.name(node),
-                    empty ? null : detail,
-                    where,
-                    after,
-                    changes);
+                    action.value(), node == null ? null : Servers.name(node), empty ? null : detail, after, changes);
         }
         String node = Servers.of(after).changed(before, after);
-        String text = place.map(sources::text).orElse("");
+        String text = SourceText.Place.in(printed.location()).map(sources::text).orElse("");
         String action = RaftActions.nameOf(printed.label(), text, node, before, after);
-        return new Step(printed.number(), action, node, null, where, after, changes);
+        return new Step(action, node, null, after, changes);
     }
 
     /** Formats the behavior for people to read, in lines of at most 120 columns where values can be wrapped. */
@@ -178,25 +131,25 @@ public record Counterexample(List<Step> steps, Ending ending) {
         StringBuilder out = new StringBuilder();
         int digits = Integer.toString(steps.size()).length();
         int indent = digits + 4;
-        boolean tellsMessages = steps.stream().anyMatch(step -> step.message().isPresent());
-        for (Step step : steps) {
-            String title = step.isInitial() ? "the initial state" : title(step);
-            out.append(String.format("%" + (digits + 1) + "d  %s%n", step.number(), title));
-            if (step.isInitial()) {
+        boolean recordsMessages = steps.stream().anyMatch(step -> step.message().isPresent());
+        for (int k = 0; k < steps.size(); k++) {
+            Step step = steps.get(k);
+            out.append(
+                    String.format("%" + (digits + 1) + "d  %s%n", k + 1, k == 0 ? "the initial state" : title(step)));
+            if (k == 0) {
                 step.state()
                         .forEach((variable, value) -> out.append(initial(variable, value, indent, width))
                                 .append(System.lineSeparator()));
             }
             for (Change change : step.changes()) {
                 // If a model records messages in its events, this variable holds only what they are derived from.
-                if (!tellsMessages || !change.where().startsWith(Servers.MESSAGES)) {
+                if (!recordsMessages || !change.where().startsWith(Servers.MESSAGES)) {
                     out.append(change.format(indent, width)).append(System.lineSeparator());
                 }
             }
         }
-        String rest = ending.describe();
-        if (!rest.isEmpty()) {
-            out.append(" ".repeat(digits + 1)).append("  ").append(rest).append(System.lineSeparator());
+        if (!ending.isEmpty()) {
+            out.append(" ".repeat(digits + 1)).append("  ").append(ending).append(System.lineSeparator());
         }
         return out.toString();
     }

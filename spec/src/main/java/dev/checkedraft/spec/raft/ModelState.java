@@ -4,6 +4,7 @@ import dev.checkedraft.spec.value.TlaValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A state of Raft, with access to its servers' variables. Missing variables have their initial values. */
 final class ModelState {
@@ -34,7 +35,7 @@ final class ModelState {
         return term(name) == term && is(name, "Follower");
     }
 
-    private boolean is(String name, String role) {
+    boolean is(String name, String role) {
         return Objects.equals(node(name).get("role"), new TlaValue.Str(role));
     }
 
@@ -59,7 +60,7 @@ final class ModelState {
                 : 0;
     }
 
-    static int integer(@org.checkerframework.checker.nullness.qual.Nullable TlaValue value) {
+    static int integer(@Nullable TlaValue value) {
         return value instanceof TlaValue.Int number ? number.value() : 0;
     }
 }

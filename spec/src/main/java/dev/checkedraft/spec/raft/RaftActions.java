@@ -46,63 +46,32 @@ final class RaftActions {
         if (named.size() == 1) {
             return named.get(0);
         }
-        if (node == null) {
-            return label;
-        }
-        boolean votedForOther = new ModelState(after).votedAgainst(node, node);
-        return byEffect(new Server(before, node), new Server(after, node), votedForOther)
-                .orElse(label);
+        return node == null
+                ? label
+                : byEffect(node, new ModelState(before), new ModelState(after)).orElse(label);
     }
 
-    /** A server's variables; null if the spec is not Raft. */
-    private record Server(Map<String, TlaValue> variables) {
-        Server(Map<String, TlaValue> state, String name) {
-            this(new ModelState(state).node(name));
-        }
-
-        @Nullable
-        TlaValue get(String variable) {
-            return variables.get(variable);
-        }
-
-        int number(String variable) {
-            return ModelState.integer(get(variable));
-        }
-
-        boolean is(String role) {
-            return Objects.equals(get("role"), new TlaValue.Str(role));
-        }
-
-        int logLength() {
-            return get("log") instanceof TlaValue.Tuple log ? log.elements().size() : 0;
-        }
-    }
-
-    private static Optional<String> byEffect(Server before, Server after, boolean votedForOther) {
-        boolean newTerm = after.number("currentTerm") > before.number("currentTerm");
-        boolean newVote = differ("votedFor", before, after);
-        boolean newLog = differ("log", before, after);
-        boolean newCommit = after.number("commitIndex") > before.number("commitIndex");
-        if (newTerm && newVote && after.is("Candidate")) {
+    private static Optional<String> byEffect(String node, ModelState before, ModelState after) {
+        boolean newTerm = after.term(node) > before.term(node);
+        boolean newVote = !Objects.equals(
+                before.node(node).get("votedFor"), after.node(node).get("votedFor"));
+        if (newTerm && newVote && after.is(node, "Candidate")) {
             return Optional.of("StartElection");
-        } else if (after.number("commitIndex") < before.number("commitIndex")
-                || (before.is("Leader") && after.is("Follower") && !newTerm)) {
+        } else if (after.commitIndex(node) < before.commitIndex(node)
+                || (before.is(node, "Leader") && after.is(node, "Follower") && !newTerm)) {
             return Optional.of("Restart");
-        } else if (before.is("Candidate") && (after.is("Leader") || (after.is("Candidate") && !newTerm))) {
+        } else if (before.is(node, "Candidate")
+                && (after.is(node, "Leader") || (after.is(node, "Candidate") && !newTerm))) {
             return Optional.of("HandleRequestVoteResponse");
-        } else if (before.is("Leader") && after.is("Leader")) {
-            boolean longer = after.logLength() > before.logLength();
+        } else if (before.is(node, "Leader") && after.is(node, "Leader")) {
+            boolean longer = after.log(node).size() > before.log(node).size();
             return Optional.of(longer ? "Propose" : "HandleAppendEntriesResponse");
-        } else if (newLog || newCommit) {
+        } else if (!after.log(node).equals(before.log(node)) || after.commitIndex(node) > before.commitIndex(node)) {
             return Optional.of("HandleAppendEntries");
-        } else if (newVote && votedForOther) {
+        } else if (newVote && after.votedAgainst(node, node)) {
             return Optional.of("HandleRequestVote");
         }
         // Any message can carry a newer term.
         return Optional.empty();
-    }
-
-    private static boolean differ(String variable, Server before, Server after) {
-        return !Objects.equals(before.get(variable), after.get(variable));
     }
 }

@@ -44,14 +44,9 @@ final class ReadingOrder {
 
     private static Map<String, TlaValue> sorted(Map<String, TlaValue> values, List<String> order) {
         Map<String, TlaValue> sorted = new LinkedHashMap<>();
-        values.keySet().stream()
-                .sorted(Comparator.comparingInt(name -> rank(name, order)))
-                .forEach(name -> {
-                    TlaValue value = values.get(name);
-                    if (value != null) {
-                        sorted.put(name, value);
-                    }
-                });
+        values.entrySet().stream()
+                .sorted(Comparator.comparingInt(named -> rank(named.getKey(), order)))
+                .forEach(named -> sorted.put(named.getKey(), named.getValue()));
         return sorted;
     }
 

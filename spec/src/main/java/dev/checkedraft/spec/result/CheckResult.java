@@ -26,10 +26,6 @@ public record CheckResult(
         @Nullable Counterexample counterexample,
         @Nullable Path checkpoint) {
 
-    public boolean isOk() {
-        return outcome instanceof CheckOutcome.Ok;
-    }
-
     public CheckResult withoutCheckpoint() {
         return new CheckResult(outcome, generated, distinct, queue, depth, seconds, counterexample, null);
     }

@@ -19,9 +19,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *     a temporary directory
  * @param recover the checkpoint to continue from, as returned by {@link CheckResult#checkpoint()}; null to start from
  *     scratch
- * @param checkpoint the time between checkpoints; null for TLC's default of 30 minutes. TLC checks the time 3 seconds
- *     after the start, and then once a minute
- * @param endAtCheckpoint whether to stop TLC after it has written a checkpoint, in order to continue later
  * @param brief whether the run is expected to take at most about ten seconds. The JVM then optimizes less, which halves
  *     the time of such runs but makes longer ones slower by a third
  * @param tla2tools the jar to use; null for the one in the system property {@code raft.tla2tools} or, by default, the
@@ -33,8 +30,6 @@ public record CheckOptions(
         @Nullable Duration timeout,
         @Nullable Path metadir,
         @Nullable Path recover,
-        @Nullable Duration checkpoint,
-        boolean endAtCheckpoint,
         boolean brief,
         @Nullable Path tla2tools) {
     public CheckOptions {
@@ -48,51 +43,35 @@ public record CheckOptions(
 
     /** One worker per processor, and the defaults for everything else. */
     public static CheckOptions defaults() {
-        return new CheckOptions(
-                Runtime.getRuntime().availableProcessors(), null, null, null, null, null, false, false, null);
+        return new CheckOptions(Runtime.getRuntime().availableProcessors(), null, null, null, null, false, null);
     }
 
     public CheckOptions withWorkers(int newWorkers) {
-        return new CheckOptions(
-                newWorkers, heap, timeout, metadir, recover, checkpoint, endAtCheckpoint, brief, tla2tools);
+        return new CheckOptions(newWorkers, heap, timeout, metadir, recover, brief, tla2tools);
     }
 
     public CheckOptions withHeap(@Nullable String newHeap) {
-        return new CheckOptions(
-                workers, newHeap, timeout, metadir, recover, checkpoint, endAtCheckpoint, brief, tla2tools);
+        return new CheckOptions(workers, newHeap, timeout, metadir, recover, brief, tla2tools);
     }
 
     public CheckOptions withTimeout(@Nullable Duration newTimeout) {
-        return new CheckOptions(
-                workers, heap, newTimeout, metadir, recover, checkpoint, endAtCheckpoint, brief, tla2tools);
+        return new CheckOptions(workers, heap, newTimeout, metadir, recover, brief, tla2tools);
     }
 
     public CheckOptions withMetadir(@Nullable Path newMetadir) {
-        return new CheckOptions(
-                workers, heap, timeout, newMetadir, recover, checkpoint, endAtCheckpoint, brief, tla2tools);
+        return new CheckOptions(workers, heap, timeout, newMetadir, recover, brief, tla2tools);
     }
 
     public CheckOptions withRecover(@Nullable Path newRecover) {
-        return new CheckOptions(
-                workers, heap, timeout, metadir, newRecover, checkpoint, endAtCheckpoint, brief, tla2tools);
-    }
-
-    public CheckOptions withCheckpoint(@Nullable Duration newCheckpoint) {
-        return new CheckOptions(
-                workers, heap, timeout, metadir, recover, newCheckpoint, endAtCheckpoint, brief, tla2tools);
-    }
-
-    public CheckOptions endingAtCheckpoint() {
-        return new CheckOptions(workers, heap, timeout, metadir, recover, checkpoint, true, brief, tla2tools);
+        return new CheckOptions(workers, heap, timeout, metadir, newRecover, brief, tla2tools);
     }
 
     public CheckOptions forBriefRun() {
-        return new CheckOptions(workers, heap, timeout, metadir, recover, checkpoint, endAtCheckpoint, true, tla2tools);
+        return new CheckOptions(workers, heap, timeout, metadir, recover, true, tla2tools);
     }
 
     public CheckOptions withTla2tools(@Nullable Path newTla2tools) {
-        return new CheckOptions(
-                workers, heap, timeout, metadir, recover, checkpoint, endAtCheckpoint, brief, newTla2tools);
+        return new CheckOptions(workers, heap, timeout, metadir, recover, brief, newTla2tools);
     }
 
     /** The same options without checkpoints, neither to continue from nor to write. */
@@ -109,14 +88,12 @@ public record CheckOptions(
         if (brief) {
             arguments.add("-XX:TieredStopAtLevel=1");
         }
-        if (checkpoint != null) {
-            arguments.add("-Dtlc2.TLCGlobals.chkpt=" + checkpoint.toMillis());
-        }
         return arguments;
     }
 
     /** TLC's arguments for these options, except for the number of workers. */
-    List<String> tlcArguments(Path config, Path states) {
+    List<String> tlcArguments(Path config, Path temporary) {
+        Path states = metadir == null ? temporary : metadir;
         List<String> arguments = new ArrayList<>(List.of("-tool", "-config", config.toString()));
         arguments.addAll(List.of("-metadir", states.toAbsolutePath().toString()));
         if (recover != null) {

@@ -1,12 +1,10 @@
 package dev.checkedraft.spec.run;
 
-import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.TlcProgress;
-import dev.checkedraft.spec.value.SourceText;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -30,8 +28,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class DistributedCheck {
     private static final String SERVER = "tlc2.tool.distributed.TLCServer";
     private static final String WORKER = "tlc2.tool.distributed.TLCWorker";
-    /** The code of the message that the server is ready for workers (tlc2.output.EC). */
-    private static final int SERVER_READY = 7000;
 
     private final SpecFiles files;
     private final CheckOptions options;
@@ -87,6 +83,10 @@ public final class DistributedCheck {
                     host);
         }
 
+        private List<String> jvmArguments() {
+            return List.of("-Djava.rmi.server.hostname=" + host, portArgument());
+        }
+
         private String portArgument() {
             return "-Dtlc2.tool.distributed.TLCServer.port=" + port;
         }
@@ -106,75 +106,42 @@ public final class DistributedCheck {
      */
     public CheckResult check(Model model, Consumer<TlcProgress> progress) throws IOException, InterruptedException {
         ModelConfig config = ModelConfig.of(model, files);
-        Path temporary = Cleanup.temporaryDirectory("tlc");
-        try (Workers workers = new Workers(temporary)) {
-            Path configFile = temporary.resolve(config.name());
-            Files.writeString(configFile, config.text());
-            Path metadir = options.metadir();
-            ResultReader reader = new ResultReader(config, new SourceText(files.folders()));
-            CheckResult result = new TlcRun(
-                            TlcProcess::start,
-                            server(model, config, configFile, temporary, metadir == null ? temporary : metadir),
-                            reader,
-                            options.timeout(),
-                            progress)
-                    .with(workers)
-                    .result();
-            return metadir == null ? result.withoutCheckpoint() : result;
-        } finally {
-            Cleanup.delete(temporary);
+        List<String> arguments =
+                config.checksDeadlock() ? List.of(model.module()) : List.of("-deadlock", model.module());
+        try (TlcRun run = new TlcRun(files, config, options);
+                LocalWorkers workers = new LocalWorkers(run.temporary)) {
+            return run.result(
+                    TlcProcess.start(run.command(SERVER, cluster.jvmArguments(), arguments)), workers, progress);
         }
-    }
-
-    private TlcProcess.Command server(Model model, ModelConfig config, Path configFile, Path temporary, Path metadir)
-            throws IOException {
-        List<String> jvm = new ArrayList<>(options.jvmArguments());
-        jvm.add("-Djava.rmi.server.hostname=" + cluster.host());
-        jvm.add(cluster.portArgument());
-        List<String> arguments = new ArrayList<>(options.tlcArguments(configFile, metadir));
-        if (!config.checksDeadlock()) {
-            arguments.add("-deadlock");
-        }
-        arguments.add(model.module());
-        return new TlcProcess.Command(
-                Tla2Tools.find(options.tla2tools()), SERVER, files.root(), files.folders(), temporary, jvm, arguments);
     }
 
     /** The local workers. They start when the server is ready, and end with the run. */
-    private final class Workers implements TlcRun.Companion, AutoCloseable {
+    private final class LocalWorkers implements TlcRun.Workers, AutoCloseable {
         private final Path temporary;
         private final List<TlcProcess> running = new ArrayList<>();
         private String lastWords = "";
 
-        Workers(Path temporary) {
+        LocalWorkers(Path temporary) {
             this.temporary = temporary;
-        }
-
-        @Override
-        public void said(ToolReader.Message message) throws IOException {
-            if (message.code() == SERVER_READY && running.isEmpty()) {
-                for (int number = 1; number <= cluster.localWorkers(); number++) {
-                    running.add(start(number));
-                }
-            }
         }
 
         private TlcProcess start(int number) throws IOException {
             // One directory each, because workers store the spec they receive there.
             Path own = Files.createDirectory(temporary.resolve("worker" + number));
-            List<String> jvm = new ArrayList<>();
+            List<String> jvm = new ArrayList<>(cluster.jvmArguments());
             if (options.heap() != null) {
                 jvm.add("-Xmx" + options.heap());
             }
-            jvm.add("-Djava.rmi.server.hostname=" + cluster.host());
-            jvm.add(cluster.portArgument());
             jvm.add(Cluster.threadsArgument(options.workers()));
             return TlcProcess.start(new TlcProcess.Command(
                     Tla2Tools.find(options.tla2tools()), WORKER, own, List.of(), own, jvm, List.of(cluster.host())));
         }
 
         @Override
-        public @Nullable String reasonToStop() throws InterruptedException {
+        public @Nullable String supervise(boolean serverIsReady) throws IOException, InterruptedException {
+            while (serverIsReady && running.size() < cluster.localWorkers()) {
+                running.add(start(running.size() + 1));
+            }
             boolean anyAlive = false;
             for (TlcProcess worker : running) {
                 TlcProcess.Line line = worker.next(0);

@@ -5,14 +5,15 @@ import dev.checkedraft.spec.raft.Counterexample;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.TlcProgress;
+import dev.checkedraft.spec.value.Match;
 import dev.checkedraft.spec.value.SourceText;
 import dev.checkedraft.spec.value.TlaValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -29,17 +30,26 @@ final class ResultReader {
     private static final Pattern CONFIGURATION =
             Pattern.compile("(?s).*error in the configuration file at line (\\d+)\\s*(.*)");
     private static final Pattern POSITION = Pattern.compile("\\d+\\. ([Ll]ine .*)");
+    private static final Pattern WRAPPER = Pattern.compile(
+            "TLC threw an unexpected exception\\..*?The exception was an? [\\w.$]+\\s*:?\\s*", Pattern.DOTALL);
+    private static final Pattern HEAD = Pattern.compile("^\\d+: <(\\w+) (?:\\([^)]*\\) )?(.*)>\\s*$");
+    private static final Pattern BACK = Pattern.compile("^(\\d+): Back to state(?:: <(\\w+))?");
+    /** A variable and its value, which ends where the next variable begins. */
+    private static final Pattern VARIABLE =
+            Pattern.compile("(?ms)^(?:/\\\\ )?(\\w+) = (.*?)(?=^(?:/\\\\ )?\\w+ = |\\z)");
 
     private final ModelConfig config;
     private final SourceText sources;
     private final SyntaxErrorReader syntax = new SyntaxErrorReader();
-    private final StateReader states = new StateReader();
+    private final List<Counterexample.Printed> states = new ArrayList<>();
 
     private CheckOutcome.@Nullable Violation violation;
     private @Nullable String failure;
     private String failedAt = "";
+    private String ending = "";
     private boolean finished;
     private boolean simulation;
+    private boolean serverReady;
     private long generated;
     private long distinct;
     private long queue;
@@ -58,14 +68,19 @@ final class ResultReader {
                 generated, simulation ? -1 : distinct, simulation ? -1 : queue, simulation ? -1 : depth, seconds);
     }
 
+    /** Whether the server of a distributed run waits for workers. */
+    boolean isServerReady() {
+        return serverReady;
+    }
+
     /** Parses a progress line from {@link TlcMain}: states generated, distinct, on the queue, and depth. */
     void counted(String line) {
         String[] numbers = line.strip().split(" ", -1);
         if (numbers.length == 4) {
-            generated = Math.max(generated, number(numbers[0]));
-            distinct = Math.max(distinct, number(numbers[1]));
-            queue = number(numbers[2]);
-            depth = Math.max(depth, (int) number(numbers[3]));
+            generated = Math.max(generated, Long.parseLong(numbers[0]));
+            distinct = Math.max(distinct, Long.parseLong(numbers[1]));
+            queue = Long.parseLong(numbers[2]);
+            depth = Math.max(depth, Integer.parseInt(numbers[3]));
         }
     }
 
@@ -75,37 +90,35 @@ final class ResultReader {
             case ToolReader.PLAIN -> syntax.line(text);
             case 2188 -> simulation = true;
             case 2193 -> finished = true;
-            case 2194 ->
-                depth = find(DEPTH, text)
-                        .map(ResultReader::number)
-                        .orElse((long) depth)
-                        .intValue();
+            case 7000 -> serverReady = true;
+            case 2194 -> Match.find(DEPTH, text).ifPresent(found -> depth = found.integer(1));
             case 2199 -> statistics(text);
             case 2200, 2209 -> {
                 statistics(text);
-                Matcher progress = PROGRESS.matcher(text);
-                if (progress.find()) {
-                    depth = (int) number(group(progress, 1));
-                    generated = number(group(progress, 2));
-                }
+                Match.find(PROGRESS, text).ifPresent(found -> {
+                    depth = found.integer(1);
+                    generated = found.number(2);
+                });
             }
             case 2110 ->
                 violated(CheckOutcome.Kind.INVARIANT, find(INVARIANT, text).orElse(text));
             case 2107 -> {
                 violated(CheckOutcome.Kind.INVARIANT, find(INVARIANT, text).orElse(text));
-                states.initial(text);
+                initialState(text);
             }
             case 2108 -> {
                 violated(CheckOutcome.Kind.TEMPORAL_PROPERTY, property(text));
-                states.initial(text);
+                initialState(text);
             }
             case 2112 -> violated(CheckOutcome.Kind.ACTION_PROPERTY, property(text));
             case 2116 -> violated(CheckOutcome.Kind.TEMPORAL_PROPERTY, temporalProperties());
             case 2114 -> violated(CheckOutcome.Kind.DEADLOCK, "deadlock");
             case 2132 -> violated(CheckOutcome.Kind.ASSERTION, "assertion " + lastLine(text));
-            case 2217 -> states.state(text);
-            case 2218 -> states.stuttering();
-            case 2122 -> states.backTo(text);
+            case 2217 -> states.add(state(text));
+            case 2218 -> ending = "and then nothing changes any more";
+            case 2122 ->
+                Match.find(BACK, text)
+                        .ifPresent(back -> ending = "and then " + back.text(2) + " leads back to step " + back.text(1));
             case 2103 -> failedAt = text;
             case 2195 -> checkpointing = find(CHECKPOINT, text).orElse(null);
             case 2196 -> checkpoint = checkpointing == null ? null : Path.of(checkpointing);
@@ -132,7 +145,7 @@ final class ResultReader {
         CheckOutcome outcome;
         if (violation != null) {
             outcome = violation;
-        } else if (failure == null && states.hasRun()) {
+        } else if (failure == null && !states.isEmpty()) {
             // The distributed mode prints a counterexample without its initial state, and does not name the property.
             outcome = new CheckOutcome.Violation(CheckOutcome.Kind.PROPERTY, config.allProperties());
         } else if (failure != null) {
@@ -154,17 +167,18 @@ final class ResultReader {
                 Math.max(0, last.queue()),
                 last.depth(),
                 seconds,
-                outcome instanceof CheckOutcome.Violation ? states.run(sources).orElse(null) : null,
+                outcome instanceof CheckOutcome.Violation && !states.isEmpty()
+                        ? Counterexample.of(states, ending, sources)
+                        : null,
                 outcome instanceof CheckOutcome.Ok ? null : checkpoint);
     }
 
     private void statistics(String text) {
-        Matcher statistics = STATISTICS.matcher(text);
-        if (statistics.find()) {
-            generated = number(group(statistics, 1));
-            distinct = number(group(statistics, 2));
-            queue = number(group(statistics, 3));
-        }
+        Match.find(STATISTICS, text).ifPresent(found -> {
+            generated = found.number(1);
+            distinct = found.number(2);
+            queue = found.number(3);
+        });
     }
 
     private void violated(CheckOutcome.Kind kind, String property) {
@@ -218,13 +232,10 @@ final class ResultReader {
         return temporal.isEmpty() ? List.of("a temporal property") : temporal;
     }
 
-    private static final Pattern WRAPPER = Pattern.compile(
-            "TLC threw an unexpected exception\\..*?The exception was an? [\\w.$]+\\s*:?\\s*", Pattern.DOTALL);
-
     private String oneLine(String text) {
-        Matcher inConfiguration = CONFIGURATION.matcher(text);
-        if (inConfiguration.matches()) {
-            return config.name() + ":" + group(inConfiguration, 1) + ": " + oneLine(group(inConfiguration, 2));
+        Match inConfiguration = Match.find(CONFIGURATION, text).orElse(null);
+        if (inConfiguration != null) {
+            return config.name() + ":" + inConfiguration.text(1) + ": " + oneLine(inConfiguration.text(2));
         }
         return WRAPPER.matcher(text)
                 .replaceFirst("")
@@ -239,84 +250,26 @@ final class ResultReader {
     }
 
     private static Optional<String> find(Pattern pattern, String text) {
-        Matcher matcher = pattern.matcher(text);
-        return matcher.find() ? Optional.of(group(matcher, 1)) : Optional.empty();
+        return Match.find(pattern, text).map(found -> found.text(1));
     }
 
-    private static String group(Matcher matcher, int group) {
-        String text = matcher.group(group);
-        return text == null ? "" : text;
+    /** If the initial state violates a property, it is part of the message that says so. */
+    private void initialState(String text) {
+        if (states.isEmpty() && text.contains("\n")) {
+            states.add(state(text));
+        }
     }
 
-    private static long number(String digits) {
-        return digits.isEmpty() ? 0 : Long.parseLong(digits.replace(",", ""));
-    }
-
-    /** Collects the states of the counterexample that TLC prints. */
-    private static final class StateReader {
-        private static final Pattern HEAD = Pattern.compile("^(\\d+): <(\\w+) (?:\\([^)]*\\) )?(.*)>\\s*$");
-        private static final Pattern BACK = Pattern.compile("^(\\d+): Back to state(?:: <(\\w+))?");
-        private static final Pattern VARIABLE = Pattern.compile("(?m)^(?:/\\\\ )?(\\w+) = ");
-
-        private final List<Counterexample.Printed> printed = new ArrayList<>();
-        private Counterexample.Ending ending = new Counterexample.Ending.End();
-
-        void state(String text) {
-            int newline = text.indexOf('\n');
-            String head = newline < 0 ? text : text.substring(0, newline);
-            String body = newline < 0 ? "" : text.substring(newline + 1);
-            Matcher matcher = HEAD.matcher(head);
-            boolean matches = matcher.matches();
-            printed.add(new Counterexample.Printed(
-                    printed.size() + 1,
-                    matches ? group(matcher, 2) : head,
-                    matches ? group(matcher, 3) : "",
-                    values(body)));
-        }
-
-        /** If the initial state violates a property, it is part of the message that says so. */
-        void initial(String text) {
-            int newline = text.indexOf('\n');
-            if (printed.isEmpty() && newline >= 0) {
-                printed.add(new Counterexample.Printed(1, "Init", "", values(text.substring(newline + 1))));
-            }
-        }
-
-        void stuttering() {
-            ending = new Counterexample.Ending.Stuttering();
-        }
-
-        void backTo(String text) {
-            Matcher matcher = BACK.matcher(text);
-            if (matcher.find()) {
-                ending = new Counterexample.Ending.BackTo((int) number(group(matcher, 1)), group(matcher, 2));
-            }
-        }
-
-        boolean hasRun() {
-            return !printed.isEmpty();
-        }
-
-        Optional<Counterexample> run(SourceText sources) {
-            return printed.isEmpty() ? Optional.empty() : Optional.of(Counterexample.of(printed, ending, sources));
-        }
-
-        private static Map<String, TlaValue> values(String body) {
-            Map<String, TlaValue> values = new java.util.LinkedHashMap<>();
-            Matcher matcher = VARIABLE.matcher(body);
-            String variable = "";
-            int start = 0;
-            while (matcher.find()) {
-                if (!variable.isEmpty()) {
-                    values.put(variable, TlaValue.parse(body.substring(start, matcher.start())));
-                }
-                variable = group(matcher, 1);
-                start = matcher.end();
-            }
-            if (!variable.isEmpty()) {
-                values.put(variable, TlaValue.parse(body.substring(start)));
-            }
-            return values;
-        }
+    /** Parses a state of a counterexample: a line that names the action and its location, then the variables. */
+    private static Counterexample.Printed state(String text) {
+        String head = text.lines().findFirst().orElse("");
+        Map<String, TlaValue> values = new LinkedHashMap<>();
+        VARIABLE.matcher(text.substring(head.length()))
+                .results()
+                .map(Match::new)
+                .forEach(variable -> values.put(variable.text(1), TlaValue.parse(variable.text(2))));
+        return Match.find(HEAD, head)
+                .map(action -> new Counterexample.Printed(action.text(1), action.text(2), values))
+                .orElse(new Counterexample.Printed(head, "", values));
     }
 }

@@ -1,16 +1,16 @@
 package dev.checkedraft.spec.run;
 
+import dev.checkedraft.spec.value.Match;
 import dev.checkedraft.spec.value.SourceText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds the first error in the output of TLC's parser, which has no markers, and formats it as one line. */
 final class SyntaxErrorReader {
     private static final int MAX_LINES = 10_000;
-    private static final Pattern PARSING = Pattern.compile("^Parsing file (\\S+)");
+    private static final Pattern PARSING = Pattern.compile("^Parsing file (?:\\S*[/\\\\])?(\\S+)");
     private static final Pattern AT = Pattern.compile(" at line (\\d+), col(?:umn)? (\\d+)\\.?");
 
     private final List<String> lines = new ArrayList<>();
@@ -27,9 +27,9 @@ final class SyntaxErrorReader {
         boolean warnings = false;
         for (int i = 0; i < lines.size(); i++) {
             String line = lines.get(i);
-            Matcher parsing = PARSING.matcher(line);
-            if (parsing.find()) {
-                file = fileName(group(parsing, 1));
+            Optional<Match> parsing = Match.find(PARSING, line);
+            if (parsing.isPresent()) {
+                file = parsing.get().text(1);
             } else if (line.startsWith("*** ")) {
                 warnings = line.startsWith("*** Warnings");
             } else if (line.startsWith("***Parse Error***")) {
@@ -50,12 +50,10 @@ final class SyntaxErrorReader {
 
     /** Moves the location, which may be anywhere in the text, to the front. */
     private static String syntaxError(String file, String text) {
-        Matcher at = AT.matcher(text);
-        if (!at.find()) {
-            return file + ": " + text;
-        }
-        String place = file + ":" + group(at, 1) + ":" + group(at, 2);
-        return place + ": " + at.replaceFirst("").strip();
+        String place = Match.find(AT, text)
+                .map(at -> ":" + at.text(1) + ":" + at.text(2))
+                .orElse("");
+        return file + place + ": " + AT.matcher(text).replaceFirst("").strip();
     }
 
     /** Joins the lines from the given one to the next blank line, skipping leading blank lines. */
@@ -69,14 +67,5 @@ final class SyntaxErrorReader {
             }
         }
         return paragraph.toString();
-    }
-
-    private static String fileName(String path) {
-        return path.substring(Math.max(path.lastIndexOf('/'), path.lastIndexOf('\\')) + 1);
-    }
-
-    private static String group(Matcher matcher, int group) {
-        String text = matcher.group(group);
-        return text == null ? "" : text;
     }
 }

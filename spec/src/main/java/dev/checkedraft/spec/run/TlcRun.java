@@ -1,68 +1,73 @@
 package dev.checkedraft.spec.run;
 
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.TlcProgress;
+import dev.checkedraft.spec.value.SourceText;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** One run of TLC from start to end, in the thread that requests the result. */
-final class TlcRun {
+/** One run of TLC from start to end, in the thread that requests the result. Closing it deletes its files. */
+final class TlcRun implements AutoCloseable {
     private static final int MAX_ERROR_LINES = 100;
     private static final long TICK_MILLIS = 100;
 
-    private final TlcOutput.Launcher launcher;
-    private final TlcProcess.Command command;
-    private final ResultReader reader;
-    private final @Nullable Duration timeout;
-    private final Consumer<TlcProgress> progress;
-    private Companion companion = new Companion() {};
+    private final SpecFiles files;
+    private final ModelConfig config;
+    private final CheckOptions options;
 
-    TlcRun(
-            TlcOutput.Launcher launcher,
-            TlcProcess.Command command,
-            ResultReader reader,
-            @Nullable Duration timeout,
-            Consumer<TlcProgress> progress) {
-        this.launcher = launcher;
-        this.command = command;
-        this.reader = reader;
-        this.timeout = timeout;
-        this.progress = progress;
+    /** Where TLC writes everything, except its states if the options name a directory for them. */
+    final Path temporary;
+
+    TlcRun(SpecFiles files, ModelConfig config, CheckOptions options) throws IOException {
+        this.files = files;
+        this.config = config;
+        this.options = options;
+        this.temporary = Cleanup.temporaryDirectory("tlc");
     }
 
-    /** Accompanies a run of TLC. */
-    interface Companion {
-        /** Called for each message from TLC. */
-        default void said(ToolReader.Message message) throws IOException {}
+    /** The local workers of a distributed run. */
+    interface Workers {
+        Workers NONE = serverIsReady -> null;
 
         /** Called several times a second. Returns a reason to stop TLC, or null. */
-        default @Nullable String reasonToStop() throws InterruptedException {
-            return null;
-        }
+        @Nullable
+        String supervise(boolean serverIsReady) throws IOException, InterruptedException;
     }
 
-    TlcRun with(Companion newCompanion) {
-        companion = newCompanion;
-        return this;
+    /** Writes the configuration, and returns the command that checks it. The arguments follow those of the options. */
+    TlcProcess.Command command(String mainClass, List<String> jvmArguments, List<String> arguments) throws IOException {
+        List<String> jvm = new ArrayList<>(options.jvmArguments());
+        jvm.addAll(jvmArguments);
+        List<String> all =
+                options.tlcArguments(Files.writeString(temporary.resolve(config.name()), config.text()), temporary);
+        all.addAll(arguments);
+        return new TlcProcess.Command(
+                Tla2Tools.find(options.tla2tools()), mainClass, files.root(), files.folders(), temporary, jvm, all);
     }
 
     /**
-     * Runs TLC and waits for it to end.
+     * Reads TLC's output to its end, and closes it.
      *
-     * @throws IOException if it cannot be started
      * @throws InterruptedException if the thread was interrupted; TLC has been stopped
      */
-    CheckResult result() throws IOException, InterruptedException {
-        List<ToolReader.Message> said = new ArrayList<>();
-        ToolReader messages = new ToolReader(said::add);
+    CheckResult result(TlcOutput started, Workers workers, Consumer<TlcProgress> progress)
+            throws IOException, InterruptedException {
+        ResultReader reader = new ResultReader(config, new SourceText(files.folders()));
+        ToolReader messages = new ToolReader(reader::message);
         List<String> errors = new ArrayList<>();
+        Duration timeout = options.timeout();
         long start = System.nanoTime();
         @Nullable String stopped = null;
-        try (TlcOutput tlc = launcher.start(command)) {
+        try (TlcOutput tlc = started) {
             while (!tlc.hasEnded()) {
                 TlcProcess.Line line = tlc.next(TICK_MILLIS);
                 double seconds = secondsSince(start);
@@ -76,31 +81,27 @@ final class TlcRun {
                 } else if (errors.size() < MAX_ERROR_LINES) {
                     errors.add(line.text());
                 }
-                handle(said);
                 if (stopped == null) {
                     stopped = timeout != null && seconds > timeout.toMillis() / 1e3
                             ? String.format("no verdict in %,d s", timeout.toSeconds())
-                            : companion.reasonToStop();
+                            : workers.supervise(reader.isServerReady());
                     if (stopped != null) {
                         tlc.end();
                     }
                 }
             }
             messages.end();
-            handle(said);
-            return reader.result(tlc.exitCode(), errors, stopped, secondsSince(start));
+            CheckResult result = reader.result(tlc.exitCode(), errors, stopped, secondsSince(start));
+            return options.metadir() == null ? result.withoutCheckpoint() : result;
         }
-    }
-
-    private void handle(List<ToolReader.Message> said) throws IOException {
-        for (ToolReader.Message message : said) {
-            reader.message(message);
-            companion.said(message);
-        }
-        said.clear();
     }
 
     private static double secondsSince(long start) {
         return (System.nanoTime() - start) / 1e9;
+    }
+
+    @Override
+    public void close() {
+        Cleanup.delete(temporary);
     }
 }

@@ -1,9 +1,9 @@
 package dev.checkedraft.spec.run;
 
+import dev.checkedraft.spec.value.Match;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -42,14 +42,12 @@ final class ToolReader {
 
     /** Processes the next line of output, without its terminator. */
     void line(String line) {
-        Matcher start = START.matcher(line);
-        if (start.matches()) {
-            String before = group(start, 1);
-            if (!before.isBlank()) {
-                plain(before);
+        Match start = Match.find(START, line).orElse(null);
+        if (start != null) {
+            if (!start.text(1).isBlank()) {
+                plain(start.text(1));
             }
-            open.push(new Open(
-                    Integer.parseInt(group(start, 2)), Integer.parseInt(group(start, 3)), new StringBuilder()));
+            open.push(new Open(start.integer(2), start.integer(3), new StringBuilder()));
         } else if (END.matcher(line).matches() && !open.isEmpty()) {
             close(open.pop());
         } else {
@@ -76,10 +74,5 @@ final class ToolReader {
     private void close(Open message) {
         sink.accept(new Message(
                 message.code(), message.kind(), message.text().toString().stripTrailing()));
-    }
-
-    private static String group(Matcher matcher, int group) {
-        String text = matcher.group(group);
-        return text == null ? "" : text;
     }
 }

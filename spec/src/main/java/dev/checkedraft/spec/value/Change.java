@@ -18,12 +18,7 @@ public record Change(
     /** The changes between two states, given as values by variable, in the order of the second state. */
     public static List<Change> between(Map<String, TlaValue> before, Map<String, TlaValue> after) {
         List<Change> changes = new ArrayList<>();
-        after.forEach((variable, to) -> {
-            TlaValue from = before.get(variable);
-            if (from != null) {
-                collect(variable, from, to, changes);
-            }
-        });
+        after.forEach((variable, to) -> collect(variable, before.getOrDefault(variable, to), to, changes));
         return List.copyOf(changes);
     }
 
@@ -34,21 +29,18 @@ public record Change(
         if (from instanceof TlaValue.Function before
                 && to instanceof TlaValue.Function after
                 && before.values().keySet().equals(after.values().keySet())) {
-            after.values().forEach((argument, value) -> {
-                TlaValue old = before.values().get(argument);
-                if (old != null) {
-                    collect(where + "[" + argument + "]", old, value, changes);
-                }
-            });
+            after.values()
+                    .forEach((argument, value) -> collect(
+                            where + "[" + argument + "]",
+                            before.values().getOrDefault(argument, value),
+                            value,
+                            changes));
         } else if (from instanceof TlaValue.Struct before
                 && to instanceof TlaValue.Struct after
                 && before.fields().keySet().equals(after.fields().keySet())) {
-            after.fields().forEach((field, value) -> {
-                TlaValue old = before.fields().get(field);
-                if (old != null) {
-                    collect(where + "." + field, old, value, changes);
-                }
-            });
+            after.fields()
+                    .forEach((field, value) ->
+                            collect(where + "." + field, before.fields().getOrDefault(field, value), value, changes));
         } else if (from instanceof TlaValue.Set before && to instanceof TlaValue.Set after && isLarge(before, after)) {
             before.elements().stream()
                     .filter(element -> !after.elements().contains(element))

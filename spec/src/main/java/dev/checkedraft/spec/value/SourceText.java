@@ -27,21 +27,8 @@ public final class SourceText {
 
         /** The first range mentioned in a text, in the form "line 4, col 1 to line 4, col 9 of module Raft". */
         public static Optional<Place> in(String text) {
-            Matcher matcher = PLACE.matcher(text);
-            if (!matcher.find()) {
-                return Optional.empty();
-            }
-            return Optional.of(new Place(
-                    group(matcher, 5),
-                    Integer.parseInt(group(matcher, 1)),
-                    Integer.parseInt(group(matcher, 2)),
-                    Integer.parseInt(group(matcher, 3)),
-                    Integer.parseInt(group(matcher, 4))));
-        }
-
-        private static String group(Matcher matcher, int group) {
-            String text = matcher.group(group);
-            return text == null ? "" : text;
+            return Match.find(PLACE, text)
+                    .map(at -> new Place(at.text(5), at.integer(1), at.integer(2), at.integer(3), at.integer(4)));
         }
 
         /** The start of the range in the form that editors understand: "Raft.tla:4:1". */

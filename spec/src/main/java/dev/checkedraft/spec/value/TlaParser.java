@@ -1,203 +1,110 @@
 package dev.checkedraft.spec.value;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 
 /** Parses values in the format in which TLC prints them, on one or several lines. */
 final class TlaParser {
     /** The maximum size of unevaluated intervals that are expanded to sets. */
     private static final int MAX_INTERVAL = 10_000;
 
-    private final String text;
-    private int at;
+    /** A string, a number or name, an operator, or any other character. */
+    private static final Pattern TOKEN =
+            Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|-?\\w+|<<|>>|\\|->|:>|@@|\\.\\.|\\S");
+
+    private final Deque<String> tokens;
 
     private TlaParser(String text) {
-        this.text = text;
+        tokens = new ArrayDeque<>(
+                TOKEN.matcher(text).results().map(MatchResult::group).toList());
     }
 
     /**
      * Parses a text that consists of exactly one value.
      *
-     * @throws IllegalArgumentException if it is malformed; the message says where
+     * @throws IllegalArgumentException if it is malformed
      */
     static TlaValue parse(String text) {
         TlaParser parser = new TlaParser(text);
         TlaValue value = parser.value();
-        parser.skipSpace();
-        if (parser.at < text.length()) {
-            throw parser.expected("the end");
-        }
+        expect(parser.tokens.isEmpty(), "the end");
         return value;
     }
 
     private TlaValue value() {
-        skipSpace();
-        if (at >= text.length()) {
-            throw expected("a value");
+        String token = next();
+        if (token.length() > 1 && token.startsWith("\"")) {
+            return new TlaValue.Str(token.substring(1, token.length() - 1).translateEscapes());
         }
-        char c = text.charAt(at);
-        if (c == '"') {
-            return new TlaValue.Str(string());
-        } else if (c == '{') {
-            return new TlaValue.Set(new LinkedHashSet<>(list("{", "}")));
-        } else if (text.startsWith("<<", at)) {
-            return new TlaValue.Tuple(list("<<", ">>"));
-        } else if (c == '[') {
-            return record();
-        } else if (c == '(') {
-            return function();
-        } else if (c == '-' || isDigit(c)) {
-            return number();
-        } else if (isNameChar(c)) {
-            String name = name();
-            return switch (name) {
-                case "TRUE" -> new TlaValue.Bool(true);
-                case "FALSE" -> new TlaValue.Bool(false);
-                default -> new TlaValue.Atom(name);
-            };
-        }
-        throw expected("a value");
+        return switch (token) {
+            case "TRUE", "FALSE" -> new TlaValue.Bool(token.equals("TRUE"));
+            case "{" -> new TlaValue.Set(new LinkedHashSet<>(elements("}")));
+            case "<<" -> new TlaValue.Tuple(elements(">>"));
+            case "[" -> new TlaValue.Struct(pairs(() -> name(next()), "|->", ",", "]"));
+            case "(" -> new TlaValue.Function(pairs(this::value, ":>", "@@", ")"));
+            default -> token.matches("-?\\d+") ? number(Integer.parseInt(token)) : new TlaValue.Atom(name(token));
+        };
     }
 
-    private List<TlaValue> list(String open, String close) {
-        take(open);
+    private List<TlaValue> elements(String close) {
         List<TlaValue> elements = new ArrayList<>();
-        if (takeIf(close)) {
-            return elements;
-        }
-        do {
+        while (!takeIf(close)) {
+            expect(elements.isEmpty() || takeIf(","), close);
             elements.add(value());
-        } while (takeIf(","));
-        take(close);
+        }
         return elements;
     }
 
-    private TlaValue record() {
-        take("[");
-        Map<String, TlaValue> fields = new LinkedHashMap<>();
+    private <K> Map<K, TlaValue> pairs(Supplier<K> keys, String arrow, String separator, String close) {
+        Map<K, TlaValue> pairs = new LinkedHashMap<>();
         do {
-            skipSpace();
-            String name = name();
-            take("|->");
-            fields.put(name, value());
-        } while (takeIf(","));
-        take("]");
-        return new TlaValue.Struct(fields);
+            K key = keys.get();
+            expect(takeIf(arrow), arrow);
+            pairs.put(key, value());
+        } while (takeIf(separator));
+        expect(takeIf(close), close);
+        return pairs;
     }
 
-    private TlaValue function() {
-        take("(");
-        Map<TlaValue, TlaValue> values = new LinkedHashMap<>();
-        do {
-            TlaValue argument = value();
-            take(":>");
-            values.put(argument, value());
-        } while (takeIf("@@"));
-        take(")");
-        return new TlaValue.Function(values);
-    }
-
-    /** Parses an integer, or an interval, which is a set. */
-    private TlaValue number() {
-        int low = integer();
+    /** Returns an integer, or the interval that starts with it, which is a set. */
+    private TlaValue number(int low) {
         if (!takeIf("..")) {
             return new TlaValue.Int(low);
         }
-        skipSpace();
-        int high = integer();
-        if ((long) high - low >= MAX_INTERVAL) {
-            throw expected("a smaller interval");
-        }
+        long high = Integer.parseInt(next());
+        expect(high - low < MAX_INTERVAL, "a smaller interval");
         LinkedHashSet<TlaValue> elements = new LinkedHashSet<>();
-        for (int i = low; i <= high; i++) {
-            elements.add(new TlaValue.Int(i));
+        for (long element = low; element <= high; element++) {
+            elements.add(new TlaValue.Int((int) element));
         }
         return new TlaValue.Set(elements);
     }
 
-    private int integer() {
-        int start = at;
-        if (at < text.length() && text.charAt(at) == '-') {
-            at++;
-        }
-        while (at < text.length() && isDigit(text.charAt(at))) {
-            at++;
-        }
-        try {
-            return Integer.parseInt(text.substring(start, at));
-        } catch (NumberFormatException e) {
-            at = start;
-            throw expected("an integer");
-        }
+    private static String name(String token) {
+        expect(token.matches("\\w+"), "a name");
+        return token;
     }
 
-    private String string() {
-        StringBuilder string = new StringBuilder();
-        for (at++; at < text.length(); at++) {
-            char c = text.charAt(at);
-            if (c == '"') {
-                at++;
-                return string.toString();
-            }
-            if (c == '\\' && at + 1 < text.length()) {
-                at++;
-                c = switch (text.charAt(at)) {
-                    case 'n' -> '\n';
-                    case 't' -> '\t';
-                    case 'r' -> '\r';
-                    case 'f' -> '\f';
-                    default -> text.charAt(at);
-                };
-            }
-            string.append(c);
-        }
-        throw expected("a closing quote");
-    }
-
-    private String name() {
-        int start = at;
-        while (at < text.length() && isNameChar(text.charAt(at))) {
-            at++;
-        }
-        if (at == start) {
-            throw expected("a name");
-        }
-        return text.substring(start, at);
-    }
-
-    private void take(String token) {
-        if (!takeIf(token)) {
-            throw expected(token);
-        }
+    private String next() {
+        expect(!tokens.isEmpty(), "more text");
+        return tokens.remove();
     }
 
     private boolean takeIf(String token) {
-        skipSpace();
-        if (text.startsWith(token, at)) {
-            at += token.length();
-            return true;
+        return token.equals(tokens.peek()) && tokens.remove(token);
+    }
+
+    private static void expect(boolean found, String what) {
+        if (!found) {
+            throw new IllegalArgumentException("expected " + what);
         }
-        return false;
-    }
-
-    private void skipSpace() {
-        while (at < text.length() && Character.isWhitespace(text.charAt(at))) {
-            at++;
-        }
-    }
-
-    private IllegalArgumentException expected(String what) {
-        return new IllegalArgumentException("expected " + what + " at offset " + at + " of: " + text);
-    }
-
-    private static boolean isDigit(char c) {
-        return c >= '0' && c <= '9';
-    }
-
-    private static boolean isNameChar(char c) {
-        return c == '_' || Character.isLetterOrDigit(c);
     }
 }

@@ -10,11 +10,12 @@ import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tlc2.output.EC;
 
 /**
  * A run that was ended half-way goes on from its checkpoint. TLC looks whether one is due 3 seconds after its start and
@@ -47,9 +48,14 @@ class CheckpointTest {
     @Tag("full") // TLC runs twice, once until its checkpoint
     void goesOnFromItsCheckpoint() throws Exception {
         CheckOptions options = ProjectSpec.options().withMetadir(directory.resolve("states"));
+        TlcOutput.Launcher killed = WatchedTlc.launcher(CheckpointTest::withEarlyCheckpoint, (line, tlc) -> {
+            if (line.contains("ENDMSG " + EC.TLC_CHECKPOINT_END)) {
+                tlc.end();
+            }
+        });
         CheckResult ended =
-                check("Slow.cfg", options.withCheckpoint(Duration.ofMillis(1)).endingAtCheckpoint());
-        assertInstanceOf(CheckOutcome.Undecided.class, ended.outcome());
+                new ModelChecker(SpecFiles.in(directory), options, killed).check(Tiny.modelOf("Count", "Slow.cfg"));
+        assertInstanceOf(CheckOutcome.Failure.class, ended.outcome());
         Path checkpoint = assertInstanceOf(Path.class, ended.checkpoint());
         assertTrue(checkpoint.startsWith(directory.resolve("states")), checkpoint.toString());
         assertTrue(ended.distinct() < STATES, ended.toString());
@@ -64,6 +70,13 @@ class CheckpointTest {
         CheckResult result = check("Late.cfg", ProjectSpec.options().withRecover(directory.resolve("nowhere")));
         CheckOutcome.Failure failure = assertInstanceOf(CheckOutcome.Failure.class, result.outcome());
         assertEquals(1, failure.message().lines().count());
+    }
+
+    private static TlcOutput withEarlyCheckpoint(TlcProcess.Command command) throws IOException {
+        List<String> line = command.line();
+        line.add(1, "-Dtlc2.TLCGlobals.chkpt=1");
+        return TlcProcess.of(
+                new ProcessBuilder(line).directory(command.directory().toFile()).start());
     }
 
     private CheckResult check(String config, CheckOptions options) throws IOException, InterruptedException {

@@ -58,7 +58,7 @@ class ModelCheckerTest {
                 new CheckOutcome.Violation(CheckOutcome.Kind.TEMPORAL_PROPERTY, List.of("AllPassMax")),
                 result.outcome());
         assertEquals(
-                new Counterexample.Ending.Stuttering(), assertNotNullRun(result).ending());
+                "and then nothing changes any more", assertNotNullRun(result).ending());
     }
 
     @Test
@@ -85,24 +85,6 @@ class ModelCheckerTest {
     void saysWhereASpecIsWrong() throws Exception {
         CheckResult result = new ModelChecker(Tiny.files(), OPTIONS).check(Tiny.model("semantic-error"));
         assertEquals(new CheckOutcome.Failure("SemanticError.tla:5:14: Unknown operator: `y'."), result.outcome());
-    }
-
-    @Test
-    void passesOnWhatTheSpecPrints() throws Exception {
-        Files.writeString(directory.resolve("Says.tla"), """
-                ---- MODULE Says ----
-                EXTENDS TLC
-                VARIABLE x
-                Spec == x = 0 /\\ [][FALSE]_x
-                Said == PrintT("here it is")
-                ====
-                """);
-        Files.writeString(directory.resolve("Says.cfg"), "SPECIFICATION Spec\nINVARIANT Said\nCHECK_DEADLOCK FALSE\n");
-        List<String> printed = new ArrayList<>();
-        CheckResult result = new ModelChecker(SpecFiles.in(directory), OPTIONS)
-                .check(Tiny.modelOf("Says", "Says.cfg"), progress -> {}, printed::add);
-        assertTrue(result.isOk(), result.toString());
-        assertTrue(printed.contains("\"here it is\""), printed.toString());
     }
 
     /** A model without end: TLC is ended, and with it its JVM and its files. */

@@ -2,7 +2,6 @@ package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -64,26 +63,20 @@ class RecordedOutputTest {
     }
 
     private static void record(Model model, Path directory) throws IOException, InterruptedException {
-        Path temporary = Cleanup.temporaryDirectory("record");
         SpecFiles files = Tiny.files();
-        TlcProcess.Command command = new ModelChecker(files, CheckOptions.defaults())
-                .command(
-                        model,
-                        CheckOptions.defaults().withWorkers(1),
-                        files.find(model.config()),
-                        temporary,
-                        temporary);
         List<String> output = new ArrayList<>();
-        try (TlcProcess tlc = TlcProcess.start(command)) {
-            while (!tlc.hasEnded()) {
-                TlcProcess.Line line = tlc.next(1000);
-                if (line != null && line.kind() == TlcProcess.Kind.OUTPUT) {
-                    output.add(line.text().replace(files.root().toString(), "/spec"));
-                }
-            }
-            output.add(0, "exit " + tlc.exitCode());
-        }
-        Cleanup.delete(temporary);
+        List<TlcOutput> runs = new ArrayList<>();
+        TlcOutput.Launcher launcher = WatchedTlc.launcher(TlcProcess::start, (line, tlc) -> {
+            runs.add(tlc);
+            output.add(line.replace(files.root().toString(), "/spec"));
+        });
+        new ModelChecker(files, CheckOptions.defaults(), launcher)
+                .run(
+                        model,
+                        ModelConfig.of(model, files),
+                        CheckOptions.defaults().withWorkers(1),
+                        progress -> {});
+        output.add(0, "exit " + runs.get(0).exitCode());
         Files.write(directory.resolve(model.name() + ".out"), output);
         Files.writeString(directory.resolve(model.name() + ".txt"), transcript(model, output));
     }

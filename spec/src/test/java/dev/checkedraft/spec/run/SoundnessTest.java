@@ -67,11 +67,12 @@ class SoundnessTest {
     private static Set<String> printedBy(Models.Instance instance) throws IOException, InterruptedException {
         Model model = Model.of(instance.module(), instance.config(), instance.with(), Model.Expectation.ok());
         Set<String> servers = new HashSet<>();
-        CheckResult result = ProjectSpec.warmChecker(ProjectSpec.files()).check(model, progress -> {}, line -> {
+        TlcOutput.Launcher launcher = WatchedTlc.launcher(WarmTlc::start, (line, tlc) -> {
             if (line.contains("servers")) {
                 servers.add(line);
             }
         });
+        CheckResult result = new ModelChecker(ProjectSpec.files(), ProjectSpec.options(), launcher).check(model);
         assertEquals(Optional.empty(), model.expect().differenceFrom(result));
         return servers;
     }

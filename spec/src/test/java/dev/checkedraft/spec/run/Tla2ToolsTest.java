@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.result.CheckOutcome;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -24,15 +23,16 @@ class Tla2ToolsTest {
     void checksWithAnotherJar() throws Exception {
         Path another = another();
         CheckOptions options = ProjectSpec.options().forBriefRun().withTla2tools(another);
-        Model model = Tiny.model("ok");
-        Path config = Tiny.files().find(model.config());
-        TlcProcess.Command command =
-                new ModelChecker(Tiny.files(), options).command(model, options, config, directory, directory);
-        assertEquals(another, command.tla2tools());
-        assertTrue(command.line().toString().contains(another.toString()), "not on the class path");
+        TlcOutput.Launcher launcher = command -> {
+            assertEquals(another, command.tla2tools());
+            assertTrue(command.line().toString().contains(another.toString()), "not on the class path");
+            return TlcProcess.start(command);
+        };
         assertEquals(
                 new CheckOutcome.Ok(),
-                new ModelChecker(Tiny.files(), options).check(model).outcome());
+                new ModelChecker(Tiny.files(), options, launcher)
+                        .check(Tiny.model("ok"))
+                        .outcome());
     }
 
     @Test
