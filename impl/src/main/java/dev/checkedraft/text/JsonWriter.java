@@ -8,6 +8,7 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
@@ -25,7 +26,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class JsonWriter {
     private static final JsonFactory JSON = new JsonFactory();
 
-    /** A value that is written as another one. */
+    /** A value that is written as another one, which exists only while it is written. */
     public interface Convertible {
         Object asJson();
     }
@@ -46,12 +47,19 @@ public final class JsonWriter {
     /** Formats a value on one line, in UTF-8. */
     public static byte[] bytes(Object value) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        try (JsonGenerator json = JSON.createGenerator(bytes)) {
-            write(json, value);
+        try {
+            write(bytes, value);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return bytes.toByteArray();
+    }
+
+    /** Writes a value on one line, in UTF-8, and leaves the stream open. */
+    public static void write(OutputStream out, Object value) throws IOException {
+        try (JsonGenerator json = JSON.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
+            write(json, value);
+        }
     }
 
     public static void write(JsonGenerator json, @Nullable Object value) throws IOException {

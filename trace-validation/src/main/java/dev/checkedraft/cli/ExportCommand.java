@@ -71,8 +71,10 @@ final class ExportCommand implements Callable<Integer> {
             AtomicFile.check(output);
         }
         switch (form) {
-            case MERMAID -> write(SequenceDiagram.of(trace, from, to, SequenceDiagram.Syntax.MERMAID));
-            case PLANTUML -> write(SequenceDiagram.of(trace, from, to, SequenceDiagram.Syntax.PLANTUML));
+            case MERMAID, PLANTUML -> {
+                String text = SequenceDiagram.of(trace, from, to, SequenceDiagram.Syntax.valueOf(form.name()));
+                AtomicFile.write(output, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+            }
             case ITF -> {
                 return itf(trace, output);
             }
@@ -98,11 +100,5 @@ final class ExportCommand implements Callable<Integer> {
         }
         AtomicFile.write(into, out -> Itf.write(run, from - 1, out));
         return ExitCode.OK;
-    }
-
-    private void write(String text) throws IOException {
-        if (output != null) {
-            AtomicFile.write(output, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
-        }
     }
 }

@@ -1,5 +1,8 @@
 package dev.checkedraft.picture;
 
+import dev.checkedraft.text.JsonWriter;
+import java.util.List;
+
 /**
  * A message in the picture, from the event that sent it to one that handled it.
  *
@@ -10,9 +13,15 @@ package dev.checkedraft.picture;
  * @param type the message's type
  * @param again whether the same message was handled before
  */
-record Arrow(int from, int to, int fromLane, int toLane, String type, boolean again) {
+record Arrow(int from, int to, int fromLane, int toLane, String type, boolean again) implements JsonWriter.Convertible {
     /** Stands for a missing event. */
     static final int NONE = -1;
+
+    /** The arrow as the page's script reads it. */
+    @Override
+    public Object asJson() {
+        return List.of(from, to, fromLane, toLane, type, again ? 1 : 0);
+    }
 
     /** The earlier of its events. */
     int first() {

@@ -1,7 +1,6 @@
 package dev.checkedraft.picture;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
+import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.trace.TraceWriter;
@@ -10,9 +9,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -35,7 +36,6 @@ final class Page {
     private static final int GUTTER = 28;
 
     private static final Pattern SEPARATOR = Pattern.compile("@@");
-    private static final JsonFactory JSON = new JsonFactory();
 
     private final Picture picture;
     private final int lane;
@@ -100,60 +100,28 @@ final class Page {
             }
         };
         try (OutputStream packed = new GZIPOutputStream(Base64.getEncoder().wrap(open), 1 << 16)) {
-            data(packed);
+            JsonWriter.write(packed, data());
             packed.write('\n');
             trace(packed);
         }
     }
 
-    private void data(OutputStream out) throws IOException {
-        try (JsonGenerator json = JSON.createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
-            json.writeStartObject();
-            json.writeNumberField("decisive", picture.decisive);
-            json.writeNumberField("from", from);
-            json.writeNumberField("lane", lane);
-            json.writeArrayFieldStart("rows");
-            Set<String> actions = new TreeSet<>();
-            for (Row row : picture.rows) {
-                actions.add(row.action());
-                json.writeStartArray();
-                json.writeNumber(row.lane());
-                json.writeString(row.action());
-                json.writeString(row.words());
-                json.writeString(row.role());
-                json.writeNumber(row.term());
-                for (Mark mark : row.marks()) {
-                    json.writeString(mark.kind().label);
-                    json.writeString(mark.words());
-                }
-                json.writeEndArray();
+    private Map<String, Object> data() {
+        Map<String, List<String>> specs = new TreeMap<>();
+        for (String action : picture.rows.stream().map(Row::action).distinct().toList()) {
+            SpecText spec = SpecText.of(action, false, picture.header.membership() != null);
+            if (spec != null) {
+                specs.put(action, List.of(spec.module() + ".tla", String.join("\n", spec.lines())));
             }
-            json.writeEndArray();
-            json.writeArrayFieldStart("arrows");
-            for (Arrow arrow : picture.arrows) {
-                json.writeStartArray();
-                json.writeNumber(arrow.from());
-                json.writeNumber(arrow.to());
-                json.writeNumber(arrow.fromLane());
-                json.writeNumber(arrow.toLane());
-                json.writeString(arrow.type());
-                json.writeNumber(arrow.again() ? 1 : 0);
-                json.writeEndArray();
-            }
-            json.writeEndArray();
-            json.writeObjectFieldStart("spec");
-            for (String action : actions) {
-                SpecText spec = SpecText.of(action, false, picture.header.membership() != null);
-                if (spec != null) {
-                    json.writeArrayFieldStart(action);
-                    json.writeString(spec.module() + ".tla");
-                    json.writeString(String.join("\n", spec.lines()));
-                    json.writeEndArray();
-                }
-            }
-            json.writeEndObject();
-            json.writeEndObject();
         }
+        Map<String, Object> data = new LinkedHashMap<>();
+        data.put("decisive", picture.decisive);
+        data.put("from", from);
+        data.put("lane", lane);
+        data.put("rows", picture.rows);
+        data.put("arrows", picture.arrows);
+        data.put("spec", specs);
+        return data;
     }
 
     private void trace(OutputStream out) throws IOException {

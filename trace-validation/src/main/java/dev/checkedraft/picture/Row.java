@@ -1,5 +1,6 @@
 package dev.checkedraft.picture;
 
+import dev.checkedraft.text.JsonWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -14,7 +15,16 @@ import java.util.List;
  * @param term the server's term after the event
  * @param marks the highlights
  */
-record Row(long line, int lane, String action, String words, String role, long term, List<Mark> marks) {
+record Row(long line, int lane, String action, String words, String role, long term, List<Mark> marks)
+        implements JsonWriter.Convertible {
+    /** The row as the page's script reads it. */
+    @Override
+    public Object asJson() {
+        List<Object> row = new ArrayList<>(List.of(lane, action, words, role, term));
+        marks.forEach(mark -> row.addAll(List.of(mark.kind().label, mark.words())));
+        return row;
+    }
+
     boolean has(Mark.Kind kind) {
         return marks.stream().anyMatch(mark -> mark.kind() == kind);
     }

@@ -1,12 +1,10 @@
 package dev.checkedraft.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.checkedraft.explain.Finding;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
+import dev.checkedraft.text.JsonWriter;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -26,32 +24,22 @@ public final class FindingList {
 
     /** Adds the key {@code found} to a JSON object and, if validation ended before the trace did, {@code stopped}. */
     static String addTo(String object, List<Finding> found, @Nullable String stopped) {
-        StringWriter out = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-            json.writeStartObject();
-            json.writeArrayFieldStart("found");
-            for (Finding finding : found) {
-                json.writeStartObject();
-                json.writeStringField("name", finding.name());
-                json.writeNumberField("count", finding.count());
-                json.writeStringField("first", finding.first());
-                json.writeStringField("headline", finding.headline());
-                json.writeBooleanField("known", finding.isKnown());
-                String after = finding.after();
-                if (after != null) {
-                    json.writeStringField("after", after);
-                }
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            if (stopped != null) {
-                json.writeStringField("stopped", stopped);
-            }
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        return object.substring(0, object.lastIndexOf('}')) + ",\"found\":"
+                + JsonWriter.text(found.stream().map(FindingList::fields).toList())
+                + (stopped == null ? "" : ",\"stopped\":" + JsonWriter.text(stopped)) + "}";
+    }
+
+    private static Map<String, Object> fields(Finding finding) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("name", finding.name());
+        fields.put("count", finding.count());
+        fields.put("first", finding.first());
+        fields.put("headline", finding.headline());
+        fields.put("known", finding.isKnown());
+        String after = finding.after();
+        if (after != null) {
+            fields.put("after", after);
         }
-        return object.substring(0, object.lastIndexOf('}')) + ","
-                + out.toString().substring(1);
+        return fields;
     }
 }

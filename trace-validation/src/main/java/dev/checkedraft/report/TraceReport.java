@@ -1,19 +1,17 @@
 package dev.checkedraft.report;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.explain.Finding;
 import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
-import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -62,36 +60,29 @@ public record TraceReport(
             .thenComparing(Comparator.comparingDouble(TraceReport::seconds).reversed());
 
     public static TraceReport of(String name, Verdict verdict, double seconds) {
+        Evidence evidence = verdict.evidence();
         if (verdict instanceof Verdict.Diverged diverged) {
             Explanation why = Explanation.of(diverged.divergence());
             String json = why.json();
             return new TraceReport(
                     name,
                     Kind.DIVERGED,
-                    verdict.evidence(),
+                    evidence,
                     why.headline(),
                     why.text(false).stripTrailing(),
                     why.text(true).stripTrailing(),
-                    () -> json.substring(0, json.lastIndexOf('}')) + ",\"seconds\":" + seconds + ",\"evidence\":"
-                            + verdict.evidence().json() + "}",
+                    () -> completed(json, seconds, evidence),
                     seconds,
                     List.of());
         }
-        Evidence evidence = verdict.evidence();
         if (verdict instanceof Verdict.Unsafe unsafe) {
-            // Copied here, so that the report keeps no reference to states of the spec.
-            long at = unsafe.where().line();
-            String event = unsafe.event().action().label();
-            String node = unsafe.event().node();
-            String property = unsafe.property();
-            String what = unsafe.what();
-            return plain(name, Kind.UNSAFE, evidence, unsafe.headline(), seconds, json -> {
-                json.writeNumberField("line", at);
-                json.writeStringField("event", event);
-                json.writeStringField("node", node);
-                json.writeStringField("property", property);
-                json.writeStringField("what", what);
-            });
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("line", unsafe.where().line());
+            fields.put("event", unsafe.event().action().label());
+            fields.put("node", unsafe.event().node());
+            fields.put("property", unsafe.property());
+            fields.put("what", unsafe.what());
+            return plain(name, Kind.UNSAFE, evidence, unsafe.headline(), seconds, fields);
         }
         if (verdict instanceof Verdict.Undecided open) {
             String line = String.format(
@@ -100,15 +91,15 @@ public record TraceReport(
                     open.where(),
                     Plurals.of(evidence.events(), "events"),
                     open.limit());
-            return plain(name, Kind.UNDECIDED, evidence, line, seconds, json -> {
-                json.writeNumberField("line", open.where().line());
-                json.writeStringField("limit", open.limit());
-            });
+            Map<String, Object> fields = new LinkedHashMap<>();
+            fields.put("line", open.where().line());
+            fields.put("limit", open.limit());
+            return plain(name, Kind.UNDECIDED, evidence, line, seconds, fields);
         }
         String events = Plurals.of(evidence.events(), "events");
         String line = String.format(Locale.ROOT, "%s: accepted, %s in %.1f s", name, events, seconds)
                 + (evidence.events() == 0 ? ": nothing was checked" : choices(evidence) + unchecked(evidence));
-        return plain(name, Kind.ACCEPTED, evidence, line, seconds, json -> {});
+        return plain(name, Kind.ACCEPTED, evidence, line, seconds, Map.of());
     }
 
     /** This report; undecided if it accepts a trace although safety was not checked after every event. */
@@ -118,13 +109,7 @@ public record TraceReport(
         }
         String limit = "each event is a step of Raft.tla, but safety was checked after only " + evidence.safe() + " of "
                 + Plurals.of(evidence.events(), "events") + ": report more fields, or omit --strict";
-        return plain(
-                name,
-                Kind.UNDECIDED,
-                evidence,
-                name + ": undecided: " + limit,
-                seconds,
-                json -> json.writeStringField("limit", limit));
+        return plain(name, Kind.UNDECIDED, evidence, name + ": undecided: " + limit, seconds, Map.of("limit", limit));
     }
 
     /**
@@ -133,53 +118,31 @@ public record TraceReport(
      * @param problem the reason, on one line
      */
     public static TraceReport unreadable(String name, String problem, double seconds) {
-        return plain(
-                name,
-                Kind.UNREADABLE,
-                Evidence.NONE,
-                problem,
-                seconds,
-                json -> json.writeStringField("problem", problem));
+        return plain(name, Kind.UNREADABLE, Evidence.NONE, problem, seconds, Map.of("problem", problem));
     }
 
     /** Reports a trace whose validation ran out of memory. */
     public static TraceReport outOfMemory(String name, double seconds) {
         String limit = "out of memory: give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g";
         return plain(
-                name,
-                Kind.UNDECIDED,
-                Evidence.NONE,
-                name + ": undecided: " + limit,
-                seconds,
-                json -> json.writeStringField("limit", limit));
+                name, Kind.UNDECIDED, Evidence.NONE, name + ": undecided: " + limit, seconds, Map.of("limit", limit));
     }
 
-    /** Writes the fields of a JSON object. */
-    private interface Fields {
-        void writeTo(JsonGenerator json) throws IOException;
-    }
-
+    /** @param fields the fields of the JSON object that only this kind of report has */
     private static TraceReport plain(
-            String name, Kind kind, Evidence evidence, String line, double seconds, Fields fields) {
-        Supplier<String> json = () -> json(name, kind, evidence, seconds, fields);
+            String name, Kind kind, Evidence evidence, String line, double seconds, Map<String, Object> fields) {
+        Map<String, Object> all = new LinkedHashMap<>();
+        all.put("verdict", kind.name().toLowerCase(Locale.ROOT));
+        all.put("file", name);
+        all.putAll(fields);
+        Supplier<String> json = () -> completed(JsonWriter.text(all), seconds, evidence);
         return new TraceReport(name, kind, evidence, line, line, line, json, seconds, List.of());
     }
 
-    private static String json(String name, Kind kind, Evidence evidence, double seconds, Fields fields) {
-        StringWriter out = new StringWriter();
-        try (JsonGenerator json = new JsonFactory().createGenerator(out)) {
-            json.writeStartObject();
-            json.writeStringField("verdict", kind.name().toLowerCase(Locale.ROOT));
-            json.writeStringField("file", name);
-            fields.writeTo(json);
-            json.writeNumberField("seconds", seconds);
-            json.writeFieldName("evidence");
-            json.writeRawValue(evidence.json());
-            json.writeEndObject();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        return out.toString();
+    /** Adds the last two fields of every report to a JSON object. */
+    private static String completed(String object, double seconds, Evidence evidence) {
+        return object.substring(0, object.lastIndexOf('}')) + ",\"seconds\":" + seconds + ",\"evidence\":"
+                + evidence.json() + "}";
     }
 
     /** Reports a trace that was validated to its end, despite divergences. */

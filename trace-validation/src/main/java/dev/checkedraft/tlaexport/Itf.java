@@ -1,17 +1,20 @@
 package dev.checkedraft.tlaexport;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonGenerator;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.tlc.Entries;
-import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceEvent;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
@@ -25,13 +28,9 @@ import tlc2.value.impl.Value;
  */
 public final class Itf {
     private final Behavior behavior;
-    private final List<String> servers;
-    private final JsonGenerator json;
 
-    private Itf(Behavior behavior, JsonGenerator json) {
+    private Itf(Behavior behavior) {
         this.behavior = behavior;
-        this.json = json;
-        servers = behavior.trace().header().servers();
     }
 
     /**
@@ -40,135 +39,96 @@ public final class Itf {
      * @param first the number of the event that leads to the first state written; 0 for the initial state
      */
     public static void write(Behavior behavior, int first, OutputStream out) throws IOException {
-        try (JsonGenerator json =
-                new JsonFactory().createGenerator(out).disable(JsonGenerator.Feature.AUTO_CLOSE_TARGET)) {
-            new Itf(behavior, json).write(first);
-        }
+        Map<String, Object> meta = new LinkedHashMap<>();
+        meta.put("format", "ITF");
+        meta.put("format-description", "https://apalache-mc.org/docs/adr/015adr-trace.html");
+        meta.put("source", "Raft.tla");
+        meta.put("description", "In votedFor \"\" is Nil; as an entry's value it is NoOp.");
+        List<String> variables = new ArrayList<>(StateField.NAMES);
+        variables.add("messages");
+        Itf itf = new Itf(behavior);
+        // All states at once would take too much memory.
+        List<JsonWriter.Convertible> states = IntStream.range(first, behavior.size())
+                .<JsonWriter.Convertible>mapToObj(number -> () -> itf.state(number, number - first))
+                .toList();
+        Map<String, Object> trace = new LinkedHashMap<>();
+        trace.put("#meta", meta);
+        trace.put("vars", variables);
+        trace.put("states", states);
+        JsonWriter.write(out, trace);
         out.write('\n');
     }
 
-    private void write(int first) throws IOException {
-        json.writeStartObject();
-        json.writeObjectFieldStart("#meta");
-        json.writeStringField("format", "ITF");
-        json.writeStringField("format-description", "https://apalache-mc.org/docs/adr/015adr-trace.html");
-        json.writeStringField("source", "Raft.tla");
-        json.writeStringField("description", "In votedFor \"\" is Nil; as an entry's value it is NoOp.");
-        json.writeEndObject();
-        json.writeArrayFieldStart("vars");
+    /** The state after this number of events. */
+    private Object state(int number, int index) {
+        Map<String, Object> meta = new LinkedHashMap<>();
+        meta.put("index", index);
+        if (number > 0) {
+            TraceEvent event = behavior.trace().events().get(number - 1);
+            meta.put("event", number);
+            meta.put("action", event.action().label());
+            meta.put("node", event.node());
+        }
+        Map<String, Object> state = new LinkedHashMap<>();
+        state.put("#meta", meta);
         for (String variable : StateField.NAMES) {
-            json.writeString(variable);
+            state.put(variable, function(server -> value(behavior.value(number, variable, server))));
         }
-        json.writeString("messages");
-        json.writeEndArray();
-        json.writeArrayFieldStart("states");
-        for (int number = first; number < behavior.size(); number++) {
-            json.writeStartObject();
-            json.writeObjectFieldStart("#meta");
-            json.writeNumberField("index", number - first);
-            if (number > 0) {
-                TraceEvent event = behavior.trace().events().get(number - 1);
-                json.writeNumberField("event", number);
-                json.writeStringField("action", event.action().label());
-                json.writeStringField("node", event.node());
-            }
-            json.writeEndObject();
-            for (String variable : StateField.NAMES) {
-                int state = number;
-                json.writeFieldName(variable);
-                function(server -> value(behavior.value(state, variable, server)));
-            }
-            json.writeFieldName("messages");
-            set(behavior.messages(number), this::message);
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+        state.put(
+                "messages",
+                set(
+                        behavior.messages(number),
+                        message -> plain(behavior.cluster().fields(message))));
+        return state;
     }
 
-    private interface Writer<T> {
-        void write(T value) throws IOException;
+    private Object function(Function<String, Object> ofServer) {
+        List<String> servers = behavior.trace().header().servers();
+        return Map.of(
+                "#map",
+                servers.stream()
+                        .map(server -> List.of(server, ofServer.apply(server)))
+                        .toList());
     }
 
-    private void function(Writer<String> ofServer) throws IOException {
-        json.writeStartObject();
-        json.writeArrayFieldStart("#map");
-        for (String server : servers) {
-            json.writeStartArray();
-            json.writeString(server);
-            ofServer.write(server);
-            json.writeEndArray();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
+    private static <T> Object set(List<T> members, Function<T, Object> member) {
+        return Map.of("#set", members.stream().map(member).toList());
     }
 
-    private <T> void set(List<T> members, Writer<T> member) throws IOException {
-        json.writeStartObject();
-        json.writeArrayFieldStart("#set");
-        for (T each : members) {
-            member.write(each);
-        }
-        json.writeEndArray();
-        json.writeEndObject();
-    }
-
-    private void number(long number) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("#bigint", Long.toString(number));
-        json.writeEndObject();
-    }
-
-    private void entry(Entry entry) throws IOException {
-        json.writeStartObject();
-        json.writeFieldName("term");
-        number(entry.term());
-        json.writeStringField("value", entry.value());
-        json.writeEndObject();
-    }
-
-    /** Writes a value of a server's variable. */
-    private void value(Value value) throws IOException {
+    /** Converts a value of a server's variable. */
+    private Object value(Value value) {
         if (value instanceof IntValue number) {
-            number(number.val);
+            return plain((long) number.val);
         } else if (value instanceof BoolValue flag) {
-            json.writeBoolean(flag.val);
+            return flag.val;
         } else if (value instanceof StringValue string) {
-            json.writeString(string.val.toString());
+            return string.val.toString();
         } else if (value instanceof SetEnumValue set) {
-            set(List.of(set.elems.toArray()), this::value);
+            return set(List.of(set.elems.toArray()), this::value);
         } else if (value instanceof LogValue || value.toTuple() != null) {
-            json.writeStartArray();
-            for (int k = 1; k <= LogValue.length(value); k++) {
-                entry(Entries.get(value, k));
-            }
-            json.writeEndArray();
-        } else {
-            function(peer -> value(Variables.at(value, peer)));
+            return IntStream.rangeClosed(1, LogValue.length(value))
+                    .mapToObj(k -> plain(Entries.get(value, k)))
+                    .toList();
         }
+        return function(peer -> value(Variables.at(value, peer)));
     }
 
-    private void message(PackedMessage packet) throws IOException {
-        json.writeStartObject();
-
-        for (Map.Entry<String, Object> field : behavior.cluster().fields(packet).entrySet()) {
-            json.writeFieldName(field.getKey());
-            if (field.getValue() instanceof Long number) {
-                number(number);
-            } else if (field.getValue() instanceof Boolean flag) {
-                json.writeBoolean(flag);
-            } else if (field.getValue() instanceof List<?> entries) {
-                json.writeStartArray();
-                for (Object each : entries) {
-                    if (each instanceof Entry entry) {
-                        entry(entry);
-                    }
-                }
-                json.writeEndArray();
-            } else {
-                json.writeString(String.valueOf(field.getValue()));
-            }
+    /** Converts a message, or one of its fields. */
+    private static Object plain(@Nullable Object value) {
+        if (value instanceof Long number) {
+            return Map.of("#bigint", number.toString());
+        } else if (value instanceof List<?> entries) {
+            return entries.stream().map(Itf::plain).toList();
         }
-        json.writeEndObject();
+        Map<String, Object> fields = new LinkedHashMap<>();
+        if (value instanceof Entry entry) {
+            fields.put("term", plain(entry.term()));
+            fields.put("value", entry.value());
+            return fields;
+        } else if (value instanceof Map<?, ?> message) {
+            message.forEach((name, field) -> fields.put(String.valueOf(name), plain(field)));
+            return fields;
+        }
+        return value instanceof Boolean ? value : String.valueOf(value);
     }
 }
