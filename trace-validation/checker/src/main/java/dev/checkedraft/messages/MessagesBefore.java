@@ -28,9 +28,22 @@ public final class MessagesBefore {
     private final TlcValues cluster;
     private final Supplier<TLCState> initial;
 
+    /** Whether to assume that no server has replaced entries since it sent a message. */
+    private final boolean areLogsUnchanged;
+
     public MessagesBefore(TlcValues cluster, Supplier<TLCState> initial) {
+        this(cluster, initial, false);
+    }
+
+    private MessagesBefore(TlcValues cluster, Supplier<TLCState> initial, boolean areLogsUnchanged) {
         this.cluster = cluster;
         this.initial = initial;
+        this.areLogsUnchanged = areLogsUnchanged;
+    }
+
+    /** Whether such a message agrees with the initial logs, so that it reports nothing that happens only later. */
+    public boolean fitsInitialLogs(PackedMessage known) {
+        return new MessagesBefore(cluster, initial, true).matching(known) != null;
     }
 
     /** The message that the sender may have sent, with the fields that are known; null if it cannot have sent any. */
@@ -103,8 +116,9 @@ public final class MessagesBefore {
 
     /** Whether a server's log still has all entries that it had when it sent the message. */
     private boolean isUnchanged(Map<String, Object> fields, Value server) {
-        return Variables.leads(initial.get(), server)
-                && number(fields, "term", 0) == Variables.term(initial.get(), server);
+        return areLogsUnchanged
+                || (Variables.leads(initial.get(), server)
+                        && number(fields, "term", 0) == Variables.term(initial.get(), server));
     }
 
     private boolean hadEntries(Map<String, Object> fields, Value leader, @Nullable LogSize size) {
@@ -122,11 +136,14 @@ public final class MessagesBefore {
         List<Entry> entries = new ArrayList<>();
         for (int k = 0; k < count; k++) {
             int index = (int) previous + k + 1;
-            Entry own = index <= LogValue.length(log) ? Entries.get(log, index) : new Entry(0, Entries.OMITTED);
+            // An entry that the sender no longer has is likeliest of the term that it led.
+            Entry own = index <= LogValue.length(log)
+                    ? Entries.get(log, index)
+                    : new Entry(number(fields, "term", 1), Entries.OMITTED);
             long term = sent != null && sent.get(k) instanceof Entry entry
                     ? entry.term()
                     : lastTerm != LogSize.UNKNOWN && (k == count - 1 || own.term() > lastTerm) ? lastTerm : own.term();
-            if (index <= LogValue.length(log) && !mayHaveHad(fields, leader, index, term)) {
+            if (term < 1 || (index <= LogValue.length(log) && !mayHaveHad(fields, leader, index, term))) {
                 return false;
             }
             entries.add(own.term() == term ? own : new Entry(term, Entries.OMITTED));

@@ -24,13 +24,20 @@ final class AssumedMatches implements Assumption {
     private final boolean isLate;
 
     /** For each leader, the servers whose {@code matchIndex} is only assumed. */
-    private final Map<String, Set<String>> assumed = new HashMap<>();
+    private Map<String, Set<String>> assumed = new HashMap<>();
 
     /** @param isLate whether {@code matchIndex} is read late, so that an event may report the previous one */
     AssumedMatches(SpecEvaluator spec, Agreement agreement, boolean isLate) {
         this.spec = spec;
         this.agreement = agreement;
         this.isLate = isLate;
+    }
+
+    @Override
+    public Runnable mark() {
+        Map<String, Set<String>> now = new HashMap<>(assumed);
+        now.replaceAll((leader, servers) -> new HashSet<>(servers));
+        return () -> assumed = now;
     }
 
     @Override

@@ -32,12 +32,17 @@ final class AssumedTerms implements Assumption {
     private TLCState initial;
 
     /** By server, the known terms in its initial log. */
-    private final Map<String, KnownTerms> logs = new HashMap<>();
+    private Map<String, KnownTerms> logs = new HashMap<>();
 
     private static final class KnownTerms {
-        private final TreeMap<Integer, Integer> terms = new TreeMap<>();
+        private final TreeMap<Integer, Integer> terms;
         /** The last index at which the log is still the initial one. */
         private int end;
+
+        KnownTerms(Map<Integer, Integer> terms, int end) {
+            this.terms = new TreeMap<>(terms);
+            this.end = end;
+        }
 
         /** Whether an entry can be of this term, since terms never decrease along a log. */
         boolean canHave(int index, int term) {
@@ -53,12 +58,21 @@ final class AssumedTerms implements Assumption {
         this.initial = initial;
         header.initial().forEach((server, state) -> {
             if (state.get("log") instanceof LogSize size && size.length() > 1) {
-                KnownTerms known = new KnownTerms();
-                known.end = (int) size.length();
-                known.terms.put(known.end, (int) size.lastTerm());
-                logs.put(server, known);
+                int end = (int) size.length();
+                logs.put(server, new KnownTerms(Map.of(end, (int) size.lastTerm()), end));
             }
         });
+    }
+
+    @Override
+    public Runnable mark() {
+        TLCState initialNow = initial;
+        Map<String, KnownTerms> now = new HashMap<>(logs);
+        now.replaceAll((server, known) -> new KnownTerms(known.terms, known.end));
+        return () -> {
+            initial = initialNow;
+            logs = now;
+        };
     }
 
     /** The initial state, with the terms that are known by now. */

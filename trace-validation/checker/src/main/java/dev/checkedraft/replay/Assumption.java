@@ -5,8 +5,7 @@ import java.util.List;
 
 /**
  * A part of the servers' state that the trace omits, and that has too many possible values to keep a state for each.
- * The frontier has the likeliest value instead, until an event shows another. The methods are called for each event but
- * reads, in this order.
+ * The frontier has the likeliest value instead, until an event shows another. The first three methods are called in this order for each event but reads.
  */
 interface Assumption {
     /** The states before an event, corrected by what the event shows. */
@@ -21,4 +20,7 @@ interface Assumption {
 
     /** Records what an explained event has determined or left open. */
     default void record(EventValues values, List<SpecState> before, List<SpecState> after) {}
+
+    /** Returns an action that restores what is known now, to be run at most once, if the replay backtracks. */
+    Runnable mark();
 }

@@ -18,7 +18,13 @@ final class RemovedTails implements Assumption {
     /** A server's log and disk before it removed entries. */
     private record Tail(Value log, Value disk) {}
 
-    private final Map<String, Tail> tails = new HashMap<>();
+    private Map<String, Tail> tails = new HashMap<>();
+
+    @Override
+    public Runnable mark() {
+        Map<String, Tail> now = new HashMap<>(tails);
+        return () -> tails = now;
+    }
 
     @Override
     @SuppressWarnings("ReferenceEquality") // a fast path: most events change no log

@@ -378,14 +378,16 @@ public final class Replay {
 
     /** Whether an event can be replayed now, which depends on the message that it handled. */
     public enum Readiness {
-        /** In every state of the frontier, the event handles no message, or a completely known one that was sent. */
+        /** In every state of the frontier, the event handles no message, or a determined one that was sent. */
         READY,
-        /** Its message is completely known, and was sent in some states of the frontier. */
+        /** Its message is determined, and was sent in some states of the frontier. */
         SENT_IN_SOME_STATES,
         /**
          * Its message is partly known, and matches one that was sent in some state; or the event may have handled none.
          */
         PARTLY_KNOWN,
+        /** No event has sent a matching message yet, but one may have been on its way when the traces began. */
+        MAYBE_SENT_BEFORE,
         /** No matching message has been sent yet. */
         WAITING
     }
@@ -404,25 +406,31 @@ public final class Replay {
         if (wanted == null || wanted.get(PackedMessage.TO) != values.nodeIndex) {
             return Readiness.READY;
         }
-        boolean isComplete = wanted.isComplete();
-        if (isComplete && messages.find(wanted) != null) {
+        boolean isDetermined = wanted.isDetermined();
+        boolean isSentInSome = wanted.isComplete()
+                ? messages.find(wanted) != null
+                : !messages.matching(wanted, 1, skipped).isEmpty();
+        if (isDetermined && isSentInSome) {
             return Readiness.READY;
         }
         // An event without msg may have handled no message.
-        boolean isSentInSome = !isComplete
-                && ((values.mayHandleNoMessage() && !options.strict())
-                        || !messages.matching(wanted, 1, skipped).isEmpty());
-        boolean isSentInAll = isComplete;
+        isSentInSome |= values.mayHandleNoMessage() && !options.strict();
+        boolean isSentInAll = isDetermined;
         for (SpecState state : frontier) {
             boolean isSentHere = isSentIn(state, wanted);
             isSentInSome |= isSentHere;
             isSentInAll &= isSentHere;
         }
-        return isSentInAll
-                ? Readiness.READY
-                : !isSentInSome
-                        ? Readiness.WAITING
-                        : isComplete ? Readiness.SENT_IN_SOME_STATES : Readiness.PARTLY_KNOWN;
+        if (isSentInSome) {
+            return isSentInAll
+                    ? Readiness.READY
+                    : isDetermined ? Readiness.SENT_IN_SOME_STATES : Readiness.PARTLY_KNOWN;
+        }
+        MessagesBefore before = inputs.messagesBefore();
+        if (before == null || before.matching(wanted) == null) {
+            return Readiness.WAITING;
+        }
+        return isDetermined && before.fitsInitialLogs(wanted) ? Readiness.READY : Readiness.MAYBE_SENT_BEFORE;
     }
 
     /** Whether a matching message was sent on the way to this state but not to all others. */
@@ -440,9 +448,15 @@ public final class Replay {
      * @param evidence a copy
      * @param memory a copy
      * @param added the number of messages in the store
+     * @param restores restore the assumptions
      */
     public record Mark(
-            List<SpecState> frontier, EarlierStates earlier, EvidenceCount evidence, LogMemory memory, int added) {}
+            List<SpecState> frontier,
+            EarlierStates earlier,
+            EvidenceCount evidence,
+            LogMemory memory,
+            int added,
+            List<Runnable> restores) {}
 
     /**
      * Marks the current state. Safety is not checked from here on, because what follows is only one of several orders.
@@ -450,7 +464,13 @@ public final class Replay {
     public Mark mark() {
         safety.end();
         messages.keepUndo();
-        return new Mark(frontier, earlier, evidence.copy(), memory.copy(), messages.added());
+        return new Mark(
+                frontier,
+                earlier,
+                evidence.copy(),
+                memory.copy(),
+                messages.added(),
+                assumptions.stream().map(Assumption::mark).toList());
     }
 
     /**
@@ -479,6 +499,7 @@ public final class Replay {
         evidence = mark.evidence;
         memory = mark.memory;
         messages.undo(mark.added);
+        mark.restores.forEach(Runnable::run);
     }
 
     /** Releases the marks before this one, or all marks if null. */

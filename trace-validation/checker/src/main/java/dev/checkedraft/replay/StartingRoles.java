@@ -26,10 +26,10 @@ final class StartingRoles implements Assumption {
     private final TraceHeader header;
 
     /** The servers without an event so far. */
-    private final Set<String> silent;
+    private Set<String> silent;
 
     /** The servers without an event that shows their role. */
-    private final Set<String> unknown;
+    private Set<String> unknown;
 
     StartingRoles(SpecEvaluator spec, TraceHeader header) {
         this.spec = spec;
@@ -117,6 +117,16 @@ final class StartingRoles implements Assumption {
                         && message.get(PackedMessage.TERM) != PackedMessage.UNKNOWN
                         && message.get(PackedMessage.TERM) < currentTerm);
         return values.event.state().containsKey("role") || !isRefusal;
+    }
+
+    @Override
+    public Runnable mark() {
+        Set<String> silentNow = new HashSet<>(silent);
+        Set<String> unknownNow = new HashSet<>(unknown);
+        return () -> {
+            silent = silentNow;
+            unknown = unknownNow;
+        };
     }
 
     Set<String> silent() {

@@ -245,6 +245,14 @@ public final class PackedMessage {
         return to != UNKNOWN && a != UNKNOWN && c != UNKNOWN && (entries != null || size != null);
     }
 
+    /**
+     * Whether all messages of a run that match this pattern are equal. An AppendEntries needs only its term and its
+     * slice for that, because a term has one leader, which only appends to its log.
+     */
+    public boolean isDetermined() {
+        return kind == Kind.APPEND_ENTRIES ? term != UNKNOWN && from != UNKNOWN && isOneSlice() : isComplete();
+    }
+
     /** The number of entries; 0 if unknown. */
     int length() {
         LogSize known = size;

@@ -18,12 +18,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Searches for an order in which the spec explains the events of several traces. It backtracks if an order fails. The
  * frontier has all states of the spec that explain the events replayed so far. An event is ready if, in every state of
- * the frontier, it handles no message, or one that is completely known and has been sent.
+ * the frontier, it handles no message, or one that has been sent and is determined: no other message can match what the
+ * event reports of it. A message that agrees with the initial logs counts as sent before the traces began.
  *
  * <p>Replaying a ready event first excludes no order. Suppose that some order of the remaining events is a behavior
  * from a state of the frontier. Move the ready event to its front. The events that it overtakes belong to other
@@ -32,8 +34,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * event requires a message to be absent. So every event has the same effect as before.
  *
  * <p>This argument fails in two cases: if the event's message was sent in only some states of the frontier, because its
- * send was reported in part; and if the event reports its own message in part, so that it may mean one that is sent
- * later. If no event is ready, there are two alternatives: replay such an event now, in the states and with the
+ * send was reported in part; and if the event reports its own message in part, or may have handled one from before the traces began, so that it may mean one that is sent later. If no event is ready, there are two alternatives: replay such an event now, in the states and with the
  * messages for which that is possible, or replay it later. Together they cover all orders: if the event handles a
  * message that has been sent, the argument above moves it to the front, which is the first alternative; every other
  * order belongs to the second. The search follows the first alternative, and stores the second in case the first fails.
@@ -270,10 +271,15 @@ final class MergeSearch {
         if (mayContinue) {
             return -1;
         }
-        int split = Arrays.asList(readiness).indexOf(Readiness.SENT_IN_SOME_STATES);
-        return split >= 0
-                ? split
-                : ambiguousSend >= 0 ? ambiguousSend : Arrays.asList(readiness).indexOf(Readiness.PARTLY_KNOWN);
+        List<Readiness> all = Arrays.asList(readiness);
+        return IntStream.of(
+                        all.indexOf(Readiness.SENT_IN_SOME_STATES),
+                        ambiguousSend,
+                        all.indexOf(Readiness.PARTLY_KNOWN),
+                        all.indexOf(Readiness.MAYBE_SENT_BEFORE))
+                .filter(trace -> trace >= 0)
+                .findFirst()
+                .orElse(-1);
     }
 
     private Readiness readiness(int trace) {
@@ -289,7 +295,8 @@ final class MergeSearch {
         int skipped = delays.get(trace).skipped;
         if (readiness[trace] == Readiness.SENT_IN_SOME_STATES) {
             store(new Alternative(replay.split(next.values()), replayedCount(), delays, next));
-        } else if (readiness[trace] == Readiness.PARTLY_KNOWN && hasOtherCandidates(trace, readiness)) {
+        } else if ((readiness[trace] == Readiness.PARTLY_KNOWN || readiness[trace] == Readiness.MAYBE_SENT_BEFORE)
+                && hasOtherCandidates(trace, readiness)) {
             List<Delay> later = with(delays, trace, new Delay(replay.messageCount(), replayedCount() + 1));
             store(new Alternative(replay.mark(), replayedCount(), later, next));
         }

@@ -11,6 +11,7 @@ import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -37,5 +38,27 @@ class ReplayTest {
         assertEquals(Readiness.READY, replay.readiness(vote, 0));
         replay.backtrackTo(mark);
         assertEquals(Readiness.WAITING, replay.readiness(vote, 0));
+    }
+
+    /** Otherwise the next alternative would take the leader, whose role the header omits, for a follower. */
+    @Test
+    void backtrackingRestoresAssumptions() {
+        TraceHeader header = new TraceHeader(
+                TraceHeader.ANY_RAFT,
+                TestRuns.header(3).servers(),
+                Set.of(),
+                Map.of(),
+                Set.of(),
+                null,
+                Map.of("n1", Map.of("currentTerm", 1L, "votedFor", Optional.of("n1"))));
+        SpecEvaluator spec = SpecEvaluator.of(header);
+        Replay replay = new Replay(header, ValidatorOptions.DEFAULT, spec, Replay.LIKELY);
+        EventValues proposal =
+                new EventValues(new TraceEvent(Action.PROPOSE, "n1", null, null, "v", Map.of()), spec.cluster());
+
+        Replay.Mark mark = replay.mark();
+        assertTrue(replay.tryEvent(proposal, WHERE, 0));
+        replay.backtrackTo(mark);
+        assertTrue(replay.tryEvent(proposal, WHERE, 0));
     }
 }

@@ -10,6 +10,7 @@ import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -285,6 +286,21 @@ final class Excerpt {
             }
         }
         return validator.verdict();
+    }
+
+    /** The verdict if each server has a trace of its own. */
+    Verdict mergedVerdict() {
+        Merger merger =
+                new Merger(TraceValidator.open(header, ValidatorOptions.DEFAULT.anyRaft(), "trace"), servers.size());
+        for (int k = 0; k < events.size(); k++) {
+            TraceEvent event = events.get(k);
+            merger.add(servers.indexOf(event.node()), event, new TraceLocation(event.node(), k + 2));
+        }
+        for (int k = 0; k < servers.size(); k++) {
+            merger.end(k);
+        }
+        merger.drain();
+        return merger.verdict();
     }
 
     @Override

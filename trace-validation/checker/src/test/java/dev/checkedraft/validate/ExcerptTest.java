@@ -24,13 +24,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ExcerptTest {
     private static final int RUNS = Integer.getInteger("raft.excerpts", 60);
 
-    @Test
-    void acceptsExcerptsAndChecksTheirSafety() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void acceptsExcerptsAndChecksTheirSafety(boolean merged) {
         Evidence all = Evidence.NONE;
         Map<String, Integer> refused = new LinkedHashMap<>();
         for (int seed = 1; seed <= RUNS; seed++) {
             Excerpt excerpt = new Excerpt(seed);
-            Verdict verdict = excerpt.verdict();
+            Verdict verdict = merged ? excerpt.mergedVerdict() : excerpt.verdict();
             if (!(verdict instanceof Verdict.Accepted)) {
                 String why = verdict instanceof Verdict.Diverged diverged
                         ? Explanation.of(diverged.divergence()).headline()
@@ -45,23 +46,24 @@ class ExcerptTest {
         System.out.println("safety checked after " + all.safe() + " of " + all.events() + " events");
     }
 
-    @Test
-    void acceptsNoReplacedCommittedEntry() {
-        assertNoneAccepted(Excerpt::withReplacedCommit);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void acceptsNoReplacedCommittedEntry(boolean merged) {
+        assertNoneAccepted(Excerpt::withReplacedCommit, merged);
     }
 
     @Test
     void acceptsNoStaleRead() {
-        assertNoneAccepted(Excerpt::withStaleRead);
+        assertNoneAccepted(Excerpt::withStaleRead, false);
     }
 
-    private static void assertNoneAccepted(IntFunction<@Nullable Excerpt> runs) {
+    private static void assertNoneAccepted(IntFunction<@Nullable Excerpt> runs, boolean merged) {
         List<String> accepted = new ArrayList<>();
         Map<String, Integer> verdicts = new TreeMap<>();
         for (int seed = 1; seed <= RUNS; seed++) {
             Excerpt excerpt = runs.apply(seed);
             if (excerpt != null) {
-                Verdict verdict = excerpt.verdict();
+                Verdict verdict = merged ? excerpt.mergedVerdict() : excerpt.verdict();
                 verdicts.merge(verdict.getClass().getSimpleName(), 1, Integer::sum);
                 if (verdict instanceof Verdict.Accepted) {
                     accepted.add("seed " + seed + ": " + excerpt);
@@ -122,6 +124,17 @@ class ExcerptTest {
                 }
             }
         }
+    }
+
+    /** Server a led term 1 and sent two entries, of which it has since lost the second. */
+    @Test
+    void acceptsEarlierMessageWithEntriesThatItsSenderNoLongerHas() throws IOException {
+        String header = "{'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'initial':{"
+                + "'a':{'currentTerm':2,'log':{'length':1,'lastTerm':1}},'b':{'currentTerm':1}}}";
+        String events = """
+            {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','term':1,'prevLogIndex':0,'entries':{'length':2}},'sent':{'success':true,'matchIndex':2},'state':{'log':{'length':2,'lastTerm':1}}}
+            """;
+        assertInstanceOf(Verdict.Accepted.class, AnyRaftTest.validate(header, events, false));
     }
 
     /** A new server gets a snapshot of a log that would not fit into memory. */
