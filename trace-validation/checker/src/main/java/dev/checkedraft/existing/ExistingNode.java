@@ -213,8 +213,8 @@ final class ExistingNode extends Node {
     @Override
     protected void notifySender(NetworkMessage message) {
         Sent sent = (Sent) message.payload;
-        if (sent.notifiesSender && isUp()) {
-            sent.notifiesSender = false;
+        if (sent.notifiesSender && !sent.isSenderNotified && isUp()) {
+            sent.isSenderNotified = true;
             give(message.isDelivered() ? its -> its.arrived(sent.message) : its -> its.lost(sent.message), null, null);
         }
     }

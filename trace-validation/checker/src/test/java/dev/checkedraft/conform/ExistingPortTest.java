@@ -7,7 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.explore.Bounds;
+import dev.checkedraft.explore.PathCover;
+import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;
@@ -23,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests conform with a process that speaks version 3 of the protocol, which wraps the port in Python. */
@@ -107,6 +112,22 @@ class ExistingPortTest {
                 test(OPTIONS.withLevel(Level.REPLICATION)).check(totals -> {}).mustConform();
         assertTrue(report.text().contains("steps at level replication"), report.text());
         assertTrue(report.details().toString().contains(" 0 crashes,"), report.details()::toString);
+    }
+
+    @Test
+    void levelElectionHasNoProposals() throws InterruptedException {
+        ConformReport report = test(OPTIONS.withLevel(Level.ELECTION)).check(totals -> {}).mustConform();
+        assertEquals(0, report.totals().events().get(Action.PROPOSE), report.details()::toString);
+    }
+
+    @Test
+    @Tag("full") // hundreds of paths in processes
+    void coverTakesEveryStep() throws InterruptedException {
+        PathCover.Paths paths = PathCover.of(new Bounds(2, 2, 1, 1), new SpecStepCheck(List.of("n1", "n2")));
+        ConformReport report = test().cover(paths, totals -> {}).mustConform();
+        assertEquals(paths.paths().size(), report.totals().runs());
+        ConformReport hasty = test("hasty").cover(paths, totals -> {});
+        assertEquals(Verdict.DOES_NOT_CONFORM, hasty.verdict(), hasty.text());
     }
 
     /** Other runs shared the process, and continue without it. */
