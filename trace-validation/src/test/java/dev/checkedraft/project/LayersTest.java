@@ -81,14 +81,14 @@ class LayersTest {
         cli              summary tlaexport proof conform drive port fuzz play explore picture live report validate replay tlc search sim \
                          schedule trace text spec.run spec.manifest spec.result spec.raft
         Node:
-        kv               core
+        kv               port text core
         disk             core trace
-        snapshot         disk kv core
+        snapshot         port text disk kv core
         replica          disk kv core snapshot options trace
-        server           replica disk kv core snapshot options
+        server           port text replica disk kv core snapshot options
         Cluster:
         nodesim          replica snapshot disk kv options sim schedule safety trace core
-        cluster          server replica disk kv cli live report replay core
+        cluster          server replica disk kv cli live report replay text core
         torture          cluster server replica disk kv cli report options core
         """;
 
