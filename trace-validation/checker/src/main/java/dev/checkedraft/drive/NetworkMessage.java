@@ -15,7 +15,7 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     /** What the receiver gets. Messages with equal payloads on the same link may replace each other. */
     public final Object payload;
 
-    final Origin origin;
+    Origin origin;
 
     /**
      * @param step the id of the step that sent the message

@@ -39,6 +39,18 @@ final class RunNetwork {
         first.putIfAbsent(message.content(), message);
     }
 
+    /** Attributes all messages from this position in {@link #sent} on to the step with this id. */
+    void mergeSteps(int from, int step) {
+        List<NetworkMessage> messages = sent.subList(from, sent.size());
+        messages.forEach(message -> byOrigin.remove(message.origin));
+        Map<Origin, Integer> counts = new HashMap<>();
+        for (NetworkMessage message : messages) {
+            int count = counts.merge(new Origin(step, message.kind(), message.to(), 0), 1, Integer::sum);
+            message.origin = new Origin(step, message.kind(), message.to(), count - 1);
+            byOrigin.put(message.origin, message);
+        }
+    }
+
     /** The first message with the same content; it is equivalent to this one. */
     NetworkMessage first(NetworkMessage message) {
         return first.getOrDefault(message.content(), message);

@@ -116,7 +116,8 @@ class ExistingPortTest {
 
     @Test
     void levelElectionHasNoProposals() throws InterruptedException {
-        ConformReport report = test(OPTIONS.withLevel(Level.ELECTION)).check(totals -> {}).mustConform();
+        ConformReport report =
+                test(OPTIONS.withLevel(Level.ELECTION)).check(totals -> {}).mustConform();
         assertEquals(0, report.totals().events().get(Action.PROPOSE), report.details()::toString);
     }
 

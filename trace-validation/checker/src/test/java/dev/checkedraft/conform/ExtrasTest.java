@@ -61,6 +61,14 @@ class ExtrasTest {
         conforms(PortingKit.check(language.command(language.extras), options(Set.of(), 20)));
     }
 
+    /** The first run has three recoveries, and is repeated. */
+    @Test
+    void runWithStepsAfterRecoveryCanBeRepeated() {
+        ConformReport report = Conformance.check(
+                JavaPort::new, ConformOptions.DEFAULT.withRuns(1, 200).withExtras(Set.of(Extra.MEMBERS)));
+        assertEquals(1, report.mustConform().totals().repeated());
+    }
+
     @Test
     void portWithoutOptionsIsUndecided() throws InterruptedException {
         assumeTrue(PortingKit.hasPython(), "no python3 here");

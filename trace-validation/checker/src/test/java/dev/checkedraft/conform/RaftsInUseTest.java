@@ -53,6 +53,19 @@ class RaftsInUseTest {
         assertTrue(report.lines().toString().contains("AnyRaft.tla"), report::text);
     }
 
+    /** Run 21 is the first in which changes of members overlap with other events. */
+    @Test
+    void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
+        Path port = etcd("full");
+        String stuck = "ticks after the last fault";
+        diverges(port, PORTS.resolve("etcd/outgoing.schedule"), "n2 has 0 entries and commitIndex 0, 600 " + stuck);
+        ConformReport report = new Conformance(
+                        () -> PortProcess.start(List.of(port.toString())), OPTIONS.withRuns(21, 1))
+                .check(totals -> {});
+        assertEquals(21, report.run(), report::text);
+        assertTrue(report.text().endsWith(stuck), report::text);
+    }
+
     /** The test must not send entries in a leader's name that it only has as a snapshot. */
     @Test
     void testSendsNoEntriesThatLeaderCompacted() throws IOException, InterruptedException {

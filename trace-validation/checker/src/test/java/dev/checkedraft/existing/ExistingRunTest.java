@@ -16,6 +16,8 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -56,6 +58,11 @@ class ExistingRunTest {
         @Override
         public void receive(Object message) {
             does.accept(message, did);
+        }
+
+        @Override
+        public void arrived(Object message) {
+            does.accept("arrived", did);
         }
 
         @Override
@@ -101,6 +108,26 @@ class ExistingRunTest {
         });
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
         assertTrue(report.text().contains("messages multiply without end"), report.text());
+    }
+
+    /** A leader may send the same snapshot again, and then waits for the result of that transfer. */
+    @Test
+    void notifiesSenderOfEachEqualMessage() {
+        List<Object> inputs = new ArrayList<>();
+        run("recover 3\n", (input, did) -> {
+            inputs.add(input);
+            if (input.equals("n1")) {
+                did.add(new Deeds.Sent("snapshot", "n2", null, true));
+            }
+        });
+        assertEquals(3, Collections.frequency(inputs, "snapshot"));
+        assertEquals(3, Collections.frequency(inputs, "arrived"));
+    }
+
+    @Test
+    void explainsWhyThereIsNoLeader() {
+        ConformReport report = run("recover 30\n", (input, did) -> {});
+        assertTrue(report.details().get(0).startsWith("likely: no node started an election"), report::toString);
     }
 
     /** Runs with changes of members do not trace matchIndex in other steps. */
