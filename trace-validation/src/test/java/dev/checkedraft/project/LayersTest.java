@@ -69,7 +69,7 @@ class LayersTest {
         conform          existing drive port explore replay tlc safety search schedule core trace portadapter text
         testkit          schedule core
         Reports:
-        tlaexport        tlc core trace spec.run spec.manifest spec.result
+        tlaexport        tlc core trace spec.run spec.manifest spec.result text
         report           text explain replay tlc core trace spec.raft spec.value
         live             report explain validate replay messages trace
         picture          text report explain judge validate replay core trace
