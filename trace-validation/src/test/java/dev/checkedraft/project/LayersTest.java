@@ -29,11 +29,9 @@ class LayersTest {
      */
     private static final String LAYER_TEXT = """
         Models:
-        spec.value
-        spec.raft        spec.value
-        spec.result      spec.raft
+        spec.result
         spec.manifest    spec.result
-        spec.run         spec.value spec.raft spec.result spec.manifest
+        spec.run         spec.result spec.manifest
         Proof:
         smt
         syntax           smt
@@ -70,16 +68,14 @@ class LayersTest {
         testkit          schedule core
         Reports:
         tlaexport        tlc core trace spec.run spec.manifest spec.result text
-        report           text explain replay tlc core trace spec.raft spec.value
+        report           text explain replay tlc core trace spec.result
         live             report explain validate replay messages trace
         picture          text report explain judge validate replay core trace
         play             picture core
         fuzz             validate replay search sim safety schedule trace
-        summary          picture report explain fuzz explore conform drive port proof replay tlc search sim schedule trace spec.manifest \
-                         spec.raft spec.result
+        summary          picture report explain fuzz explore conform drive port proof replay tlc search sim schedule trace spec.manifest spec.result
         Commands:
-        cli              summary tlaexport proof conform drive port fuzz play explore picture live report validate replay tlc search sim \
-                         schedule trace text spec.run spec.manifest spec.result spec.raft
+        cli              summary tlaexport proof conform drive port fuzz play explore picture live report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result
         Node:
         kv               port text core
         disk             core trace

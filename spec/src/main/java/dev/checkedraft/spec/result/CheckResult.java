@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.result;
 
-import dev.checkedraft.spec.raft.Counterexample;
 import java.nio.file.Path;
 import org.checkerframework.checker.nullness.qual.Nullable;
 

@@ -1,5 +1,5 @@
 /**
- * The results and progress of model-checking runs.
+ * The results of model-checking runs: TLA+ values, and counterexamples as steps of Raft.
  *
  * <p>Internal: see API.md.
  */

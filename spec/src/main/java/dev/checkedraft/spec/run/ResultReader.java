@@ -1,13 +1,13 @@
 package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.ModelConfig;
-import dev.checkedraft.spec.raft.Counterexample;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
+import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.Match;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.spec.result.TlcProgress;
-import dev.checkedraft.spec.value.Match;
-import dev.checkedraft.spec.value.SourceText;
-import dev.checkedraft.spec.value.TlaValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.run;
 
-import dev.checkedraft.spec.value.Match;
-import dev.checkedraft.spec.value.SourceText;
+import dev.checkedraft.spec.result.Match;
+import dev.checkedraft.spec.result.SourceText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

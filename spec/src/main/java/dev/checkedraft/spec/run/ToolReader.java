@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.run;
 
-import dev.checkedraft.spec.value.Match;
+import dev.checkedraft.spec.result.Match;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.function.Consumer;

@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.raft.Counterexample;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
+import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.TlcProgress;
 import java.io.IOException;
 import java.nio.file.Files;

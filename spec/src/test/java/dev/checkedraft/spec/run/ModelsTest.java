@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
-import dev.checkedraft.spec.raft.Counterexample;
+import dev.checkedraft.spec.result.Counterexample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

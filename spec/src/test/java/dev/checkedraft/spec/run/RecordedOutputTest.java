@@ -6,7 +6,7 @@ import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
-import dev.checkedraft.spec.value.SourceText;
+import dev.checkedraft.spec.result.SourceText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
-package dev.checkedraft.spec.raft;
+package dev.checkedraft.spec.result;
 
-import dev.checkedraft.spec.value.TlaValue;
-import dev.checkedraft.spec.value.TraceStep;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

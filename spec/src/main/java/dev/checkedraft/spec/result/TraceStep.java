@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.value;
+package dev.checkedraft.spec.result;
 
 import java.util.LinkedHashMap;
 import java.util.Map;

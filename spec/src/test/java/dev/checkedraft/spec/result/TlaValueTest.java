@@ -1,4 +1,4 @@
-package dev.checkedraft.spec.value;
+package dev.checkedraft.spec.result;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;

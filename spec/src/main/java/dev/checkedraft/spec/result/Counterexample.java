@@ -1,10 +1,5 @@
-package dev.checkedraft.spec.raft;
+package dev.checkedraft.spec.result;
 
-import dev.checkedraft.spec.value.Change;
-import dev.checkedraft.spec.value.PrettyPrinter;
-import dev.checkedraft.spec.value.SourceText;
-import dev.checkedraft.spec.value.TlaValue;
-import dev.checkedraft.spec.value.TraceStep;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
-package dev.checkedraft.spec.value;
+package dev.checkedraft.spec.result;
 
 import java.util.ArrayList;
 import java.util.List;
 
 /** Formats values for people to read: on one line if it fits, otherwise with one element per line. */
-public final class PrettyPrinter {
+final class PrettyPrinter {
     private PrettyPrinter() {}
 
     /**
@@ -13,7 +13,7 @@ public final class PrettyPrinter {
      * @param indent the column at which the label starts
      * @param width the total width in columns
      */
-    public static String format(String label, TlaValue value, int indent, int width) {
+    static String format(String label, TlaValue value, int indent, int width) {
         StringBuilder out = new StringBuilder(" ".repeat(indent)).append(label);
         append(out, value, out.length(), width, 0);
         return out.toString();

@@ -1,6 +1,5 @@
-package dev.checkedraft.spec.raft;
+package dev.checkedraft.spec.result;
 
-import dev.checkedraft.spec.value.TlaValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
