@@ -77,9 +77,8 @@ class ReleasedFormatsTest {
         Path then = FIRST_VERSION.resolve(of);
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         Path ports = Files.createDirectories(dir.resolve("ports/python"));
-        for (String name : List.of("raft.py", "run_vectors.py")) {
-            Files.copy(then.resolve(name), ports.resolve(name));
-        }
+        Files.copy(FIRST_VERSION.resolve("released/raft.py"), ports.resolve("raft.py"));
+        Files.copy(then.resolve("run_vectors.py"), ports.resolve("run_vectors.py"));
         Path vectors = Files.createDirectories(dir.resolve("vectors"));
         try (DirectoryStream<Path> files = Files.newDirectoryStream(Path.of("vectors"), "*.jsonl")) {
             for (Path file : files) {

@@ -2,7 +2,7 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
-import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.drive.SpecChecker;
@@ -182,7 +182,7 @@ final class TestCluster implements AutoCloseable {
         return second;
     }
 
-    private Stream<NodeProcess> processes() {
+    private Stream<DrivenProcess> processes() {
         Shared current = shared;
         return Stream.concat(
                 adapter.processes().stream(), current == null ? Stream.of() : current.servers.processes().stream());
@@ -190,12 +190,12 @@ final class TestCluster implements AutoCloseable {
 
     /** Kills all processes; another thread may be using them. */
     void kill() {
-        processes().forEach(NodeProcess::kill);
+        processes().forEach(DrivenProcess::kill);
     }
 
     @Override
     public void close() {
         OPEN.remove(this);
-        processes().forEach(NodeProcess::close);
+        processes().forEach(DrivenProcess::close);
     }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 public interface Adapter {
 
     /** The processes, by node, which later runs reuse; empty if the nodes are objects in this JVM. */
-    List<NodeProcess> processes();
+    List<DrivenProcess> processes();
 
     /** The names of the options that are enabled in a run with this setup. */
     List<String> options(Setup setup);

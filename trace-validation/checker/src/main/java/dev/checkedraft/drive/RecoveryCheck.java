@@ -108,7 +108,7 @@ final class RecoveryCheck {
     }
 
     /** The index at which a leader has appended the proposal; 0 if it has not. */
-    private int acceptedIndex(Node leader) {
+    private int acceptedIndex(DrivenNode leader) {
         long term = leader.currentTerm();
         int after =
                 term == proposedTerm ? proposedAfter : term > proposedTerm && proposals > 0 ? 0 : leader.lastIndex();
@@ -116,7 +116,7 @@ final class RecoveryCheck {
         return found < 0 ? 0 : after + found + 1;
     }
 
-    private @Nullable String missingCommit(Node leader) {
+    private @Nullable String missingCommit(DrivenNode leader) {
         int index = acceptedIndex(leader);
         if (index == 0) {
             return leader.name + " leads, but has accepted none of " + proposals + " proposals";
@@ -133,7 +133,7 @@ final class RecoveryCheck {
     }
 
     private @Nullable String answerRead(ProgressCheck progress, int ticks) {
-        Node leader = run.node(leader());
+        DrivenNode leader = run.node(leader());
         steps.accept(new Read(leader.number));
         for (int tick = 0; tick < ticks && leader.owesRead(); tick++) {
             progress.round();

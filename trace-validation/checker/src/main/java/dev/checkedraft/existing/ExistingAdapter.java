@@ -3,7 +3,7 @@ package dev.checkedraft.existing;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
-import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
@@ -26,12 +26,12 @@ import java.util.function.Supplier;
 /** Runs the servers of an existing Raft implementation: processes, or objects in this JVM. */
 public final class ExistingAdapter implements Adapter {
     private final PortCapabilities capabilities;
-    private final List<NodeProcess> processes;
+    private final List<DrivenProcess> processes;
     /** Creates the server for a node's next start. */
     private final IntFunction<RaftServer> servers;
 
     private ExistingAdapter(
-            PortCapabilities capabilities, List<NodeProcess> processes, IntFunction<RaftServer> servers) {
+            PortCapabilities capabilities, List<DrivenProcess> processes, IntFunction<RaftServer> servers) {
         this.capabilities = capabilities;
         this.processes = processes;
         this.servers = servers;
@@ -39,7 +39,7 @@ public final class ExistingAdapter implements Adapter {
 
     /** Runs each server in its own process, which is reused if the port allows it. */
     public static ExistingAdapter of(Pipe.Launcher launcher, Duration patience, PortCapabilities capabilities) {
-        List<NodeProcess> processes = NodeProcess.pool(launcher, patience);
+        List<DrivenProcess> processes = DrivenProcess.pool(launcher, patience);
         return new ExistingAdapter(capabilities, processes, node -> {
             processes.get(node - 1).ensureProcess(!capabilities.reuse());
             return new ProcessServer(processes.get(node - 1));
@@ -61,7 +61,7 @@ public final class ExistingAdapter implements Adapter {
     }
 
     @Override
-    public List<NodeProcess> processes() {
+    public List<DrivenProcess> processes() {
         return processes;
     }
 
@@ -100,7 +100,7 @@ public final class ExistingAdapter implements Adapter {
                     "this Raft uses new voters only once they are committed, unlike Raft.tla: leave out --strict or"
                             + " --members");
         } else if (fresh) {
-            processes.forEach(NodeProcess::kill);
+            processes.forEach(DrivenProcess::kill);
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
         StateMachineCheck machines = new StateMachineCheck(setup.nodes());

@@ -5,8 +5,8 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
-import dev.checkedraft.drive.Node;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Applied;
@@ -37,7 +37,7 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A server of an existing Raft implementation in a run. Gives it inputs, and simulates its clock and its disk. */
-final class ExistingNode extends Node {
+final class ExistingNode extends DrivenNode {
     private final IntFunction<RaftServer> servers;
     /** The options to enable. */
     private final List<String> with;

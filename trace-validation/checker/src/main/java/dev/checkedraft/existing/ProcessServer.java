@@ -4,7 +4,7 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
@@ -15,13 +15,13 @@ import java.util.stream.Collectors;
 
 /** A server in a process that speaks version 3 of the protocol. Its messages and records are kept as JSON text. */
 final class ProcessServer implements RaftServer {
-    private final NodeProcess process;
+    private final DrivenProcess process;
 
     // Set by the first input.
     private AnswerLine answers = new AnswerLine("", List.of());
     private Deeds actions = new Deeds();
 
-    ProcessServer(NodeProcess process) {
+    ProcessServer(DrivenProcess process) {
         this.process = process;
     }
 
@@ -38,7 +38,7 @@ final class ProcessServer implements RaftServer {
     public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
         actions = deeds;
         answers = new AnswerLine(config.id(), config.servers());
-        Map<String, Object> start = NodeProcess.startFields(config);
+        Map<String, Object> start = DrivenProcess.startFields(config);
         start.put("voters", config.voters().sets());
         start.put("with", with);
         String fields = PortJson.write(start);

@@ -3,7 +3,7 @@ package dev.checkedraft.portadapter;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
-import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.schedule.Setup;
@@ -37,14 +37,14 @@ public final class PortAdapter implements Adapter {
 
     /** @param extras the options to enable; whether members change depends on a run's setup only */
     public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {
-        this.connections = NodeProcess.pool(launcher, patience).stream()
+        this.connections = DrivenProcess.pool(launcher, patience).stream()
                 .map(PortConnection::new)
                 .toList();
         this.extras = extras;
     }
 
     @Override
-    public List<NodeProcess> processes() {
+    public List<DrivenProcess> processes() {
         return connections.stream().map(connection -> connection.process).toList();
     }
 

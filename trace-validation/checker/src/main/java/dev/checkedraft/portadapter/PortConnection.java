@@ -1,6 +1,6 @@
 package dev.checkedraft.portadapter;
 
-import dev.checkedraft.drive.NodeProcess;
+import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Failure;
@@ -13,7 +13,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The exchange of lines with a node's process, which may last for several runs. */
 final class PortConnection {
-    final NodeProcess process;
+    final DrivenProcess process;
 
     /** The last answer to {@code start}, which says what the process supports; null if it has never started. */
     private @Nullable Answer started = null;
@@ -26,7 +26,7 @@ final class PortConnection {
 
     private String lastAnswer = "";
 
-    PortConnection(NodeProcess process) {
+    PortConnection(DrivenProcess process) {
         this.process = process;
     }
 

@@ -10,10 +10,10 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.DrivenNode;
+import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
-import dev.checkedraft.drive.Node;
-import dev.checkedraft.drive.NodeProcess;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
@@ -50,7 +50,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * A node of a port. Sends it inputs, and turns each answer into an event. Since a port need not report its state, that
  * is taken from the spec.
  */
-final class PortNode extends Node {
+final class PortNode extends DrivenNode {
     private final PortConnection connection;
     private final SharedState shared;
     /** Whether the process was started for this run only. */
@@ -100,7 +100,7 @@ final class PortNode extends Node {
                 .filter(run::hasOption)
                 .map(Extra::label)
                 .toList();
-        Map<String, Object> start = NodeProcess.startFields(run.setup().config(number));
+        Map<String, Object> start = DrivenProcess.startFields(run.setup().config(number));
         start.put("durable", state.durable());
         if (!with.isEmpty()) {
             start.put("with", with);

@@ -16,7 +16,7 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The process of a node. If the port allows it, the process is reused when the node restarts. */
-public final class NodeProcess implements AutoCloseable {
+public final class DrivenProcess implements AutoCloseable {
     /** A new process may take longer for its first answer, since interpreters and JVMs have to start. */
     private static final Duration START_PATIENCE = Duration.ofSeconds(30);
 
@@ -27,16 +27,16 @@ public final class NodeProcess implements AutoCloseable {
     private boolean isFresh = true;
     private final List<Conversation> conversations = new ArrayList<>();
 
-    private NodeProcess(String node, Pipe.Launcher launcher, Duration patience) {
+    private DrivenProcess(String node, Pipe.Launcher launcher, Duration patience) {
         this.node = node;
         this.launcher = launcher;
         this.patience = patience;
     }
 
     /** One for each node of the largest cluster. None is started yet. */
-    public static List<NodeProcess> pool(Pipe.Launcher launcher, Duration patience) {
+    public static List<DrivenProcess> pool(Pipe.Launcher launcher, Duration patience) {
         return NodeIds.names(NodeIds.MOST).stream()
-                .map(node -> new NodeProcess(node, launcher, patience))
+                .map(node -> new DrivenProcess(node, launcher, patience))
                 .toList();
     }
 

@@ -14,12 +14,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * A node of a run. Gives inputs to its Raft implementation, passes its events to the run's {@link SpecChecker}, and
  * sends its messages. Any method may end the run with a {@link RunAborted} or {@link NonConformance}.
  */
-public abstract class Node {
+public abstract class DrivenNode {
     protected final ClusterRun run;
     public final int number;
     public final String name;
 
-    protected Node(ClusterRun run, int number) {
+    protected DrivenNode(ClusterRun run, int number) {
         this.run = run;
         this.number = number;
         this.name = NodeIds.name(number);
