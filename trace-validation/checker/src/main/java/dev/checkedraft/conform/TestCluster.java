@@ -15,12 +15,12 @@ import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.portadapter.PortAdapter;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Setup;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The nodes of a test, which are reused for one schedule after another. Not thread-safe, except for {@link #kill}. */
@@ -182,10 +182,13 @@ final class TestCluster implements AutoCloseable {
         return second;
     }
 
-    private Stream<DrivenProcess> processes() {
+    private List<DrivenProcess> processes() {
+        List<DrivenProcess> all = new ArrayList<>(adapter.processes());
         Shared current = shared;
-        return Stream.concat(
-                adapter.processes().stream(), current == null ? Stream.of() : current.servers.processes().stream());
+        if (current != null) {
+            all.addAll(current.servers().processes());
+        }
+        return all;
     }
 
     /** Kills all processes; another thread may be using them. */

@@ -45,8 +45,10 @@ final class RunNetwork {
         messages.forEach(message -> byOrigin.remove(message.origin));
         Map<Origin, Integer> counts = new HashMap<>();
         for (NetworkMessage message : messages) {
-            int count = counts.merge(new Origin(step, message.kind(), message.to(), 0), 1, Integer::sum);
-            message.origin = new Origin(step, message.kind(), message.to(), count - 1);
+            Origin first = new Origin(step, message.kind(), message.to(), 0);
+            int earlier = counts.getOrDefault(first, 0);
+            counts.put(first, earlier + 1);
+            message.origin = new Origin(step, message.kind(), message.to(), earlier);
             byOrigin.put(message.origin, message);
         }
     }

@@ -48,7 +48,8 @@ final class PortConnection {
 
     /** Whether it must accept proposals while it leads. Version 1 does not require that. */
     boolean mustAcceptProposals() {
-        return started != null && started.protocol() >= 2 && !started.refuses();
+        Answer answer = started;
+        return answer != null && answer.protocol() >= 2 && !answer.refuses();
     }
 
     /** Sends an input, and parses the answer. */

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -111,7 +112,7 @@ final class PortState {
                 || (change.from() <= log.size() + 1
                         && log.subList((int) change.from() - 1, log.size()).equals(change.entries()));
         return !sameLog
-                || (next != null && !next.equals(snapshot))
+                || (next != null && !Objects.equals(next, snapshot))
                 || (term != null && term != currentTerm)
                 || (persist.saysVote() && !votedFor.equals(Optional.ofNullable(persist.votedFor())));
     }
