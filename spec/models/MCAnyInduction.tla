@@ -9,10 +9,7 @@ EXTENDS MCAnyMembers, AnyRaftInduction
 FewNumbers == 0..(MaxTerm + MaxLog + 1)
 
 \* Replaces Ballots.
-BallotFacts ==
-    {<<m.term, m.from, m.to>> : m \in OfType("Vote")}
-    \cup {<<e[1], e[2], e[2]>> : e \in elected}
-    \cup {<<currentTerm[c], c, c>> : c \in {i \in Server : role[i] = Candidate}}
+BallotFacts == {<<m.term, m.from, m.to>> : m \in OfType("Vote")} \cup OwnBallots
 
 \* Replaces Acked.
 AckedFact(t, j, k) ==

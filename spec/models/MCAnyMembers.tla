@@ -20,9 +20,14 @@ ForgetRemoved ==
         /\ ForgetMatch(i, j, 0)
         /\ Event("ForgetMatch", i, j)
 
+CommitByFormer ==
+    /\ Offers("Before")
+    /\ \E i \in Server, index, commit \in 1..MaxLog :
+           CommitByFormerVoters(i, index, commit) /\ Event("CommitByFormerVoters", i, index)
+
 MembersNext ==
     \/ MCNext
-    \/ (ChangeMembers \/ ForgetRemoved) /\ Changes /\ HistoryNext
+    \/ (ChangeMembers \/ ForgetRemoved \/ CommitByFormer) /\ Changes /\ HistoryNext
 
 MembersSpec == MCInit /\ [][MembersNext]_mcVars
 

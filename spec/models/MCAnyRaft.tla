@@ -51,7 +51,9 @@ CONSTANTS
 \*   "Extra"      a follower removes entries that its leader lacks
 \*   "Withdraw"   a follower replaces its vote by one for itself
 \*   "Unvote"     a candidate steps down and forgets its vote for itself
+\*   "Voteless"   a candidate gives itself no vote; a leader forgets its vote
 \*   "Learn"      a server learns the commit index from any other server
+\*   "Before"     a leader commits by the voters before its last change; only in MCAnyMembers
 \*   "Former"     a former leader counts late acknowledgements; requires Acknowledged <- MCAcknowledged
 Offers(freedom) == freedom \in Offer
 
@@ -310,6 +312,12 @@ Withdraw == Offers("Withdraw") /\ \E i \in Server : WithdrawVote(i) /\ Event("Wi
 
 Unvote == Offers("Unvote") /\ \E i \in Server : ForgetVote(i) /\ Event("ForgetVote", i, <<>>)
 
+Voteless ==
+    /\ Offers("Voteless")
+    /\ \E i \in Server :
+           \/ currentTerm[i] < MaxTerm /\ StartElectionWithoutVote(i) /\ Event("StartElectionWithoutVote", i, <<>>)
+           \/ ForgetVoteAsLeader(i) /\ Event("ForgetVoteAsLeader", i, <<>>)
+
 \* The message may have been sent as soon as the entry was known to be committed.
 LearnCommit ==
     /\ Offers("Learn")
@@ -368,6 +376,7 @@ MCNext ==
        \/ RemoveMore
        \/ Withdraw
        \/ Unvote
+       \/ Voteless
        \/ LearnCommit
        \/ CountLate
        \/ Crash

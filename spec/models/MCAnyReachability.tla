@@ -102,6 +102,9 @@ NeverVotesAfterStanding ==
     [][\A i \in Server : ~ (currentTerm'[i] = currentTerm[i] /\ votedFor'[i] \notin {Nil, i} /\
                             \E m \in OfType("RequestVote") : m.term = currentTerm[i] /\ m.from = i)]_mcVars
 
+\* A server leads a term in which it voted for another server.
+NeverLeadsByOthersAlone == \A i \in Server : role[i] = Leader => votedFor[i] \in {i, Nil}
+
 \* A candidate learns the commit index.
 NeverLearns == [][\A i \in Server : ~ (Did("HandleCommitIndex", i) /\ role[i] = Candidate)]_mcVars
 

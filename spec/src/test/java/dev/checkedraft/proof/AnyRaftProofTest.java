@@ -32,7 +32,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** AnyRaft is proved, and is not where a permission is widened. */
-@Tag("full") // some 8,700 obligations, and those that 43 edited specs change
+@Tag("full") // some 9,400 obligations, and those that 60 edited specs change
 class AnyRaftProofTest {
     private static final String PLAN = "AnyRaftInduction";
 
@@ -89,10 +89,16 @@ class AnyRaftProofTest {
         "any-extra-unchecked, HeldStays",
         "any-last-entries, HeldStays",
         "any-follower-forgets-vote, BallotNow",
+        "any-voteless-counts-itself, BallotNow",
+        "any-voteless-resumes-with-vote, BallotNow",
+        "any-voteless-forgets-vote, BallotNow",
+        "any-leader-forgets-vote-unflushed, BallotNow",
+        "any-candidate-takes-entries, CandidateTerms",
         "any-withdraws-to-vote-again, BallotNow",
         "any-former-counts-unflushed, FollowerCommits",
         "any-learns-without-term, FollowerCommits",
         "any-members-no-overlap, ConfigAppended",
+        "any-members-commits-by-first, LeaderCommits",
         "any-members-second-change, ConfigAppended",
         "any-members-stands-behind, MayLeadBy",
         "any-members-two-behind, MayLeadBy",
@@ -112,6 +118,7 @@ class AnyRaftProofTest {
                         "\\A config \\in Configurations : config \\notin Value",
                         "\\A config \\in {} : config \\notin Value",
                         "ConfigAppended"),
+                arguments("HasTerm(log[i], last, currentTerm[i])", "last > 0", "LeaderCommits"),
                 arguments(": k <= commitIndex[i]}", ": TRUE}", "MayLeadBy"),
                 arguments(
                         "\\A voters \\in config : Cardinality(servers \\cap voters) >= ElectionQuorum",

@@ -87,6 +87,10 @@ public final class RareSteps {
         learnCommitIndex();
         respondLate();
         switch (values.event.action()) {
+            case START_ELECTION -> {
+                standWithoutVote();
+                leadWithoutVote();
+            }
             case HANDLE_APPEND_ENTRIES -> {
                 storeFirstEntries();
                 removeExtraEntries();
@@ -94,8 +98,12 @@ public final class RareSteps {
             case HANDLE_APPEND_ENTRIES_RESPONSE -> {
                 countNamedEntry();
                 commitLate();
+                commitByFormerVoters();
             }
-            case ADVANCE_COMMIT_INDEX -> commitLate();
+            case ADVANCE_COMMIT_INDEX -> {
+                commitLate();
+                commitByFormerVoters();
+            }
             case SEND_APPEND_ENTRIES, SEND_HEARTBEAT -> sendLate();
             default -> {}
         }
@@ -114,6 +122,33 @@ public final class RareSteps {
             tryAfter(forgotten, "a candidate steps down and forgets its vote for itself");
         } else if (vote.equals(node)) {
             tryAfter(step("WithdrawVote", before, node), "a follower replaces its vote by one for itself");
+        }
+    }
+
+    /**
+     * Tries an election in which a server that is not a voter gives itself no vote. The spec allows that for a voter,
+     * too. But a voter that stores no vote almost always counts it, and this event shows that bug best.
+     */
+    private void standWithoutVote() {
+        if (isRemoved()) {
+            accept(
+                    step("StartElectionWithoutVote", before, node),
+                    "a server that is not a voter becomes a candidate without a vote for itself");
+        }
+    }
+
+    /** Tries an election that a sole voter wins at once, and in which it stores a no-op instead of its vote. */
+    private void leadWithoutVote() {
+        for (int commit : new ParameterCandidates(spec, agreement, values, before, null).commitIndexes(0)) {
+            TLCState elected = step("StartElection", before, node, TRUE, TRUE, TRUE, IntValue.gen(commit));
+            if (elected == null) {
+                continue;
+            }
+            Value requests = Variables.messages(elected);
+            TLCState forgotten = step("ForgetVoteAsLeader", Variables.unbind(elected), node);
+            accept(
+                    forgotten == null ? null : Variables.bind(forgotten, Variables.NO_EVENT, requests),
+                    "a sole voter stores a no-op instead of its vote");
         }
     }
 
@@ -187,6 +222,39 @@ public final class RareSteps {
         if (committed != null) {
             accept(Variables.unbind(committed), "a former leader counts late acknowledgements");
         }
+    }
+
+    /** Tries to commit by the voters before a leader removed itself, after any acknowledgement that the event handles. */
+    private void commitByFormerVoters() {
+        if (!(agreement.known(values, before, "commitIndex") instanceof IntValue commit) || !isRemoved()) {
+            return;
+        }
+        ParameterCandidates candidates = new ParameterCandidates(spec, agreement, values, before, message);
+        boolean stepsDown = candidates.isReported("role", Variables.FOLLOWER);
+        for (TLCState counted : withAcknowledgement(candidates, stepsDown)) {
+            TLCState flushed = AnySteps.flushed(spec, counted, node, commit.val);
+            TLCState committed = flushed == null ? null : step("CommitByFormerVoters", flushed, node, commit, commit);
+            accept(
+                    committed != null && stepsDown ? step("StepDown", committed, node) : committed,
+                    "a leader that has removed itself commits by the former voters");
+        }
+    }
+
+    /** The states in which a leader has counted the acknowledgement that the event handles, and committed nothing. */
+    private List<TLCState> withAcknowledgement(ParameterCandidates candidates, boolean stepsDown) {
+        if (message == null) {
+            return List.of(before);
+        }
+        Value commit = Variables.valueAt(before, "commitIndex", node);
+        List<TLCState> states = new ArrayList<>();
+        for (int matches : candidates.matchIndexes(stepsDown ? FALSE : TRUE)) {
+            TLCState after =
+                    step("HandleAppendEntriesResponse", before, node, message, IntValue.gen(matches), commit, TRUE);
+            if (after != null) {
+                states.add(after);
+            }
+        }
+        return states;
     }
 
     /** The commit index that the event reports, if it is higher than before and the server does not lead; or null. */
@@ -348,6 +416,12 @@ public final class RareSteps {
 
     private boolean leads(TLCState state) {
         return Variables.valueAt(state, "role", node).equals(Variables.LEADER);
+    }
+
+    /** Whether the server is missing from a configuration that it may be using. */
+    private boolean isRemoved() {
+        return !spec.isFixed()
+                && spec.votersInUse(before, node).stream().anyMatch(voters -> !voters.include(values.event.node()));
     }
 
     private static int number(RecordValue record, String field) {

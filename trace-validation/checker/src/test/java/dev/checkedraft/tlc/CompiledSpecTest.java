@@ -112,8 +112,11 @@ class CompiledSpecTest {
                 "RemoveExtra",
                 "WithdrawVote",
                 "ForgetVote",
+                "StartElectionWithoutVote",
+                "ForgetVoteAsLeader",
                 "SendCommitIndex",
                 "HandleCommitIndex",
+                "CommitByFormerVoters",
                 "CommitLate"));
         for (TraceAction action : TraceAction.values()) {
             if (!action.isRead()) {

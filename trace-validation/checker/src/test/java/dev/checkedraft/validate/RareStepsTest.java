@@ -20,6 +20,12 @@ class RareStepsTest {
     private static final String HEADER = "{'format':'checked-raft-trace','version':2,'servers':['a','b','c'],"
             + "'observes':['currentTerm','votedFor','role','commitIndex','log']INITIAL}";
 
+    /** Server a, which is not a voter, is a candidate without a vote for itself, and has the vote of b. */
+    private static final String NOT_A_VOTER = """
+        {'event':'StartElection','node':'a','state':{'currentTerm':1,'role':'Candidate'}}
+        {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':1},'sent':{'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
+        """;
+
     /** Server a leads term 1 by b's vote, and has a no-op and a value. */
     private static final String LEADS = """
         {'event':'StartElection','node':'a','state':{'currentTerm':1,'votedFor':'a','role':'Candidate'}}
@@ -38,6 +44,7 @@ class RareStepsTest {
      * A choice of some Raft.
      *
      * @param choice how the validator describes it
+     * @param initial further fields of the header
      * @param before the events before it
      * @param safe the events with the choice, which are accepted
      * @param unsafe events in their place, the last of which is refused
@@ -58,7 +65,91 @@ class RareStepsTest {
         {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':2},'sent':{'voteGranted':false},'state':{'currentTerm':2,'votedFor':null}}
         """;
 
+    /** Server a has appended its removal from the voters a, b and c, and a value. Only b has acknowledged them. */
+    private static final String REMOVED = REPLICATED + """
+        {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','term':1},'state':{'commitIndex':2}}
+        {'event':'ChangeVoters','node':'a','voters':[['b','c']],'state':{'log':{'length':3,'lastTerm':1}}}
+        {'event':'Propose','node':'a','value':'y','state':{'log':{'length':4,'lastTerm':1}}}
+        {'event':'Propose','node':'a','value':'z','state':{'log':{'length':5,'lastTerm':1}}}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':2,'prevLogTerm':1,'entries':{'length':2},'leaderCommit':0}}
+        {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','prevLogIndex':2},'sent':{'success':true,'matchIndex':4},'state':{'log':{'length':4,'lastTerm':1}}}
+        """;
+
     private static final List<Rare> ALL = List.of(
+            new Rare(
+                    "commits by the former voters, and steps down",
+                    "a leader that has removed itself commits by the former voters",
+                    voters("'a','b','c'"),
+                    REMOVED,
+                    """
+                    {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','matchIndex':4},'state':{'commitIndex':4,'role':'Follower'}}
+                    """,
+                    """
+                    {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','matchIndex':4},'state':{'commitIndex':5,'role':'Follower'}}
+                    """),
+            new Rare(
+                    "keeps the entry for which it counted itself after its removal",
+                    "a leader that has removed itself commits by the former voters",
+                    voters("'a','b','c'"),
+                    REMOVED + """
+                    {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','matchIndex':4}}
+                    {'event':'AdvanceCommitIndex','node':'a','state':{'commitIndex':4}}
+                    """,
+                    """
+                    {'event':'Restart','node':'a','state':{'role':'Follower','commitIndex':0,'log':{'length':4,'lastTerm':1}}}
+                    """,
+                    """
+                    {'event':'Restart','node':'a','state':{'role':'Follower','commitIndex':0,'log':{'length':3,'lastTerm':1}}}
+                    """),
+            new Rare(
+                    "is a candidate without its own vote, gives that to another, and wins",
+                    "a server that is not a voter becomes a candidate without a vote for itself",
+                    voters("'b'"),
+                    NOT_A_VOTER + """
+                    {'event':'StartElection','node':'c','state':{'currentTerm':1,'votedFor':'c','role':'Candidate'}}
+                    {'event':'HandleRequestVote','node':'a','msg':{'from':'c','term':1},'sent':{'voteGranted':true},'state':{'votedFor':'c'}}
+                    """,
+                    """
+                    {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b','term':1},'state':{'role':'Leader','log':{'length':1,'lastTerm':1}}}
+                    """,
+                    """
+                    {'event':'StepDown','node':'a','state':{'role':'Follower','votedFor':null}}
+                    """),
+            new Rare(
+                    "does not count the vote that it did not give itself",
+                    "a server that is not a voter becomes a candidate without a vote for itself",
+                    voters("'b','c'"),
+                    NOT_A_VOTER,
+                    """
+                    {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b','term':1}}
+                    """,
+                    """
+                    {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b','term':1},'state':{'role':'Leader','log':{'length':1,'lastTerm':1}}}
+                    """),
+            new Rare(
+                    "is the sole voter, and stores a no-op instead of its vote",
+                    "a sole voter stores a no-op instead of its vote",
+                    voters("'a'"),
+                    "",
+                    """
+                    {'event':'StartElection','node':'a','state':{'currentTerm':1,'role':'Leader','commitIndex':1,'log':{'length':1,'lastTerm':1}}}
+                    """,
+                    """
+                    {'event':'StartElection','node':'a','state':{'currentTerm':1,'role':'Leader'}}
+                    """),
+            new Rare(
+                    "keeps the no-op that stands for its vote",
+                    "a sole voter stores a no-op instead of its vote",
+                    voters("'a'"),
+                    """
+                    {'event':'StartElection','node':'a','state':{'currentTerm':1,'role':'Leader','log':{'length':1,'lastTerm':1}}}
+                    """,
+                    """
+                    {'event':'Restart','node':'a','state':{'role':'Follower'}}
+                    """,
+                    """
+                    {'event':'Restart','node':'a','state':{'role':'Follower','log':{'length':0}}}
+                    """),
             new Rare(
                     "acknowledges entries of an earlier term late",
                     "a response of an earlier term is sent late",
@@ -333,7 +424,23 @@ class RareStepsTest {
                 AnyRaftTest.divergesAt(AnyRaftTest.validate(HEADER.replace("INITIAL", ""), heard, false)));
     }
 
+    /** Such a voter would almost always count the vote, so it is reported before that does harm. */
+    @Test
+    void refusesVoterThatStoresNoVoteForItself() throws IOException {
+        assertEquals(2, AnyRaftTest.divergesAt(AnyRaftTest.validate(header(voters("'a','b'")), NOT_A_VOTER, false)));
+    }
+
+    /** The fields of a header in which only these servers vote. */
+    private static String voters(String servers) {
+        return ",'voters':[[" + servers + "]],'votersTakeEffect':'appended'";
+    }
+
+    private static String header(String fields) {
+        return HEADER.replace("'version':2", fields.contains("'voters'") ? "'version':3" : "'version':2")
+                .replace("INITIAL", fields);
+    }
+
     private static Verdict validate(Rare rare, String events) throws IOException {
-        return AnyRaftTest.validate(HEADER.replace("INITIAL", rare.initial), rare.before + events, false);
+        return AnyRaftTest.validate(header(rare.initial), rare.before + events, false);
     }
 }
