@@ -52,6 +52,7 @@ type server struct {
 	members   bool
 	fresh     bool   // nothing was written to the disk yet
 	since     uint64 // the term in which the role last changed
+	led       uint64 // the last term in which a leader has sent it a request
 }
 
 func start(node *conform.Node, s *conform.Start) conform.Raft {
@@ -97,7 +98,9 @@ func (s *server) Stop() { check(s.raft.Shutdown().Error()) }
 func (s *server) State() conform.Fields { return s.state(s.raft.State()) }
 
 func (s *server) state(role raft.RaftState) conform.Fields {
-	if role == raft.Candidate && s.number("CurrentTerm") == s.since { // it asks for PreVotes
+	// The library also calls a server a candidate while it asks for PreVotes, and after another server has won the term in which
+	// it was asked to take over.
+	if term := s.number("CurrentTerm"); role == raft.Candidate && (term == s.since || term == s.led) {
 		role = raft.Follower
 	}
 	state := conform.Fields{"currentTerm": s.number("CurrentTerm"), "votedFor": s.vote(), "role": role.String(), "commitIndex": s.commitIndex()}
@@ -216,6 +219,9 @@ func (s *server) Receive(request any) (any, error) {
 	}
 	select {
 	case a := <-answer:
+		if r, ok := a.Response.(*raft.AppendEntriesResponse); ok && r.Term == request.(*raft.AppendEntriesRequest).Term {
+			s.led = r.Term
+		}
 		return a.Response, a.Error
 	case <-s.Stopped:
 		return nil, errors.New("stopped")

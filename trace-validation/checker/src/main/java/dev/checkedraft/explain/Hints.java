@@ -90,6 +90,7 @@ final class Hints {
     static List<String> choices(TraceEvent event, TriedStep attempt, Reason reason) {
         Hints hints = new Hints(event, attempt, reason);
         hints.stepsDown();
+        hints.staysCandidate();
         hints.noOp();
         hints.commitIndexGoesBack();
         hints.acknowledgedBeforeStored();
@@ -443,6 +444,21 @@ final class Hints {
         if (role != null && role.spec().equals("Leader") && role.trace().startsWith("Follower")) {
             texts.add(event.node() + " is the leader of term " + ValueText.of(at("currentTerm"))
                     + " at this point; if it has stepped down, the trace needs a StepDown event");
+        }
+    }
+
+    /** A candidate that accepts the leader of its term, and keeps the name of its role. */
+    private void staysCandidate() {
+        Difference role = difference("role");
+        Map<String, Object> sent = event.sent();
+        if (role != null
+                && role.trace().startsWith("Candidate")
+                && (event.action().is(Action.HANDLE_APPEND_ENTRIES) || event.action() == TraceAction.HANDLE_HEARTBEAT)
+                && at("role").equals(Variables.CANDIDATE)
+                && sent != null
+                && Boolean.TRUE.equals(sent.get("success"))) {
+            texts.add(event.node() + " accepts a leader, so its own election must end: with that leader's entries, it"
+                    + " could win the same term. If it cannot win any more, report it as a Follower");
         }
     }
 

@@ -105,6 +105,16 @@ class HintsTest {
     }
 
     @Test
+    void hintSaysHowToReportCandidateThatTakesEntries() throws IOException {
+        List<String> causes = causes("""
+            {'event':'StartElection','node':'n2','state':{'currentTerm':1,'votedFor':'n2','role':'Candidate'}}
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':1},'leaderCommit':0}}
+            {'event':'HandleAppendEntries','node':'n2','msg':{'from':'n1'},'sent':{'success':true,'matchIndex':1},'state':{'log':{'length':1}}}
+            """);
+        assertTrue(causes.toString().contains("report it as a Follower"), causes::toString);
+    }
+
+    @Test
     void hintSaysWhatRestartLost() throws IOException {
         String restart = "{'event':'Restart','node':'n3','state':%s}";
         assertTrue(causes(restart.formatted("{'votedFor':null}")).get(0).startsWith("n3 lost its vote in the restart"));
