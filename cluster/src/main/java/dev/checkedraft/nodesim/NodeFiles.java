@@ -68,7 +68,9 @@ final class NodeFiles implements AutoCloseable {
     }
 
     private static byte[] read(FileChannel file, long from, long to) throws IOException {
-        return DiskFiles.read(file, from, Math.toIntExact(to - from)).array();
+        byte[] bytes = new byte[Math.toIntExact(to - from)];
+        DiskFiles.read(file, from, bytes.length).get(bytes);
+        return bytes;
     }
 
     /**
