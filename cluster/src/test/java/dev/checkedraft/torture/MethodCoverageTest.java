@@ -36,7 +36,7 @@ class MethodCoverageTest {
     static {
         TESTS.put("raft verify", List.of(IMPL + "sim", IMPL + "safety", IMPL + "trace", CHECKER + "tlc"));
         TESTS.put("raft explore", List.of(CHECKER + "explore"));
-        TESTS.put("raft conform", List.of(CHECKER + "port", CHECKER + "drive"));
+        TESTS.put("raft conform", List.of(CHECKER + "port", CHECKER + "portadapter", CHECKER + "drive"));
         TESTS.put("NodesTest", List.of(NODE + "server", NODE + "snapshot", NODE + "disk", IMPL + "options"));
     }
 
