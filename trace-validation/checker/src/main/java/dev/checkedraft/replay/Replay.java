@@ -176,9 +176,10 @@ public final class Replay {
             return FeedResult.DECIDED;
         }
         if (!tryEvent(values, where, 0)) {
-            if (untried.reason != null && (options.strict() || likely == ALL)) {
-                stop(where, untried.reason);
-            } else if (untried.reason != null || hasUntriedMessages()) {
+            String reason = untried.reason;
+            if (reason != null && (options.strict() || likely == ALL)) {
+                stop(where, reason);
+            } else if (reason != null || hasUntriedMessages()) {
                 return FeedResult.RETRY_ALL;
             } else if (hasUntriedChoices()) {
                 tentativeDivergence = divergence(values, where);
