@@ -81,7 +81,7 @@ func begin(s *start) *server {
 }
 
 // isRemoved says whether this is a leader that was removed from its cluster. It would continue to lead, but refuse all proposals,
-// so its clock stops: etcd's documentation asks the application to stop it.
+// so it sends no more heartbeats: etcd's documentation asks the application to stop it.
 func (me *server) isRemoved() bool {
 	now := me.node.Status()
 	return now.RaftState == raft.StateLeader && !contains(me.voters.Voters, now.ID) && !contains(me.voters.VotersOutgoing, now.ID)
@@ -90,7 +90,7 @@ func (me *server) isRemoved() bool {
 // handle passes an input to the node, which may refuse it.
 func (me *server) handle(i input) {
 	switch {
-	case i.Tick != nil && !me.isRemoved():
+	case i.Tick != nil:
 		me.node.Tick()
 	case i.ElectionTimeout != nil:
 		me.node.Campaign()
@@ -133,6 +133,9 @@ func (me *server) work() {
 			me.did = append(me.did, object{"sync": true})
 		}
 		for _, m := range ready.Messages {
+			if m.Type == pb.MsgHeartbeat && me.isRemoved() {
+				continue
+			}
 			if m.Type == pb.MsgHeartbeatResp && len(m.Context) > 0 {
 				me.reportRead("ConfirmRead", m.Context)
 			}
