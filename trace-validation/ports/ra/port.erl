@@ -33,15 +33,13 @@ write({log, Es} = R) ->
     put(wal, get(wal) ++ [{I, T} || {I, T, _} <- Es]),
     did(#{write => pack(R), file => wal, is => #{log => #{from => F, entries => entries(Es)}}});
 write({meta, #{current_term := T, voted_for := V} = M}) ->
-    did(#{write => pack({meta, M}), file => meta, is => #{currentTerm => T, votedFor => vote(T, V)}});
+    did(#{write => pack({meta, M}), file => meta, is => #{currentTerm => T, votedFor => name(V)}});
 write(R) -> did(#{write => pack(R), file => meta}).
 
 pack(Term) -> base64:encode(term_to_binary(Term)).
 unpack(Text) -> binary_to_term(base64:decode(Text)).
 name(undefined) -> null;
 name({N, _}) -> N.
-vote(0, _) -> null; % term 0 has no election, only pre-votes
-vote(_, V) -> name(V).
 id(Name) -> {binary_to_atom(Name), binary_to_atom(<<Name/binary, "@host">>)}.
 
 entries(Es) -> [entry(C, #{term => T}) || {_, T, C} <- Es].
@@ -86,12 +84,12 @@ input(In, S) ->
 
 answer(S) -> {#{did => lists:reverse(get(did)), state => state(S)}, S#{wal => get(wal)}}.
 
-%% A follower's commit_index may go back to that of a new leader; last_applied does not.
+%% A follower's commit_index is what its leader last announced: it may go back, or be beyond the log. What it has committed is last_applied.
 state(#{ra := #{current_term := T, voted_for := Vote, last_applied := C, cluster := Cluster, cluster_index_term := {CI, _}},
         fsm := Fsm, me := Me, others := Others, voters := Voters}) ->
     Role = case Fsm of leader -> 'Leader'; candidate -> 'Candidate'; _ -> 'Follower' end,
     Matches = #{name(P) => I || P := #{match_index := I} <- Cluster, P =/= Me, Role =:= 'Leader'},
-    #{currentTerm => T, votedFor => vote(T, Vote), role => Role, commitIndex => C, matchIndex => maps:merge(#{name(P) => 0 || P <- Others}, Matches),
+    #{currentTerm => T, votedFor => name(Vote), role => Role, commitIndex => C, matchIndex => maps:merge(#{name(P) => 0 || P <- Others}, Matches),
       voters => [case CI of 0 -> Voters; _ -> names(Cluster) end]}.
 
 %% Ra adds or removes one member at a time

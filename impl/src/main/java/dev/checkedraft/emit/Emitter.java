@@ -1,7 +1,6 @@
 package dev.checkedraft.emit;
 
 import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.trace.StateFields;
@@ -58,10 +57,13 @@ public final class Emitter {
     private final List<PendingMessage> pending = new ArrayList<>();
 
     /** The term and vote persisted in this step; null if none. */
-    private @Nullable HardState persisted = null;
+    private @Nullable TermAndVote persisted = null;
 
     /** The commit index persisted in this step; null if none. */
     private @Nullable Long persistedCommit = null;
+
+    /** Unlike the core's HardState, this may have a vote in term 0: some Rafts store one when they ask for PreVotes. */
+    private record TermAndVote(long currentTerm, @Nullable String votedFor) {}
 
     private record PendingMessage(MessageFields message, Runnable transmit) {
         boolean isResponse() {
@@ -141,7 +143,7 @@ public final class Emitter {
 
     /** Reports that this term and vote (null if none) are on disk. */
     public void persisted(long term, @Nullable String vote) {
-        persisted = new HardState(term, vote);
+        persisted = new TermAndVote(term, vote);
     }
 
     /** Reports that this term, vote (null if none) and commit index are on disk. */
@@ -317,7 +319,7 @@ public final class Emitter {
      */
     public void crash() {
         MessageFields handled = input;
-        HardState hardState = persisted;
+        TermAndVote hardState = persisted;
         long term = hardState == null ? last.number(ReportedState.TERM) : hardState.currentTerm();
         Object vote = hardState == null ? last.get(ReportedState.VOTE) : Optional.ofNullable(hardState.votedFor());
         boolean voted =

@@ -79,6 +79,15 @@ class EmitterTest {
                 takeTrace());
     }
 
+    /** Ra stores such a vote when it asks for PreVotes. */
+    @Test
+    void tracesVoteInTermZero() {
+        emitter.begin();
+        emitter.persisted(0, "a");
+        endStep(state(0, "a", "Follower", 0));
+        assertEquals("{event:Ignore,state:{votedFor:a}}\n", takeTrace());
+    }
+
     @Test
     void tracesUnsolicitedResponseOnlyIfItIsOfCurrentTerm() {
         emitter.begin();

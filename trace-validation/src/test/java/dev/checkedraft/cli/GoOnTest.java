@@ -57,6 +57,39 @@ class GoOnTest {
         trace = Files.writeString(dir.resolve("two.ndjson"), TWO_BUGS).toString();
     }
 
+    /**
+     * The leadership ends in the event that diverges, or while it is open what that event did, or before a late message
+     * that diverges.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"""
+        {'event':'HandleRequestVote','node':'a','msg':{'from':'c','term':2},'sent':{'voteGranted':true},'state':{'currentTerm':2,'votedFor':'c','role':'Follower'}}
+        """, """
+        {'event':'Propose','node':'a','value':'x','state':{'commitIndex':2}}
+        {'event':'HandleRequestVote','node':'a','msg':{'from':'c','term':2},'sent':{'voteGranted':false},'state':{'currentTerm':2,'votedFor':null,'role':'Follower'}}
+        """, """
+        {'event':'StepDown','node':'a','state':{'role':'Follower'}}
+        {'event':'SendHeartbeat','node':'a','msg':{'term':1,'to':'b','leaderCommit':1}}
+        {'event':'Restart','node':'a'}
+        {'event':'StartElection','node':'a','state':{'currentTerm':2,'role':'Candidate'}}
+        """})
+    void acceptsLateMessageAfterDivergence(String endOfLeadership) throws IOException {
+        String events = """
+            {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['currentTerm','votedFor','role','commitIndex']}
+            {'event':'StartElection','node':'a','state':{'currentTerm':1,'votedFor':'a','role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':1},'sent':{'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
+            {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b'},'state':{'role':'Leader','log':{'length':1}}}
+            {'event':'StartElection','node':'c','state':{'currentTerm':1,'votedFor':'c','role':'Candidate'}}
+            {'event':'StartElection','node':'c','state':{'currentTerm':2}}
+            """ + endOfLeadership + """
+            {'event':'SendHeartbeat','node':'a','msg':{'term':1,'to':'b','leaderCommit':0}}
+            """;
+        Path late = Files.writeString(dir.resolve("late.ndjson"), events.replace('\'', '"'));
+        List<String> found = found(validate("--go-on", late.toString()));
+        assertEquals(1, found.size(), found::toString);
+        assertTrue(found.get(0).contains(": 1 time, at "), found::toString);
+    }
+
     @Test
     void reportsFirstDivergenceAsVerdictAndListsAll() {
         CommandRun before = validate(trace);

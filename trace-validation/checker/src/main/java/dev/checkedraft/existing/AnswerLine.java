@@ -187,7 +187,7 @@ final class AnswerLine {
             throws ProtocolException {
         if (deed.has("write") && nativeText != null) {
             deed.only(List.of("write", "is", "file"));
-            readWrite(deed, actions.wrote(nativeText), path);
+            readWrite(deed, actions.wrote(nativeText));
         } else if (deed.has("send") && nativeText != null) {
             deed.only(List.of("send", "to", "is", "tell"));
             String to = deed.oneOf("to", servers);
@@ -217,7 +217,7 @@ final class AnswerLine {
         }
     }
 
-    private void readWrite(JsonFields deed, Deeds.Written written, String path) throws ProtocolException {
+    private void readWrite(JsonFields deed, Deeds.Written written) throws ProtocolException {
         if (deed.has("file")) {
             written.file(deed.string("file"));
         }
@@ -226,11 +226,7 @@ final class AnswerLine {
         }
         JsonFields is = deed.object("is").only(List.of("currentTerm", "votedFor", "log", "snapshot"));
         if (is.has("currentTerm") || is.has("votedFor")) {
-            try {
-                written.term(is.number("currentTerm", 0), server(is, "votedFor"));
-            } catch (IllegalArgumentException e) {
-                throw new ProtocolException(path + ".is: " + e.getMessage());
-            }
+            written.term(is.number("currentTerm", 0), server(is, "votedFor"));
         }
         if (is.has("snapshot")) {
             JsonFields snapshot = is.object("snapshot").only(List.of("index", "term"));

@@ -425,7 +425,6 @@ final class StepTracer {
                 && !specChecker.isStrict()
                 && (!disk.isSynced() || !step.writes().isEmpty())
                 && !step.hasResponse()
-                && step.deeds.stream().noneMatch(Synced.class::isInstance)
                 && step.after.map().get("currentTerm") instanceof Long term) {
             String leader = String.valueOf(input.map().get("from"));
             emitter.send(MessageFields.appendEntriesResponse(term, name, leader, true, 0), () -> {});

@@ -60,7 +60,7 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
                 Variables.set(state, field.label(), node, known);
             }
         }
-        if (values.isOfLeader() && !values.event.state().containsKey("role") && !sendsInEarlierTerm(values, state)) {
+        if (values.isOfLeader() && !values.event.state().containsKey("role") && !maySendLate(values, state)) {
             Variables.set(state, "role", node, Variables.LEADER); // the event of its election may be missing
         }
         Value role = Variables.role(state, node);
@@ -76,10 +76,14 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         return new AssumedState(state, sent(spec, state, values, handled));
     }
 
-    /** Whether the event sends a message of an earlier term, which says nothing about the server's role now. */
-    private static boolean sendsInEarlierTerm(EventValues values, TLCState state) {
+    /** Whether the event may send a message of an ended leadership, which says nothing about the server's role now. */
+    private static boolean maySendLate(EventValues values, TLCState state) {
         Map<String, Object> msg = values.event.msg();
-        return msg != null && msg.get("term") instanceof Long term && term < Variables.term(state, values.node);
+        boolean hasSteppedDown = Variables.role(state, values.node).equals(Variables.FOLLOWER)
+                && Variables.valueAt(state, "votedFor", values.node).equals(values.node);
+        return msg != null
+                && (hasSteppedDown
+                        || (msg.get("term") instanceof Long term && term < Variables.term(state, values.node)));
     }
 
     private static void putMatches(TlcValues cluster, TLCState state, EventValues values, boolean leads) {

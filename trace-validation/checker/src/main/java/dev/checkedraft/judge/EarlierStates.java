@@ -31,7 +31,7 @@ public final class EarlierStates {
                 && Variables.role(before, node).equals(Variables.role(after, node))) {
             return this;
         }
-        List<TLCState> known = new ArrayList<>(List.of(before));
+        List<TLCState> known = new ArrayList<>(List.of(withLastCommit(node, before, after)));
         int sameRole = 1;
         for (TLCState state : of(node)) {
             boolean isSameRole = Variables.leads(state, node) == Variables.leads(before, node);
@@ -43,6 +43,16 @@ public final class EarlierStates {
         Map<Value, List<TLCState>> all = new HashMap<>(states);
         all.put(node, List.copyOf(known));
         return new EarlierStates(all);
+    }
+
+    /** A leader that commits and steps down in one step could have stepped down after it, and sent its commit index. */
+    private static TLCState withLastCommit(Value node, TLCState before, TLCState after) {
+        boolean commitsLast = Variables.leads(before, node)
+                && Variables.term(before, node) == Variables.term(after, node)
+                && Variables.commitIndex(after, node) > Variables.commitIndex(before, node);
+        return commitsLast
+                ? Variables.set(before.copy(), "commitIndex", node, Variables.valueAt(after, "commitIndex", node))
+                : before;
     }
 
     /** A server's earlier states, most recent first. */

@@ -68,6 +68,10 @@ public final class Replay {
     private long triedSteps;
     private List<SpecState> frontier;
     private EarlierStates earlier = EarlierStates.NONE;
+
+    /** Whether this replay began after a divergence. Its first state then assumes that the trace is right. */
+    private boolean isResumed;
+
     private LogMemory memory;
 
     /** The number of messages sent before the divergence after which other replays resume; negative if none does. */
@@ -158,7 +162,11 @@ public final class Replay {
         messages.keepUndo();
         Replay next = new Replay(header, newOptions, spec, newLikely, this);
         next.frontier = new ResumedStates(divergence, next.unloggedSends, next.evidence.visits()).states();
-        next.earlier = earlier;
+        next.isResumed = true;
+        next.earlier = earlier.afterStep(
+                spec.cluster().name(divergence.event().node()),
+                divergence.states().get(0).vars(),
+                next.frontier.get(0).vars());
         return next;
     }
 
@@ -264,7 +272,7 @@ public final class Replay {
         for (int k = 0; k < assumptions.size(); k++) {
             assumptions.get(k).record(values, before, frontier);
         }
-        if (!options.strict() && agreeOnServer(before, values)) {
+        if (!options.strict() && (isResumed || agreeOnServer(before, values))) {
             earlier = earlier.afterStep(
                     values.node, before.get(0).vars(), frontier.get(0).vars());
         }

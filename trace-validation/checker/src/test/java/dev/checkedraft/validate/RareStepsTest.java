@@ -261,6 +261,19 @@ class RareStepsTest {
                     {'event':'SendHeartbeat','node':'a','msg':{'term':1,'to':'c','leaderCommit':1}}
                     """),
             new Rare(
+                    "sends the commit index with which it stepped down",
+                    "a message of an ended leadership is sent late",
+                    REPLICATED + """
+                        {'event':'Propose','node':'a','value':'y','state':{'log':{'length':3,'lastTerm':1}}}
+                        {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','term':1},'state':{'commitIndex':2,'role':'Follower'}}
+                        """,
+                    """
+                    {'event':'SendAppendEntries','node':'a','msg':{'term':1,'to':'c','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':3},'leaderCommit':2}}
+                    """,
+                    """
+                    {'event':'SendAppendEntries','node':'a','msg':{'term':1,'to':'c','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':3},'leaderCommit':3}}
+                    """),
+            new Rare(
                     "sends a heartbeat several elections later",
                     "a message of an ended leadership is sent late",
                     LEADS + """
