@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
@@ -104,9 +105,10 @@ public final class ExistingAdapter implements Adapter {
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
         StateMachineCheck machines = new StateMachineCheck(setup.nodes());
+        AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
         for (int number = 1; number <= setup.nodes(); number++) {
-            ExistingNode node = new ExistingNode(run, number, servers, with, machines);
+            ExistingNode node = new ExistingNode(run, number, servers, with, machines, reads);
             nodes.add(node);
             run.add(node);
             node.startFirst();

@@ -17,6 +17,7 @@ import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.CrashWithin;
@@ -31,6 +32,7 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
@@ -43,6 +45,9 @@ final class ExistingNode extends DrivenNode {
     private final List<String> with;
 
     private final StateMachineCheck machines;
+    /** The number of reads so far, on all nodes. */
+    private final AtomicInteger reads;
+
     private final SimulatedDisk disk = new SimulatedDisk();
 
     /** Null while it is down. */
@@ -55,8 +60,6 @@ final class ExistingNode extends DrivenNode {
     private Map<String, Object> state = Map.of();
     /** Whether it is handling a message, so that messages it sends now are responses. */
     private boolean isResponding = false;
-    /** The number of reads so far. */
-    private int reads = 0;
 
     /** An AppendEntries with a slice of a leader's log, which the test sends in the leader's name. */
     record Slice(AppendEntries message) {}
@@ -66,11 +69,13 @@ final class ExistingNode extends DrivenNode {
             int number,
             IntFunction<RaftServer> servers,
             List<String> with,
-            StateMachineCheck machines) {
+            StateMachineCheck machines,
+            AtomicInteger reads) {
         super(run, number);
         this.servers = servers;
         this.with = with;
         this.machines = machines;
+        this.reads = reads;
     }
 
     // Start and end ---------------------------------------------------------------------------------------------------
@@ -155,6 +160,10 @@ final class ExistingNode extends DrivenNode {
             return leads() && tick(run.setup().heartbeatInterval(), crash);
         } else if (input instanceof Propose propose) {
             give(its -> its.propose(propose.value()), null, crash);
+        } else if (input instanceof Append append) {
+            for (int k = 0; k < append.count() && isUp(); k++) {
+                give(its -> its.propose(append.value()), null, null);
+            }
         } else if (input instanceof ChangeVoters change) {
             Voters next = voters().next(change.names());
             // A cluster of two cannot remove a server safely, so no configuration of one server is requested.
@@ -168,8 +177,7 @@ final class ExistingNode extends DrivenNode {
             if (!leads()) {
                 return false;
             }
-            // Unique among the reads of all nodes.
-            String read = "r" + (++reads * 10 + number);
+            String read = "r" + reads.incrementAndGet();
             give(its -> its.read(read), null, crash);
         } else {
             give(input instanceof Compact ? RaftServer::compact : RaftServer::tick, null, crash);
