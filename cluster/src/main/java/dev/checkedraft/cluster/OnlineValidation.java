@@ -1,7 +1,7 @@
 package dev.checkedraft.cluster;
 
-import dev.checkedraft.live.LiveValidation;
 import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.picture.Picture;
-import dev.checkedraft.play.PlayPage;
+import dev.checkedraft.picture.PlayPage;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -211,7 +211,7 @@ class PicturePageTest {
         browser.assertNoProblems();
     }
 
-    /** EventList.java and view.js must render the same list, at the same position. */
+    /** Page.java and view.js must render the same list, at the same position. */
     @Test
     void scriptKeepsRenderedList() throws IOException {
         List<ObjectNode> lines = new ArrayList<>(run);

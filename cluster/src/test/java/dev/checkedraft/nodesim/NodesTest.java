@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.checkedraft.fuzz.CheckedRuns;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
@@ -18,6 +17,7 @@ import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.trace.TraceWriter;
+import dev.checkedraft.verify.CheckedRuns;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -39,8 +39,7 @@ class NodesTest {
 
     @Test
     void nodesSurviveRandomRuns() throws InterruptedException {
-        CheckedRuns runs = new CheckedRuns(RunPart.NODES, SEED, RUNS);
-        runs.run(done -> {});
+        CheckedRuns runs = CheckedRuns.run(RunPart.NODES, SEED, RUNS, 0, done -> {});
         System.out.println(runs.summary());
         assertEquals(Map.of(), runs.failed());
         assertEquals(List.of(), runs.missing());

@@ -23,8 +23,6 @@ public final class LineReader {
     private int end;
     private int next;
     private int filled;
-    /** How far the last {@link #fill} moved the unread bytes towards the start of the buffer. */
-    private int shift;
 
     private long number;
     private boolean endOfStream;
@@ -53,16 +51,16 @@ public final class LineReader {
     }
 
     private boolean nextLine() throws IOException {
-        int searched = next;
+        int searched = 0; // counted from next, which fill() may move
         while (true) {
-            int lineEnd = findLineEnd(buffer, searched, filled);
+            int lineEnd = findLineEnd(buffer, next + searched, filled);
             if (lineEnd < filled) {
                 setLine(lineEnd, lineEnd + 1);
                 return true;
             }
-            searched = filled;
+            searched = filled - next;
             // The longest line may be followed by a CR, hence one byte more.
-            if (filled - next > maxLength + 1) {
+            if (searched > maxLength + 1) {
                 throw lineTooLong();
             }
             if (endOfStream || !fill()) {
@@ -73,7 +71,6 @@ public final class LineReader {
                 setLine(filled, filled);
                 return true;
             }
-            searched -= shift;
         }
     }
 
@@ -91,9 +88,7 @@ public final class LineReader {
      * start of the buffer.
      */
     private boolean fill() throws IOException {
-        shift = 0;
         if (filled == buffer.length) {
-            shift = next;
             int length = filled - next;
             byte[] target = length > buffer.length / 2 ? new byte[2 * buffer.length] : buffer;
             System.arraycopy(buffer, next, target, 0, length);

@@ -7,7 +7,6 @@ import java.io.PushbackInputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
-import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -126,11 +125,7 @@ public final class TextInput {
 
         TranscodingStream(InputStream text, Charset charset) {
             this.charset = charset;
-            in = new InputStreamReader(
-                    text,
-                    charset.newDecoder()
-                            .onMalformedInput(CodingErrorAction.REPORT)
-                            .onUnmappableCharacter(CodingErrorAction.REPORT));
+            in = new InputStreamReader(text, charset.newDecoder()); // which throws on invalid bytes
         }
 
         @Override

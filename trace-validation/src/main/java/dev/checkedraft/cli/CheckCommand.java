@@ -126,7 +126,7 @@ final class CheckCommand implements Callable<Integer> {
                     .withRecover(recover)
                     .withTla2tools(tla2tools);
         } catch (IllegalArgumentException e) {
-            throw new WrongUsage(String.valueOf(e.getMessage()));
+            throw new WrongUsage(e);
         }
         Model chosen = files.models()
                 .find(model)
@@ -205,10 +205,9 @@ final class CheckCommand implements Callable<Integer> {
         Counterexample run = result.counterexample();
         if (run != null) {
             System.out.print(run.format());
-            Path file = trace;
-            if (file != null) {
-                AtomicFile.write(file, CounterexampleTrace.of(run, chosen.name()));
-                System.out.println("written to " + file);
+            if (trace != null) {
+                AtomicFile.write(trace, CounterexampleTrace.of(run, chosen.name()));
+                System.out.println("written to " + trace);
             }
             Path page = html;
             if (page != null) {

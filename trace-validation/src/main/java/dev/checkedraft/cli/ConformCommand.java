@@ -20,7 +20,6 @@ import dev.checkedraft.schedule.Decision.ForPorts;
 import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.ScheduleFormatException;
-import dev.checkedraft.summary.ConformOutput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -170,57 +169,38 @@ final class ConformCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         ConformOptions options = options();
-        Path file = replay;
-        Schedule schedule = file == null ? null : load(file);
-        ConformOutput output = new ConformOutput(command, options, format.equals("json"), junitXml, html, transcript);
-        output.prepare(save);
-        Conformance conformance = new Conformance(new Processes(command, file != null), options);
+        Schedule schedule = replay == null ? null : load(replay, options);
+        boolean isReplay = schedule != null;
+        ConformOutput output =
+                new ConformOutput(command, options, format.equals("json"), isReplay, save, junitXml, html, transcript);
+        output.prepare();
+        Conformance conformance = new Conformance(new Processes(command, isReplay, new AtomicBoolean()), options);
         ProgressPrinter progress = new ProgressPrinter();
         conformance.listen(progress::print);
-        Thread atExit = new Thread(() -> {
-            int exit;
-            try {
-                exit = output.write(conformance.stop(), save, file != null);
-                exit = System.out.checkError() ? ExitCode.FAULT : exit;
-            } catch (Throwable e) { // the JVM must end in any case
-                exit = Main.failed(e);
-            }
-            System.err.flush();
-            Runtime.getRuntime().halt(exit);
+        ExitHook atExit = new ExitHook(() -> {
+            int exit = output.write(conformance.stop());
+            return System.out.checkError() ? ExitCode.FAULT : exit;
         });
-        Runtime.getRuntime().addShutdownHook(atExit);
         ConformReport report;
         try {
             report = schedule != null
                     ? conformance.replay(schedule)
                     : cover ? conformance.cover(paths(), progress::show) : conformance.check(progress::show);
         } finally {
-            removeShutdownHook(atExit);
+            atExit.remove();
         }
         progress.clear();
-        return output.write(report, save, file != null);
-    }
-
-    /** Removes the shutdown hook, or waits for it if it is already running: after Ctrl-C, it prints the verdict. */
-    private static void removeShutdownHook(Thread atExit) throws InterruptedException {
-        try {
-            Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException e) {
-            atExit.join();
-        }
+        return output.write(report);
     }
 
     /**
      * Starts the port's processes.
      *
      * @param printsStderr whether to print what they write to stderr
+     * @param warned whether a silent process has been reported
      */
     private record Processes(List<String> command, boolean printsStderr, AtomicBoolean warned)
             implements Pipe.Launcher {
-        Processes(List<String> command, boolean printsStderr) {
-            this(command, printsStderr, new AtomicBoolean());
-        }
-
         @Override
         public Pipe launch() throws IOException {
             return PortProcess.start(command);
@@ -318,12 +298,12 @@ final class ConformCommand implements Callable<Integer> {
                             runs != null ? runs : minutes != null ? Integer.MAX_VALUE : defaults.runs(),
                             steps == null ? defaults.steps() : steps)
                     .withLimit(minutes == null ? null : Duration.ofMillis((long) (minutes * 60_000)))
-                    .withLevel(Level.valueOf(validLevel().toUpperCase(Locale.ROOT)))
+                    .withLevel(level())
                     .withExtras(extras())
                     .withStrict(strict)
                     .withPatience(millis(deadline), millis(shorten));
         } catch (IllegalArgumentException e) {
-            throw new WrongUsage(String.valueOf(e.getMessage()));
+            throw new WrongUsage(e);
         }
     }
 
@@ -347,35 +327,34 @@ final class ConformCommand implements Callable<Integer> {
         return Duration.ofMillis((long) Math.ceil(seconds * 1000));
     }
 
-    private String validLevel() {
+    private Level level() {
         if (!List.of("election", "replication", "all").contains(level)) {
             throw new WrongUsage("--level must be election, replication or all, not " + level);
         }
-        return level;
+        return Level.valueOf(level.toUpperCase(Locale.ROOT));
     }
 
-    private Schedule load(Path file) throws IOException {
+    private static Schedule load(Path file, ConformOptions options) throws IOException {
+        Schedule schedule;
         try {
-            Schedule schedule = Schedule.load(file);
-            for (Decision decision : schedule.decisions()) {
-                if (decision instanceof CrashDuring crash && crash.input() instanceof Send) {
-                    throw new WrongUsage(
-                            file + ": \"" + decision.text() + "\": \"send\" cannot be combined with a crash");
-                }
-            }
-            for (Decision decision : schedule.decisions()) {
-                Decision input = decision instanceof CrashDuring crash ? crash.input() : decision;
-                Extra extra = input instanceof ForPorts forPorts ? ClusterRun.neededFor(forPorts) : null;
-                boolean isEnabled = extra != null
-                        && (options().extras().contains(extra)
-                                || schedule.setup().options().contains(extra.label()));
-                if (extra != null && !isEnabled) {
-                    throw new WrongUsage(file + ": \"" + decision.text() + "\" needs --with " + extra.label());
-                }
-            }
-            return schedule;
+            schedule = Schedule.load(file);
         } catch (ScheduleFormatException e) {
-            throw new WrongUsage(String.valueOf(e.getMessage()));
+            throw new WrongUsage(e);
         }
+        for (Decision decision : schedule.decisions()) {
+            if (decision instanceof CrashDuring crash && crash.input() instanceof Send) {
+                throw new WrongUsage(file + ": \"" + decision.text() + "\": \"send\" cannot be combined with a crash");
+            }
+        }
+        for (Decision decision : schedule.decisions()) {
+            Decision input = decision instanceof CrashDuring crash ? crash.input() : decision;
+            Extra extra = input instanceof ForPorts forPorts ? ClusterRun.neededFor(forPorts) : null;
+            if (extra != null
+                    && !options.extras().contains(extra)
+                    && !schedule.setup().options().contains(extra.label())) {
+                throw new WrongUsage(file + ": \"" + decision.text() + "\" needs --with " + extra.label());
+            }
+        }
+        return schedule;
     }
 }

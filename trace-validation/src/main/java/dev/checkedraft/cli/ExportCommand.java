@@ -1,6 +1,7 @@
 package dev.checkedraft.cli;
 
 import dev.checkedraft.picture.SequenceDiagram;
+import dev.checkedraft.picture.SequenceDiagram.Syntax;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.tlaexport.Behavior;
@@ -8,7 +9,6 @@ import dev.checkedraft.tlaexport.Itf;
 import dev.checkedraft.tlaexport.TlcOnlyValidation;
 import dev.checkedraft.tlaexport.TraceModule;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.checkerframework.checker.nullness.qual.MonotonicNonNull;
@@ -71,10 +71,8 @@ final class ExportCommand implements Callable<Integer> {
             AtomicFile.check(output);
         }
         switch (form) {
-            case MERMAID, PLANTUML -> {
-                String text = SequenceDiagram.of(trace, from, to, SequenceDiagram.Syntax.valueOf(form.name()));
-                AtomicFile.write(output, out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
-            }
+            case MERMAID -> AtomicFile.writeString(output, SequenceDiagram.of(trace, from, to, Syntax.MERMAID));
+            case PLANTUML -> AtomicFile.writeString(output, SequenceDiagram.of(trace, from, to, Syntax.PLANTUML));
             case ITF -> {
                 return itf(trace, output);
             }
@@ -94,7 +92,7 @@ final class ExportCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     file + " has only " + module.events().size() + " events: --from " + from + " is too large");
         }
-        Behavior run = Behavior.of(module);
+        Behavior run = new Behavior(module);
         if (!(run.verdict() instanceof TlcOnlyValidation.Explained)) {
             return TlcOnlyReport.print(file.toString(), run.verdict());
         }

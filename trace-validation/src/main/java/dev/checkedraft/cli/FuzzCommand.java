@@ -1,16 +1,17 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.fuzz.CheckedRun;
-import dev.checkedraft.fuzz.CheckedRun.Failure;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.report.Workers;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.ScheduleFormatException;
 import dev.checkedraft.search.RandomSchedules.Plan;
 import dev.checkedraft.search.RunPart;
-import dev.checkedraft.summary.FailingRun;
 import dev.checkedraft.trace.TraceSink;
+import dev.checkedraft.verify.CheckedRun;
+import dev.checkedraft.verify.CheckedRun.Failure;
+import dev.checkedraft.verify.FailingRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -21,10 +22,6 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,8 +39,6 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 final class FuzzCommand implements Callable<Integer> {
-    private static final String SUFFIX = ".schedule";
-
     @Option(names = "--minutes", paramLabel = "M", description = "how long to run; default: ${DEFAULT-VALUE}")
     private double minutes = 1;
 
@@ -95,13 +90,14 @@ final class FuzzCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--minutes must be more than 0, and --steps must be 1 or more");
         }
         AtomicFile.check(html);
+        part = members ? RunPart.MEMBERS : part;
         long start = System.nanoTime();
         fuzz(new ConcurrentLinkedQueue<>(corpusFiles()), start);
         line.clear();
         System.out.printf(
                 Locale.ROOT,
                 "%s, seed %d: %,d runs in %.1f s, %,d events replayed against the spec%n",
-                (members ? RunPart.MEMBERS : part).label(),
+                part.label(),
                 seed,
                 runs.get(),
                 (System.nanoTime() - start) / 1e9,
@@ -124,21 +120,10 @@ final class FuzzCommand implements Callable<Integer> {
     }
 
     private void fuzz(Queue<Path> saved, long start) throws InterruptedException {
-        int threads = Runtime.getRuntime().availableProcessors();
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
-            List<Future<?>> workers = Stream.<Future<?>>generate(() -> pool.submit(() -> work(saved, start)))
-                    .limit(threads)
-                    .toList();
-            for (Future<?> worker : workers) {
-                worker.get();
-            }
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof UncheckedIOException unreadable
-                    ? unreadable
-                    : new IllegalStateException(String.valueOf(e.getCause()), e);
-        } finally {
-            pool.shutdownNow();
+            Workers.run(Runtime.getRuntime().availableProcessors(), () -> work(saved, start));
+        } catch (IllegalStateException e) {
+            throw e.getCause() instanceof UncheckedIOException unreadable ? unreadable : e;
         }
     }
 
@@ -161,9 +146,11 @@ final class FuzzCommand implements Callable<Integer> {
 
     private Plan plan(SplittableRandom random) {
         long drawn = random.nextLong();
-        return members || part == RunPart.MEMBERS
-                ? Plan.ofMembers(drawn, steps)
-                : part == RunPart.FAULTS ? Plan.of(drawn, steps) : part.plan(drawn);
+        return switch (part) {
+            case MEMBERS -> Plan.ofMembers(drawn, steps);
+            case FAULTS -> Plan.of(drawn, steps);
+            default -> part.plan(drawn);
+        };
     }
 
     private List<Path> corpusFiles() throws IOException {
@@ -173,7 +160,7 @@ final class FuzzCommand implements Callable<Integer> {
         }
         Files.createDirectories(folder);
         try (Stream<Path> files = Files.list(folder)) {
-            return files.filter(file -> file.toString().endsWith(SUFFIX))
+            return files.filter(file -> file.toString().endsWith(".schedule"))
                     .sorted()
                     .toList();
         }

@@ -1,11 +1,11 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.fuzz.HangReport;
-import dev.checkedraft.live.LimitReached;
 import dev.checkedraft.report.ErrorText;
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.LimitReached;
 import dev.checkedraft.report.OutputException;
 import dev.checkedraft.text.PrintableText;
+import dev.checkedraft.verify.HangReport;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

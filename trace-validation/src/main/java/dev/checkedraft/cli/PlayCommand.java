@@ -1,6 +1,6 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.play.PlayPage;
+import dev.checkedraft.picture.PlayPage;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import java.io.IOException;

@@ -52,11 +52,7 @@ final class RenderCommand implements Callable<Integer> {
         if (trace == null || output == null) {
             throw new IllegalStateException("picocli requires both");
         }
-        ValidatorOptions options = new ValidatorOptions(
-                ValidatorOptions.DEFAULT.frontier(),
-                ValidatorOptions.DEFAULT.messages(),
-                ValidatorOptions.DEFAULT.bytes(),
-                strict);
+        ValidatorOptions options = strict ? ValidatorOptions.DEFAULT.raftOnly() : ValidatorOptions.DEFAULT.anyRaft();
         AtomicFile.check(output);
         ProgressLine progress = new ProgressLine();
         Verdict verdict;

@@ -1,18 +1,17 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.live.CompleteTraces;
-import dev.checkedraft.live.LimitReached;
-import dev.checkedraft.live.LiveValidation;
 import dev.checkedraft.picture.Picture;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
-import dev.checkedraft.report.CommonCauses;
+import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.CoverageFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.FindingList;
 import dev.checkedraft.report.JUnitXml;
+import dev.checkedraft.report.LimitReached;
+import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.tlaexport.TraceModule;
@@ -169,6 +168,7 @@ final class ValidateCommand implements Callable<Integer> {
         for (String file : files == null ? List.<String>of() : files) {
             traces.addAll(expand(file));
         }
+        boolean isLive = follow || traces.contains("-");
         if (traces.indexOf("-") != traces.lastIndexOf("-")) {
             throw new IllegalArgumentException("standard input can be read only once");
         }
@@ -176,17 +176,17 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--merge takes one file per server, at most " + MAX_SERVERS + ", not " + traces.size());
         }
-        if (html != null && (merge || follow || byTheBook || traces.size() != 1 || traces.contains("-"))) {
+        if (html != null && (merge || isLive || byTheBook || traces.size() != 1)) {
             throw new IllegalArgumentException("--html draws one trace file, and cannot be combined with several"
                     + " traces, -, --merge, --follow or --by-the-book");
         }
         goOn |= summary || !known.isEmpty();
-        if (goOn && (follow || byTheBook || traces.contains("-"))) {
+        if (goOn && (isLive || byTheBook)) {
             throw new IllegalArgumentException(
                     "--go-on and --known take complete files, and cannot be combined with -, --follow or"
                             + " --by-the-book");
         }
-        if (!without.isEmpty() && (follow || byTheBook || html != null || traces.contains("-"))) {
+        if (!without.isEmpty() && (isLive || byTheBook || html != null)) {
             throw new IllegalArgumentException(
                     "--without takes complete files, and cannot be combined with -, --follow, --by-the-book or --html");
         }
@@ -198,12 +198,7 @@ final class ValidateCommand implements Callable<Integer> {
         AtomicFile.check(coverage);
         AtomicFile.check(html);
         if (byTheBook) {
-            if (merge
-                    || follow
-                    || traces.contains("-")
-                    || format == Format.JSON
-                    || junitXml != null
-                    || coverage != null) {
+            if (merge || isLive || format == Format.JSON || junitXml != null || coverage != null) {
                 throw new IllegalArgumentException(
                         "--by-the-book prints one line per trace file, and cannot be combined"
                                 + " with -, --merge, --follow, --format json, --junit-xml or --coverage");
@@ -215,17 +210,16 @@ final class ValidateCommand implements Callable<Integer> {
             throw new LimitReached("this heap has room for " + most + " traces in one call, not " + traces.size()
                     + ": make several calls, or give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g");
         }
-        if (follow || traces.contains("-")) {
+        if (isLive) {
             return validateLive(traces);
         }
-        CompleteTraces complete =
-                (goOn ? new CompleteTraces(options(), known) : new CompleteTraces(options())).without(without);
+        CompleteTraces complete = new CompleteTraces(options(), goOn ? known : null, without);
         if (!merge && traces.size() > 1) {
-            return finish(complete.each(traces));
+            return finish(complete.each(traces), false);
         }
         TraceReport report = complete.run(traces);
         singleVerdict = complete.decided();
-        return finish(List.of(report));
+        return finish(List.of(report), false);
     }
 
     /** The traces that a command-line argument refers to. */
@@ -266,45 +260,24 @@ final class ValidateCommand implements Callable<Integer> {
                 printOneOfMany(report);
             }
         });
-        Thread atExit = new Thread(() -> {
+        ExitHook atExit = new ExitHook(() -> {
             validation.stop();
-            int exit;
-            try {
-                exit = Main.checkOutput(finish(reports, true));
-            } catch (Throwable e) { // the JVM must end in any case
-                exit = Main.failed(e);
-            }
-            System.err.flush();
-            Runtime.getRuntime().halt(exit);
+            return Main.checkOutput(finish(reports, true));
         });
-        Runtime.getRuntime().addShutdownHook(atExit);
         try {
             validation.run();
         } finally {
-            removeShutdownHook(atExit);
+            atExit.remove();
         }
         return finish(reports, true);
     }
 
-    /** Removes the shutdown hook, or waits for it if it is already running: after Ctrl-C, it prints the verdict. */
-    private static void removeShutdownHook(Thread atExit) throws InterruptedException {
-        try {
-            Runtime.getRuntime().removeShutdownHook(atExit);
-        } catch (IllegalStateException e) {
-            atExit.join();
-        }
-    }
-
     // ------------------------------------------------------------------------------------------------------- results
-
-    private int finish(List<TraceReport> reports) throws IOException {
-        return finish(reports, false);
-    }
 
     /** Prints the remaining results and writes the requested files; returns the exit code. */
     private int finish(List<TraceReport> reports, boolean isPrinted) throws IOException {
         if (summary) {
-            System.out.println(PrintableText.lines(summary(reports) + CommonCauses.of(reports)));
+            System.out.println(PrintableText.lines(summary(reports) + FindingList.causes(reports)));
         } else if (reports.size() == 1) {
             TraceReport only = reports.get(0);
             boolean isExplained = only.kind() == TraceReport.Kind.DIVERGED && !verbose;

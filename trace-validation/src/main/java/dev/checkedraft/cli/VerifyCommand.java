@@ -4,10 +4,6 @@ import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
 import dev.checkedraft.explore.Explorer;
 import dev.checkedraft.explore.SpecStepCheck;
-import dev.checkedraft.fuzz.CheckedRun;
-import dev.checkedraft.fuzz.CheckedRun.Failure;
-import dev.checkedraft.fuzz.CheckedRuns;
-import dev.checkedraft.fuzz.CrossProcessCheck;
 import dev.checkedraft.proof.Obligation;
 import dev.checkedraft.proof.ProofVerdict;
 import dev.checkedraft.proof.Prover;
@@ -22,9 +18,13 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
-import dev.checkedraft.summary.FailingRun;
-import dev.checkedraft.summary.Summary;
 import dev.checkedraft.tlc.Branch;
+import dev.checkedraft.verify.CheckedRun;
+import dev.checkedraft.verify.CheckedRun.Failure;
+import dev.checkedraft.verify.CheckedRuns;
+import dev.checkedraft.verify.CrossProcessCheck;
+import dev.checkedraft.verify.FailingRun;
+import dev.checkedraft.verify.Summary;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -85,8 +85,7 @@ final class VerifyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        Integer requested = runs;
-        if (requested != null && requested < 0) {
+        if (runs != null && runs < 0) {
             throw new IllegalArgumentException("--runs is 0 or more");
         }
         if (steps < 0) {
@@ -119,9 +118,10 @@ final class VerifyCommand implements Callable<Integer> {
         CheckResult result = new ModelChecker(files, CheckOptions.defaults())
                 .check(model, far -> line.show("spec: %,d states, %,d distinct", far.generated(), far.distinct()));
         line.clear();
-        System.out.println("spec     " + CheckCommand.describe(model, result));
+        String described = CheckCommand.describe(model, result);
+        System.out.println("spec     " + described);
         Optional<String> difference = model.expect().withoutDepth().differenceFrom(result);
-        summary.checked(model, result, CheckCommand.describe(model, result), difference.orElse(null));
+        summary.checked(model, result, described, difference.orElse(null));
         difference.ifPresent(what -> System.out.println("         not as expected: " + what));
         return difference.isEmpty();
     }
@@ -207,8 +207,8 @@ final class VerifyCommand implements Callable<Integer> {
                         "runs     " + next.label() + " skipped: checked-raft-cluster is not on the class path");
                 continue;
             }
-            CheckedRuns all = new CheckedRuns(next, seed, count, steps);
-            all.run(done -> line.show("runs: %s, %,d of %,d", next.label(), done, count));
+            CheckedRuns all = CheckedRuns.run(
+                    next, seed, count, steps, done -> line.show("runs: %s, %,d of %,d", next.label(), done, count));
             line.clear();
             System.out.println("runs     " + all.summary());
             all.missing().forEach(what -> System.out.println("         not reached often enough: " + what));

@@ -7,4 +7,8 @@ final class WrongUsage extends IllegalArgumentException {
     WrongUsage(String message) {
         super(message);
     }
+
+    WrongUsage(IllegalArgumentException cause) {
+        super(String.valueOf(cause.getMessage()), cause);
+    }
 }

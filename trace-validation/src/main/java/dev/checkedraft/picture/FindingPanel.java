@@ -4,14 +4,14 @@ import dev.checkedraft.explain.Difference;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.explain.FalseGuard;
 import dev.checkedraft.explain.Reason;
-import dev.checkedraft.judge.Choice;
+import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.Verdict;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Formats the verdict and its explanation, which the page shows next to the event that decided the verdict. */
 final class FindingPanel {
@@ -25,32 +25,35 @@ final class FindingPanel {
     }
 
     /** The verdict as HTML. */
-    static String of(Picture picture) throws IOException {
-        FindingPanel finding = new FindingPanel(picture);
-        finding.addKnown();
+    static String of(Picture picture) {
+        FindingPanel panel = new FindingPanel(picture);
+        panel.addKnown();
+        panel.verdict();
+        panel.choices();
+        if (!picture.leftOut.isEmpty()) {
+            panel.add("<p>%s</p>\n", picture.leftOut);
+        }
+        return panel.html.toString();
+    }
+
+    private void verdict() {
+        String event = "event " + (picture.decisive + 1);
         if (picture.verdict instanceof Verdict.Diverged diverged) {
-            finding.diverged(Explanation.of(diverged.divergence()), diverged);
+            diverged(diverged.divergence());
         } else if (picture.verdict instanceof Verdict.Unsafe unsafe) {
-            finding.title("wrong", "The cluster is not safe after " + finding.event());
-            finding.add("<p><b>%s</b> does not hold: %s</p>\n", unsafe.property(), unsafe.what());
+            title("wrong", "The cluster is not safe after " + event);
+            add("<p><b>%s</b> does not hold: %s</p>\n", unsafe.property(), unsafe.what());
         } else if (picture.verdict instanceof Verdict.Undecided undecided) {
-            finding.title("other", "Undecided from " + finding.event() + " on");
-            finding.add("<p>%s</p>\n", undecided.limit());
+            title("other", "Undecided from " + event + " on");
+            add("<p>%s</p>\n", undecided.limit());
         } else if (picture.findings.isEmpty()) {
-            finding.title("right", "Accepted: every event is a step of Raft");
+            title("right", "Accepted: every event is a step of Raft");
         } else {
-            finding.add("<p>Every event is a step of Raft.</p>\n");
+            add("<p>Every event is a step of Raft.</p>\n");
             if (picture.isStalled) {
-                finding.add(
-                        "<p>From %s on, no leader is elected, and no more entries are committed.</p>\n",
-                        finding.event());
+                add("<p>From %s on, no leader is elected, and no more entries are committed.</p>\n", event);
             }
         }
-        finding.choices();
-        if (!picture.leftOut.isEmpty()) {
-            finding.add("<p>%s</p>\n", picture.leftOut);
-        }
-        return finding.html.toString();
     }
 
     /** Appends formatted text whose arguments ({@code %s}) are escaped. */
@@ -74,22 +77,17 @@ final class FindingPanel {
         }
     }
 
-    private String event() {
-        return "event " + (picture.decisive + 1);
-    }
-
     private void choices() {
-        for (Map.Entry<String, Choice> choice :
-                picture.verdict.evidence().choices().entrySet()) {
-            long count = choice.getValue().count();
-            add("<p class=\"other\">A safe difference from figure 2 of the Raft paper: %s", choice.getKey());
-            add(" (%s)</p>\n", count == 1 ? "once" : count + " times");
-        }
+        picture.verdict.evidence().choices().forEach((what, choice) -> {
+            add("<p class=\"other\">A safe difference from figure 2 of the Raft paper: %s", what);
+            add(" (%s)</p>\n", choice.count() == 1 ? "once" : choice.count() + " times");
+        });
     }
 
-    private void diverged(Explanation explanation, Verdict.Diverged diverged) throws IOException {
-        String node = diverged.divergence().event().node();
-        String action = diverged.divergence().event().action().label();
+    private void diverged(Divergence divergence) {
+        Explanation explanation = Explanation.of(divergence);
+        String node = divergence.event().node();
+        String action = divergence.event().action().label();
         Reason reason = explanation.reasons().get(0);
         FalseGuard guard = reason.falseGuard();
         title("wrong", "Event " + (picture.decisive + 1) + " is not a step of Raft");
@@ -150,7 +148,7 @@ final class FindingPanel {
      * Appends the text of the action, annotated with the false condition, the values that differ in the trace, and the
      * values of its definitions.
      */
-    private void spec(String action, Reason reason) throws IOException {
+    private void spec(String action, Reason reason) {
         SpecText spec = SpecText.of(action, false, false);
         if (spec == null) {
             return;
@@ -198,10 +196,8 @@ final class FindingPanel {
     }
 
     private static String values(Map<String, String> values) {
-        return String.join(
-                ", ",
-                values.entrySet().stream()
-                        .map(each -> each.getKey() + " = " + each.getValue())
-                        .toList());
+        return values.entrySet().stream()
+                .map(each -> each.getKey() + " = " + each.getValue())
+                .collect(Collectors.joining(", "));
     }
 }

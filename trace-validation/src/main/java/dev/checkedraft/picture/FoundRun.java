@@ -3,7 +3,6 @@ package dev.checkedraft.picture;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
-import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
@@ -70,7 +69,7 @@ public record FoundRun(String title, List<String> findings, AtomicFile.Content t
                 boolean isOurs = reader.header().version() == TraceHeader.VERSION;
                 verdict = TraceValidator.validate(reader, isOurs ? options : options.anyRaft());
             }
-            new Page(new Picture(file, verdict, TraceReport.of(NAME, verdict, 0), title, findings, focus)).writeTo(out);
+            new Page(new Picture(file, verdict, title, this)).writeTo(out);
         } finally {
             Files.delete(file);
         }

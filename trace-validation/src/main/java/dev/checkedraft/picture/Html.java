@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 public final class Html {
     private Html() {}
 
-    /** Reads a resource for a page, relative to this package or by its absolute path. */
+    /** Reads a resource for a page, by its path below dev/checkedraft. */
     public static String resource(String name) {
-        try (InputStream in = Html.class.getResourceAsStream(name)) {
+        try (InputStream in = Html.class.getResourceAsStream("/dev/checkedraft/" + name)) {
             if (in == null) {
                 throw new IllegalStateException("not packaged: " + name);
             }

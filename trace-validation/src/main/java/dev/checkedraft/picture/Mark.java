@@ -1,5 +1,7 @@
 package dev.checkedraft.picture;
 
+import java.util.Locale;
+
 /**
  * Highlights an event.
  *
@@ -9,17 +11,15 @@ package dev.checkedraft.picture;
 record Mark(Kind kind, String words) {
     /** The kinds, named as in the style sheet. */
     enum Kind {
-        ELECTED("elected"),
-        COMMIT("commit"),
-        CUT("cut"),
-        CRASH("crash"),
-        CHOICE("choice"),
-        DECISIVE("decisive");
+        ELECTED,
+        COMMIT,
+        CUT,
+        CRASH,
+        CHOICE,
+        DECISIVE;
 
-        final String label;
-
-        Kind(String label) {
-            this.label = label;
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 }

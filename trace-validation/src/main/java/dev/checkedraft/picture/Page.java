@@ -11,10 +11,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import java.util.zip.GZIPOutputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -35,55 +33,65 @@ final class Page {
     /** The width of the event numbers, in front of the lanes. */
     private static final int GUTTER = 28;
 
-    private static final Pattern SEPARATOR = Pattern.compile("@@");
-
     private final Picture picture;
+    private final List<String> servers;
     private final int lane;
     private final int from;
     private final int to;
 
     Page(Picture picture) {
         this.picture = picture;
-        lane = Math.max(
-                84, Math.min(104, 560 / Math.max(1, picture.header.servers().size())));
+        servers = picture.header.servers();
+        lane = Math.max(84, Math.min(104, 560 / Math.max(1, servers.size())));
         from = picture.decisive < EARLY ? 0 : picture.decisive - BEFORE;
         to = Math.min(picture.rows.size(), from + MAX_LISTED);
     }
 
     void writeTo(OutputStream out) throws IOException {
-        for (String piece : SEPARATOR.split(Html.resource("picture.html"), -1)) {
-            switch (piece) {
-                case "TITLE" -> text(out, Html.escape(title()));
-                case "STYLE" -> text(out, Html.resource("palette.css") + Html.resource("picture.css"));
-                case "FINDING" -> text(out, FindingPanel.of(picture));
-                case "WIDTH" ->
-                    text(out, String.valueOf(GUTTER + picture.header.servers().size() * lane));
-                case "SERVERS" ->
-                    text(out, String.valueOf(picture.header.servers().size()));
-                case "STRETCH" -> text(out, events(from, to));
-                case "FIRST" -> text(out, from == 0 ? "" : events(0, Math.min(from, MAX_LISTED)));
-                case "DATA" -> packed(out);
-                case "MODEL" -> text(out, Html.resource("model.js"));
-                case "VIEW" -> text(out, Html.resource("view.js"));
-                default -> text(out, piece);
+        for (String piece : Html.resource("picture/picture.html").split("@@", -1)) {
+            if (piece.equals("DATA")) {
+                packed(out);
+            } else {
+                out.write(filledIn(piece).getBytes(StandardCharsets.UTF_8));
             }
         }
     }
 
-    private static void text(OutputStream out, String text) throws IOException {
-        out.write(text.getBytes(StandardCharsets.UTF_8));
+    /** The text for a placeholder. Any other piece of the template stays as it is. */
+    private String filledIn(String piece) {
+        return switch (piece) {
+            case "TITLE" -> Html.escape(picture.title);
+            case "STYLE" -> Html.resource("picture/palette.css") + Html.resource("picture/picture.css");
+            case "FINDING" -> FindingPanel.of(picture);
+            case "WIDTH" -> String.valueOf(GUTTER + servers.size() * lane);
+            case "SERVERS" -> String.valueOf(servers.size());
+            case "STRETCH" -> events(from, to);
+            case "FIRST" -> from == 0 ? "" : events(0, Math.min(from, MAX_LISTED));
+            case "MODEL" -> Html.resource("picture/model.js");
+            case "VIEW" -> Html.resource("picture/view.js");
+            default -> piece;
+        };
     }
 
-    private String title() {
-        if (!picture.title.isEmpty()) {
-            return picture.title;
-        }
-        String where = picture.decisive == Arrow.NONE ? "" : " at event " + (picture.decisive + 1);
-        return picture.trace.getFileName() + ": " + picture.report.kind().name().toLowerCase(Locale.ROOT) + where;
-    }
-
+    /** Lists events, up to {@code end}, exclusive. The script replaces the list by an equal one, with lanes and arrows. */
     private String events(int first, int end) {
-        return EventList.of(picture.header.servers(), picture.rows, first, end);
+        StringBuilder html = new StringBuilder("<ol>");
+        for (int number = first; number < end; number++) {
+            Row row = picture.rows.get(number);
+            html.append("<li id=\"e").append(number + 1).append('"');
+            if (row.has(Mark.Kind.DECISIVE) || row.has(Mark.Kind.CHOICE)) {
+                html.append(row.has(Mark.Kind.DECISIVE) ? " class=\"wrong\"" : " class=\"other\"");
+            }
+            String what = servers.get(row.lane()) + " " + row.action();
+            html.append("><b>").append(number + 1).append("</b> ").append(Html.escape(what));
+            html.append(" <i>").append(Html.escape(row.words())).append("</i>");
+            for (Mark mark : row.marks()) {
+                html.append(" <em class=\"").append(mark.kind().label()).append("\">");
+                html.append(Html.escape(mark.words())).append("</em>");
+            }
+            html.append("</li>");
+        }
+        return html.append("</ol>\n").toString();
     }
 
     /** Writes the data for the script as compressed text: a line of JSON, then the part of the trace to draw. */

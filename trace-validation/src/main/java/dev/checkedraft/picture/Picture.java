@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -26,9 +27,6 @@ public final class Picture {
 
     final Path trace;
     final Verdict verdict;
-    final TraceReport report;
-
-    /** The page's title; if empty, it is composed of the file's name and the verdict. */
     final String title;
 
     /** The findings of the command that found the run, one per line; empty for a trace file. */
@@ -53,16 +51,15 @@ public final class Picture {
      * @throws IOException if it cannot be read up to the event that decided the verdict
      */
     public Picture(Path trace, Verdict verdict, TraceReport report) throws IOException {
-        this(trace, verdict, report, "", List.of(), FoundRun.Focus.START);
+        this(trace, verdict, trace.getFileName() + ": " + report.kind().name().toLowerCase(Locale.ROOT), null);
     }
 
-    Picture(Path trace, Verdict verdict, TraceReport report, String title, List<String> findings, FoundRun.Focus focus)
-            throws IOException {
-        this.title = title;
-        this.findings = findings;
+    /** @param found the run that the trace was written from; null for a trace file */
+    Picture(Path trace, Verdict verdict, String name, @Nullable FoundRun found) throws IOException {
+        findings = found == null ? List.of() : found.findings();
+        FoundRun.Focus focus = found == null ? FoundRun.Focus.START : found.focus();
         this.trace = trace;
         this.verdict = verdict;
-        this.report = report;
         TraceLocation where = where(verdict);
         Map<Long, List<Mark>> marks = marks(verdict, where);
         int decides = Arrow.NONE;
@@ -72,8 +69,7 @@ public final class Picture {
             Rows drawn = new Rows(header);
             Arrows messages = new Arrows(header);
             try {
-                TraceEvent event = reader.next();
-                while (event != null) {
+                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                     int number = drawn.all().size();
                     if (number == MAX_EVENTS) {
                         left = "Only the first " + MAX_EVENTS + " events are drawn.";
@@ -84,7 +80,6 @@ public final class Picture {
                     }
                     messages.add(number, event);
                     drawn.add(reader.line(), event, marks.getOrDefault(reader.line(), List.of()));
-                    event = reader.next();
                 }
             } catch (TraceFormatException e) {
                 if (decides == Arrow.NONE) {
@@ -102,6 +97,7 @@ public final class Picture {
             rows.set(decides, rows.get(decides).with(new Mark(Mark.Kind.DECISIVE, words)));
         }
         decisive = decides;
+        title = found != null || decides == Arrow.NONE ? name : name + " at event " + (decides + 1);
         leftOut = left;
     }
 

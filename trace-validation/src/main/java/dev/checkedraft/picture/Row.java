@@ -21,7 +21,7 @@ record Row(long line, int lane, String action, String words, String role, long t
     @Override
     public Object asJson() {
         List<Object> row = new ArrayList<>(List.of(lane, action, words, role, term));
-        marks.forEach(mark -> row.addAll(List.of(mark.kind().label, mark.words())));
+        marks.forEach(mark -> row.addAll(List.of(mark.kind().label(), mark.words())));
         return row;
     }
 

@@ -1,5 +1,6 @@
 package dev.checkedraft.picture;
 
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
@@ -19,41 +20,21 @@ public final class SequenceDiagram {
     /** The maximum number of events. Neither tool draws larger diagrams legibly. */
     public static final int MAX_EVENTS = 500;
 
-    /** The output formats. */
-    public enum Syntax {
-        MERMAID("sequenceDiagram", "participant %s as %s", "->>", "-x", "-)", "Note", "<br/>", "#%d;", ""),
-        PLANTUML("@startuml", "participant \"%2$s\" as %1$s", "->", "->x", "->>", "note", "\\n", "<U+%04X>", "@enduml");
-
-        private final String start;
-        private final String participant;
-        private final String arrow;
-        private final String lost;
-        private final String late;
-        private final String note;
-        private final String newLine;
-        private final String character;
-        private final String end;
-
-        Syntax(
-                String start,
-                String participant,
-                String arrow,
-                String lost,
-                String late,
-                String note,
-                String newLine,
-                String character,
-                String end) {
-            this.start = start;
-            this.participant = participant;
-            this.arrow = arrow;
-            this.lost = lost;
-            this.late = late;
-            this.note = note;
-            this.newLine = newLine;
-            this.character = character;
-            this.end = end;
-        }
+    /** An output format: its keywords, arrows and format strings. */
+    public record Syntax(
+            String start,
+            String participant,
+            String arrow,
+            String lost,
+            String late,
+            String note,
+            String newLine,
+            String character,
+            String end) {
+        public static final Syntax MERMAID =
+                new Syntax("sequenceDiagram", "participant %s as %s", "->>", "-x", "-)", "Note", "<br/>", "#%d;", "");
+        public static final Syntax PLANTUML = new Syntax(
+                "@startuml", "participant \"%2$s\" as %1$s", "->", "->x", "->>", "note", "\\n", "<U+%04X>", "@enduml");
 
         /**
          * Escapes text so that it cannot end a line or start a command: all characters except letters, digits and a few
@@ -195,7 +176,7 @@ public final class SequenceDiagram {
         return message.entrySet().stream()
                 .filter(field -> !Arrows.ENVELOPE.contains(field.getKey()))
                 .map(field -> field.getValue() instanceof List<?> entries
-                        ? entries.size() + (entries.size() == 1 ? " entry" : " entries")
+                        ? entries.size() + " " + Plurals.things(entries.size(), "entries")
                         : field.getKey() + " " + field.getValue())
                 .collect(Collectors.joining(", "));
     }

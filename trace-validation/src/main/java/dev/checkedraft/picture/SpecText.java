@@ -24,9 +24,7 @@ public record SpecText(String module, int first, List<String> lines) {
     }
 
     private static @Nullable SpecText of(String module, String action, boolean withComment) {
-        List<String> text = Html.resource("/dev/checkedraft/spec/tla/" + module + ".tla")
-                .lines()
-                .toList();
+        List<String> text = Html.resource("spec/tla/" + module + ".tla").lines().toList();
         for (int at = 0; at < text.size(); at++) {
             if (text.get(at).startsWith(action + "(")) {
                 int first = at;

@@ -1,5 +1,6 @@
 /**
- * Draws a validated trace as one HTML file, with servers as lanes and messages as arrows.
+ * Creates HTML pages that show a run: a validated trace, with servers as lanes and messages as arrows, or a cluster that
+ * the user controls step by step.
  *
  * <p>Internal: see API.md.
  */

@@ -55,8 +55,7 @@ public final class CoverageFile {
             }
             all = before.plus(evidence);
         }
-        byte[] line = (all.json() + "\n").getBytes(StandardCharsets.UTF_8);
-        AtomicFile.write(file, out -> out.write(line));
+        AtomicFile.writeString(file, all.json() + "\n");
         return all;
     }
 

@@ -2,14 +2,30 @@ package dev.checkedraft.report;
 
 import dev.checkedraft.explain.Finding;
 import dev.checkedraft.text.JsonWriter;
+import dev.checkedraft.text.Plurals;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Formats the divergences of traces, grouped by name, as text and as JSON. */
+/** Formats the divergences of traces, grouped by name or by cause, as text and as JSON. */
 public final class FindingList {
+    /**
+     * A cause.
+     *
+     * @param traces the number of traces that have it
+     * @param line the line of the divergence in the shortest of them
+     */
+    private record Cause(Finding shortest, int traces, long line) {
+        Cause plus(Cause other) {
+            Cause first = other.line < line ? other : this;
+            return new Cause(first.shortest, traces + other.traces, first.line);
+        }
+    }
+
     private FindingList() {}
 
     /** Returns the divergences of all traces, with one line for each name. */
@@ -20,6 +36,30 @@ public final class FindingList {
 
     static String text(List<Finding> found) {
         return found.stream().map(finding -> "\n  found: " + finding).collect(Collectors.joining());
+    }
+
+    /** Returns a line for each cause, the most frequent first, each followed by the finding in the shortest trace. */
+    public static String causes(List<TraceReport> reports) {
+        Map<String, Cause> causes = new LinkedHashMap<>();
+        for (TraceReport report : reports) {
+            for (Finding finding : report.found()) {
+                if (finding.after() == null) {
+                    String first = finding.first();
+                    long line = Long.parseLong(first.substring(first.lastIndexOf(':') + 1));
+                    causes.merge(finding.name(), new Cause(finding, 1, line), Cause::plus);
+                }
+            }
+        }
+        return causes.values().stream()
+                .sorted(Comparator.comparingInt(Cause::traces).reversed())
+                .map(cause -> String.format(
+                        Locale.ROOT,
+                        "\n  %s%s: %s, the shortest is\n    %s",
+                        cause.shortest.name(),
+                        cause.shortest.isKnown() ? " (known)" : "",
+                        Plurals.of(cause.traces, "traces"),
+                        cause.shortest.headline()))
+                .collect(Collectors.joining());
     }
 
     /** Adds the key {@code found} to a JSON object and, if validation ended before the trace did, {@code stopped}. */

@@ -24,23 +24,18 @@ public final class JUnitXml {
      * @param text additional lines
      */
     public record Case(String name, double seconds, int exit, String line, String text) {
+        static Case of(TraceReport report) {
+            String text = report.exit() == ExitCode.OK ? "" : report.explained(false);
+            return new Case(report.name(), report.seconds(), report.exit(), report.line(), text);
+        }
+
         boolean isFailure() {
             return exit == ExitCode.FAILED;
         }
     }
 
     public static void write(Path file, List<TraceReport> reports) throws IOException {
-        write(
-                file,
-                "validate",
-                reports.stream()
-                        .map(report -> new Case(
-                                report.name(),
-                                report.seconds(),
-                                report.exit(),
-                                report.line(),
-                                report.exit() == ExitCode.OK ? "" : report.explained(false)))
-                        .toList());
+        write(file, "validate", reports.stream().map(Case::of).toList());
     }
 
     /** Writes a report for any command. */

@@ -7,6 +7,8 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
+import dev.checkedraft.tlc.Branch;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,6 +63,7 @@ public record TraceReport(
 
     public static TraceReport of(String name, Verdict verdict, double seconds) {
         Evidence evidence = verdict.evidence();
+        String events = Plurals.of(evidence.events(), "events");
         if (verdict instanceof Verdict.Diverged diverged) {
             Explanation why = Explanation.of(diverged.divergence());
             String json = why.json();
@@ -85,18 +88,12 @@ public record TraceReport(
             return plain(name, Kind.UNSAFE, evidence, unsafe.headline(), seconds, fields);
         }
         if (verdict instanceof Verdict.Undecided open) {
-            String line = String.format(
-                    Locale.ROOT,
-                    "%s: undecided after %s: %s",
-                    open.where(),
-                    Plurals.of(evidence.events(), "events"),
-                    open.limit());
+            String line = open.where() + ": undecided after " + events + ": " + open.limit();
             Map<String, Object> fields = new LinkedHashMap<>();
             fields.put("line", open.where().line());
             fields.put("limit", open.limit());
             return plain(name, Kind.UNDECIDED, evidence, line, seconds, fields);
         }
-        String events = Plurals.of(evidence.events(), "events");
         String line = String.format(Locale.ROOT, "%s: accepted, %s in %.1f s", name, events, seconds)
                 + (evidence.events() == 0 ? ": nothing was checked" : choices(evidence) + unchecked(evidence));
         return plain(name, Kind.ACCEPTED, evidence, line, seconds, Map.of());
@@ -109,7 +106,7 @@ public record TraceReport(
         }
         String limit = "each event is a step of Raft.tla, but safety was checked after only " + evidence.safe() + " of "
                 + Plurals.of(evidence.events(), "events") + ": report more fields, or omit --strict";
-        return plain(name, Kind.UNDECIDED, evidence, name + ": undecided: " + limit, seconds, Map.of("limit", limit));
+        return undecided(name, evidence, limit, seconds);
     }
 
     /**
@@ -123,9 +120,12 @@ public record TraceReport(
 
     /** Reports a trace whose validation ran out of memory. */
     public static TraceReport outOfMemory(String name, double seconds) {
-        String limit = "out of memory: give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g";
-        return plain(
-                name, Kind.UNDECIDED, Evidence.NONE, name + ": undecided: " + limit, seconds, Map.of("limit", limit));
+        return undecided(
+                name, Evidence.NONE, "out of memory: give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g", seconds);
+    }
+
+    private static TraceReport undecided(String name, Evidence evidence, String limit, double seconds) {
+        return plain(name, Kind.UNDECIDED, evidence, name + ": undecided: " + limit, seconds, Map.of("limit", limit));
     }
 
     /** @param fields the fields of the JSON object that only this kind of report has */
@@ -203,40 +203,29 @@ public record TraceReport(
                 .filter(action -> action.getValue() > 0)
                 .map(action -> action.getKey().label() + " " + action.getValue())
                 .collect(Collectors.joining(", "));
+        List<String> lines = new ArrayList<>(List.of("events: " + actions));
+        evidence.choices().forEach((what, choice) -> {
+            String times = choice.count() == 1 ? "1 time, at " : choice.count() + " times, first at ";
+            lines.add("choice: " + what + ": " + times + choice.first());
+        });
         int branches = evidence.branches().size();
-        int never = evidence.neverTaken().size();
-        StringBuilder text = new StringBuilder("\n  events: ").append(actions);
-        evidence.choices()
-                .forEach((what, choice) -> text.append("\n  choice: ")
-                        .append(what)
-                        .append(": ")
-                        .append(choice.count())
-                        .append(choice.count() == 1 ? " time, at " : " times, first at ")
-                        .append(choice.first()));
-        text.append("\n  branches of Raft.tla taken: ")
-                .append(branches - never)
-                .append(" of ")
-                .append(branches)
-                .append(never == 0 || verbose ? "" : " (--verbose lists the others)");
-        text.append("\n  safety properties of RaftProperties.tla: ")
-                .append(
-                        evidence.safe() == evidence.events()
-                                ? "hold after every event"
-                                : "checked after " + evidence.safe() + " of " + evidence.events()
-                                        + " events; they can be checked only while a single state of the spec explains"
-                                        + " the trace, and reads only if the trace reports the server's commitIndex");
+        List<Branch> never = evidence.neverTaken();
+        lines.add("branches of Raft.tla taken: " + (branches - never.size()) + " of " + branches
+                + (never.isEmpty() || verbose ? "" : " (--verbose lists the others)"));
+        String safety = evidence.safe() == evidence.events()
+                ? "hold after every event"
+                : "checked after " + evidence.safe() + " of " + evidence.events()
+                        + " events; they can be checked only while a single state of the spec explains"
+                        + " the trace, and reads only if the trace reports the server's commitIndex";
+        lines.add("safety properties of RaftProperties.tla: " + safety);
         if (verbose) {
-            evidence.neverTaken()
-                    .forEach(branch -> text.append("\n  never taken: ")
-                            .append(branch.operator())
-                            .append(' ')
-                            .append(branch.location())
-                            .append(' ')
-                            .append(branch.text()));
+            for (Branch branch : never) {
+                lines.add("never taken: " + branch.operator() + " " + branch.location() + " " + branch.text());
+            }
         }
         if (!evidence.neverChecked().isEmpty()) {
-            text.append("\n  never checked: ").append(String.join(", ", evidence.neverChecked()));
+            lines.add("never checked: " + String.join(", ", evidence.neverChecked()));
         }
-        return text.toString();
+        return "\n  " + String.join("\n  ", lines);
     }
 }

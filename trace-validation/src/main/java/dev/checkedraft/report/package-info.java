@@ -1,5 +1,6 @@
 /**
- * Reports as text, JSON and JUnit XML, atomic files, progress and exit codes.
+ * Validates trace files, complete or growing, and writes the verdicts as text, JSON and JUnit XML. Also has what all
+ * commands need for their results: atomic files, progress and exit codes.
  *
  * <p>Internal: see API.md.
  */

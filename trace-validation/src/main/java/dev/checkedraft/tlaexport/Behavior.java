@@ -76,21 +76,15 @@ public final class Behavior {
 
     private final TraceModule trace;
     private final TlcValues cluster;
-    private final List<ExplainingState> steps;
+    private final List<ExplainingState> steps = new ArrayList<>();
     private final TlcVerdict verdict;
 
-    private Behavior(TraceModule trace, TlcValues cluster, List<ExplainingState> steps, TlcVerdict verdict) {
-        this.trace = trace;
-        this.cluster = cluster;
-        this.steps = steps;
-        this.verdict = verdict;
-    }
-
     /** Searches for a behavior that explains a trace to its end. */
-    public static Behavior of(TraceModule trace) {
+    public Behavior(TraceModule trace) {
         SpecEvaluator spec = SpecEvaluator.of(trace.header().servers());
-        List<ExplainingState> steps = new ArrayList<>();
-        return new Behavior(trace, spec.cluster(), steps, search(trace, spec, steps));
+        this.trace = trace;
+        cluster = spec.cluster();
+        verdict = search(trace, spec, steps);
     }
 
     /** Adds the states of a behavior to {@code steps}, if there is one. */

@@ -1,7 +1,9 @@
 package dev.checkedraft.tlaexport;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.stream.Collectors;
 import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.RecordValue;
@@ -61,10 +63,6 @@ final class TlaText {
     }
 
     private static String list(Value[] elements) {
-        List<String> texts = new ArrayList<>();
-        for (Value element : elements) {
-            texts.add(of(element));
-        }
-        return String.join(", ", texts);
+        return Arrays.stream(elements).map(TlaText::of).collect(Collectors.joining(", "));
     }
 }

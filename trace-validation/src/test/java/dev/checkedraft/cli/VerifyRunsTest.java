@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.checkedraft.fuzz.CheckedRun;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.search.RunPart;
-import dev.checkedraft.summary.FailingRun;
 import dev.checkedraft.trace.TraceSink;
+import dev.checkedraft.verify.CheckedRun;
+import dev.checkedraft.verify.FailingRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

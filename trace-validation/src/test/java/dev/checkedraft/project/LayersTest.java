@@ -68,14 +68,11 @@ class LayersTest {
         testkit          schedule core
         Reports:
         tlaexport        tlc core trace spec.run spec.manifest spec.result text
-        report           text explain replay tlc core trace spec.result
-        live             report explain validate replay messages trace
+        report           text explain replay tlc core trace spec.result messages validate
         picture          text report explain judge validate replay core trace
-        play             picture core
-        fuzz             validate replay search sim safety schedule trace
-        summary          picture report explain fuzz explore conform drive port proof replay tlc search sim schedule trace spec.manifest spec.result
+        verify           picture report explain explore proof replay tlc search sim schedule trace spec.manifest spec.result safety validate
         Commands:
-        cli              summary tlaexport proof conform drive port fuzz play explore picture live report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result
+        cli              tlaexport proof conform drive port explore picture report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result verify
         Node:
         kv               port text core
         disk             core trace
@@ -84,7 +81,7 @@ class LayersTest {
         server           port text replica disk kv core snapshot options
         Cluster:
         nodesim          replica snapshot disk kv options sim schedule safety trace core
-        cluster          server replica disk kv cli live report replay text core
+        cluster          server replica disk kv cli report replay text core
         torture          cluster server replica disk kv cli report options core
         """;
 

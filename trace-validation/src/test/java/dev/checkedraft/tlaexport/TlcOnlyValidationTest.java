@@ -43,7 +43,7 @@ class TlcOnlyValidationTest {
         events.add(new TraceEvent(TraceAction.START_READ, "n1", null, null, "r1", Map.of()));
         Path trace = write(TestRuns.header(3), events);
         assertEquals(new Explained(81), TlcOnlyValidation.validate(trace));
-        assertEquals(new Explained(81), Behavior.of(TraceModule.read(trace, 81)).verdict());
+        assertEquals(new Explained(81), new Behavior(TraceModule.read(trace, 81)).verdict());
     }
 
     @Test
@@ -54,7 +54,7 @@ class TlcOnlyValidationTest {
             Corruptions.Corrupted corrupted = new Corruptions(seed).corrupt(TestRuns.events(seed, 2, 60));
             Path trace = write(TestRuns.header(2), corrupted.events());
             TlcOnlyValidation.TlcVerdict verdict = TlcOnlyValidation.validate(trace);
-            assertEquals(verdict, Behavior.of(TraceModule.read(trace, 60)).verdict(), corrupted.what());
+            assertEquals(verdict, new Behavior(TraceModule.read(trace, 60)).verdict(), corrupted.what());
             if (engine(trace) instanceof Verdict.Diverged found) {
                 NoStep missing = assertInstanceOf(NoStep.class, verdict, corrupted.what());
                 assertEquals(found.divergence().where().toString(), trace + ":" + missing.line());

@@ -1,10 +1,9 @@
-package dev.checkedraft.fuzz;
+package dev.checkedraft.verify;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 
-import dev.checkedraft.fuzz.CheckedRun.Failure;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.search.Minimizer;
 import dev.checkedraft.search.RandomSchedules.Plan;
@@ -12,6 +11,7 @@ import dev.checkedraft.sim.Milestone;
 import dev.checkedraft.sim.Milestones;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.trace.TraceSink;
+import dev.checkedraft.verify.CheckedRun.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

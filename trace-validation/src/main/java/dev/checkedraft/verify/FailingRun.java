@@ -1,8 +1,6 @@
-package dev.checkedraft.summary;
+package dev.checkedraft.verify;
 
 import dev.checkedraft.explain.Explanation;
-import dev.checkedraft.fuzz.CheckedRun;
-import dev.checkedraft.fuzz.CheckedRun.Failure;
 import dev.checkedraft.picture.FoundRun;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.schedule.Schedule;
@@ -11,6 +9,7 @@ import dev.checkedraft.search.Minimizer.Minimal;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.trace.TraceWriter;
+import dev.checkedraft.verify.CheckedRun.Failure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,11 +1,8 @@
-package dev.checkedraft.live;
+package dev.checkedraft.report;
 
 import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.report.ErrorText;
-import dev.checkedraft.report.ProgressLine;
-import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.Merger;
 import dev.checkedraft.validate.TraceValidator;
@@ -13,13 +10,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ConcurrentHashMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Validates complete trace files, either together as one run or each as a separate run. */
@@ -28,40 +21,29 @@ public final class CompleteTraces {
     private static final long BYTES_PER_THREAD = 64 << 20;
 
     private final ValidatorOptions options;
-
-    /** The names of divergences that do not count as failures; null to stop at the first divergence of a trace. */
     private final @Nullable Set<String> known;
-
-    private Set<String> ignored = Set.of();
-
+    private final Set<String> ignored;
     private final ProgressLine progress = new ProgressLine();
     private final long start = System.nanoTime();
 
     /** The verdict on the last run that could be read; null if there is none. */
     private @Nullable Verdict decided;
 
-    /** Validates each trace up to its first divergence. */
-    public CompleteTraces(ValidatorOptions options) {
-        this.options = options;
-        known = null;
-    }
-
     /**
-     * Validates each trace to its end, despite divergences.
+     * Prepares a validation.
      *
-     * @param known the names of divergences that do not count as failures
-     * @throws IllegalArgumentException if no divergence can have one of these names
+     * @param known null to validate each trace up to its first divergence. Otherwise each is validated to its end, and
+     *     divergences with these names do not count as failures
+     * @param ignored the servers to ignore in each trace
+     * @throws IllegalArgumentException if no divergence can have one of the known names
      */
-    public CompleteTraces(ValidatorOptions options, Set<String> known) {
-        known.forEach(WholeTrace::checkName);
+    public CompleteTraces(ValidatorOptions options, @Nullable Set<String> known, Set<String> ignored) {
+        if (known != null) {
+            known.forEach(WholeTrace::checkName);
+        }
         this.options = options;
         this.known = known;
-    }
-
-    /** Ignores these servers in each trace. */
-    public CompleteTraces without(Set<String> servers) {
-        ignored = servers;
-        return this;
+        this.ignored = ignored;
     }
 
     private TraceReader open(String file) throws IOException {
@@ -105,39 +87,27 @@ public final class CompleteTraces {
         long threadsInHeap = Math.max(1, Runtime.getRuntime().maxMemory() / BYTES_PER_THREAD);
         int threads = (int) Math.min(threadsInHeap, Runtime.getRuntime().availableProcessors());
         ValidatorOptions share = options.sharedBy(threads);
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
-        AtomicInteger done = new AtomicInteger();
+        Map<Integer, TraceReport> done = new ConcurrentHashMap<>();
         try {
-            List<Future<Optional<TraceReport>>> futures = new ArrayList<>();
-            for (String trace : traces) {
-                futures.add(pool.submit(() -> {
-                    try {
-                        return Optional.of(report(trace, () -> validate(trace, share)));
-                    } catch (OutOfMemoryError e) {
-                        return Optional.empty(); // try again later: other traces may have used the memory
-                    } finally {
-                        done.incrementAndGet();
-                    }
-                }));
-            }
-            List<Optional<TraceReport>> first = new ArrayList<>();
-            for (Future<Optional<TraceReport>> future : futures) {
-                first.add(future.get());
-                progress.show("traces: %,d of %,d", done.get(), traces.size());
-            }
-            List<TraceReport> reports = new ArrayList<>();
-            for (int k = 0; k < traces.size(); k++) {
-                String trace = traces.get(k);
-                reports.add(ifStrictRequiringSafety(first.get(k)
-                        .orElseGet(() -> reportOrOutOfMemory(trace, () -> validate(trace, share)))));
-            }
-            return reports;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
+            Workers.forEach(threads, traces.size(), k -> {
+                try {
+                    done.put(k, report(traces.get(k), () -> validate(traces.get(k), share)));
+                } catch (OutOfMemoryError e) {
+                    return; // tried again below: other traces may have used the memory
+                }
+                progress.show("traces: %,d of %,d", done.size(), traces.size());
+            });
         } finally {
             progress.clear();
-            pool.shutdownNow();
         }
+        List<TraceReport> reports = new ArrayList<>();
+        for (int k = 0; k < traces.size(); k++) {
+            String trace = traces.get(k);
+            TraceReport report = done.get(k);
+            reports.add(ifStrictRequiringSafety(
+                    report != null ? report : reportOrOutOfMemory(trace, () -> validate(trace, share))));
+        }
+        return reports;
     }
 
     /** The result of a validation that stopped at its verdict. */

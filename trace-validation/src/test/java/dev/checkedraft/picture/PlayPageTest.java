@@ -1,4 +1,4 @@
-package dev.checkedraft.play;
+package dev.checkedraft.picture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -62,7 +62,7 @@ class PlayPageTest {
                 data.toString(),
                 Integer.toString(RUNS),
                 "1");
-        assertEquals(Lesson.all().size() + RUNS, lines.size());
+        assertEquals(PlayPage.LESSONS.size() + RUNS, lines.size());
         int refused = 0;
         for (String line : lines) {
             Object run = PortJson.read(line);

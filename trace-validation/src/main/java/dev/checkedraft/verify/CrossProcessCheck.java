@@ -1,8 +1,7 @@
-package dev.checkedraft.fuzz;
+package dev.checkedraft.verify;
 
-import dev.checkedraft.search.RandomSchedules.Plan;
+import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.search.RunPart;
-import dev.checkedraft.trace.TraceWriter;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
 
@@ -57,7 +55,7 @@ public final class CrossProcessCheck {
                 new BufferedReader(new InputStreamReader(other.getInputStream(), StandardCharsets.UTF_8))) {
             for (String checksum : checksums(seed, runs)) {
                 String line = lines.readLine();
-                if (line == null && other.waitFor() != HangReport.FAILED) {
+                if (line == null && other.waitFor() != ExitCode.FAILED) {
                     throw new IOException(
                             "the second process ended with " + other.exitValue() + " before its last run");
                 }
@@ -75,12 +73,9 @@ public final class CrossProcessCheck {
     private static List<String> checksums(long seed, int runs) {
         List<String> checksums = new ArrayList<>();
         for (long k = seed; k < seed + runs; k++) {
-            Plan plan = RunPart.FAULTS.plan(k);
             CRC32 checksum = new CRC32();
-            OutputStream out = new CheckedOutputStream(OutputStream.nullOutputStream(), checksum);
-            try (TraceWriter writer = new TraceWriter(out, plan.setup().traceHeader(Map.of()))) {
-                plan.run(writer);
-            }
+            CheckedRuns.writeTrace(
+                    RunPart.FAULTS.plan(k), new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
             checksums.add(k + " " + Long.toHexString(checksum.getValue()));
         }
         return checksums;

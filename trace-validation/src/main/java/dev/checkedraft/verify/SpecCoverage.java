@@ -1,4 +1,4 @@
-package dev.checkedraft.summary;
+package dev.checkedraft.verify;
 
 import dev.checkedraft.picture.Html;
 import dev.checkedraft.replay.Evidence;

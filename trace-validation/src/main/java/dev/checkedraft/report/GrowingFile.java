@@ -1,4 +1,4 @@
-package dev.checkedraft.live;
+package dev.checkedraft.report;
 
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,4 +1,4 @@
-package dev.checkedraft.summary;
+package dev.checkedraft.verify;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,8 +10,6 @@ import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
 import dev.checkedraft.explore.Explorer;
 import dev.checkedraft.explore.SpecStepCheck;
-import dev.checkedraft.fuzz.CheckedRun;
-import dev.checkedraft.fuzz.CheckedRuns;
 import dev.checkedraft.proof.Obligation;
 import dev.checkedraft.proof.ProofVerdict;
 import dev.checkedraft.schedule.Schedule;
@@ -59,8 +57,7 @@ class SummaryTest {
         Bounds bounds = new Bounds(2, 1, 1, 0);
         Exploration found = new Explorer(bounds, new SpecStepCheck(bounds.servers())).run(Long.MAX_VALUE, (a, b) -> {});
         summary.explored(bounds, found);
-        CheckedRuns runs = new CheckedRuns(RunPart.FAULTS, 1, 1);
-        runs.run(done -> {});
+        CheckedRuns runs = CheckedRuns.run(RunPart.FAULTS, 1, 1, 0, done -> {});
         summary.ran(runs);
         assertNotNull(runs.reached());
         summary.reached(runs.reached(), runs.evidence());

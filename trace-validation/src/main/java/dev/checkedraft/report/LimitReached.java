@@ -1,4 +1,4 @@
-package dev.checkedraft.live;
+package dev.checkedraft.report;
 
 /**
  * Thrown if a limit of this program is reached before there is a verdict. The message names the limit and a remedy.

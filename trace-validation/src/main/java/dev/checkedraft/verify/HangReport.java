@@ -1,5 +1,6 @@
-package dev.checkedraft.fuzz;
+package dev.checkedraft.verify;
 
+import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.safety.HangDetector;
 import dev.checkedraft.safety.HangDetector.Call;
 import dev.checkedraft.schedule.Schedule;
@@ -11,9 +12,6 @@ import java.util.Locale;
 public final class HangReport {
     /** The maximum processor time of a call. A correct core needs milliseconds. */
     private static final int MAX_SECONDS = 10;
-
-    /** The exit code. */
-    static final int FAILED = 1;
 
     private HangReport() {}
 
@@ -37,6 +35,6 @@ public final class HangReport {
                 System.err.println("The run up to this input cannot be saved: " + e);
             }
         }
-        System.exit(FAILED);
+        System.exit(ExitCode.FAILED);
     }
 }

@@ -1,4 +1,4 @@
-package dev.checkedraft.summary;
+package dev.checkedraft.cli;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
@@ -16,7 +16,6 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,14 +32,18 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param command the command that starts a node
  * @param json whether to print one JSON object instead of text
+ * @param replayed whether the schedule was loaded from a file, so that it need not be saved
+ * @param save the file for the schedule of a failed run; null for a file named after the run
  * @param junitXml the file for a JUnit report; null for none
  * @param html the file for a drawing of the run; null for none
  * @param transcript the directory for the input and output of the run's processes; null for none
  */
-public record ConformOutput(
+record ConformOutput(
         List<String> command,
         ConformOptions options,
         boolean json,
+        boolean replayed,
+        @Nullable Path save,
         @Nullable Path junitXml,
         @Nullable Path html,
         @Nullable Path transcript) {
@@ -49,8 +52,8 @@ public record ConformOutput(
     private static final int TERMINAL_LINES = 24;
 
     /** Creates missing directories, and checks that all files can be written, before the test begins. */
-    public void prepare(@Nullable Path schedule) throws IOException {
-        for (Path file : new @Nullable Path[] {junitXml, html, schedule}) {
+    void prepare() throws IOException {
+        for (Path file : new @Nullable Path[] {junitXml, html, save}) {
             if (file != null) {
                 AtomicFile.prepare(file);
             }
@@ -69,14 +72,8 @@ public record ConformOutput(
         };
     }
 
-    /**
-     * Prints the report, and writes the files.
-     *
-     * @param save the file for the schedule of a failed run; null for a file named after the run
-     * @param replayed whether the schedule was loaded from a file, so that it need not be saved
-     * @return the exit code
-     */
-    public int write(ConformReport report, @Nullable Path save, boolean replayed) throws IOException {
+    /** Prints the report, and writes the files; returns the exit code. */
+    int write(ConformReport report) throws IOException {
         Schedule failing = report.verdict() == ConformReport.Verdict.CONFORMS ? null : report.replayable();
         if (json) {
             System.out.println(json(report, failing));
@@ -92,7 +89,7 @@ public record ConformOutput(
             Path file = save != null
                     ? save
                     : Path.of("conform-seed" + options.seed() + "-run" + report.run() + ".schedule");
-            save(report, failing, file);
+            saveSchedule(report, failing, file);
         }
         writeTranscripts(report);
         if (failing != null
@@ -110,7 +107,7 @@ public record ConformOutput(
     /**
      * Saves the schedule of a failed run and prints it. If saving fails, only warns, so that the verdict is not lost.
      */
-    private void save(ConformReport report, Schedule schedule, Path file) {
+    private void saveSchedule(ConformReport report, Schedule schedule, Path file) {
         boolean isSaved = true;
         try {
             schedule.save(file, report.text());
@@ -145,8 +142,8 @@ public record ConformOutput(
             processes.put(conversation.node(), process);
             String name = conversation.node() + (process == 1 ? "" : "-" + process);
             Path in = folder.resolve(name + ".in");
-            write(in, conversation.inputs());
-            write(folder.resolve(name + ".out"), conversation.answers());
+            Files.write(in, conversation.inputs());
+            Files.write(folder.resolve(name + ".out"), conversation.answers());
             last = conversation.node().equals(report.asked()) ? in : last;
         }
         if (json || report.verdict() == ConformReport.Verdict.NOT_STARTED) {
@@ -162,10 +159,6 @@ public record ConformOutput(
         System.out.println("  " + ShellCommand.quoted(command) + " < " + ShellCommand.quoted(last.toString()));
     }
 
-    private static void write(Path file, List<String> lines) throws IOException {
-        Files.write(file, lines, StandardCharsets.UTF_8);
-    }
-
     private void junit(ConformReport report, @Nullable Schedule failing) throws IOException {
         Path xml = junitXml;
         if (xml == null) {
@@ -178,15 +171,10 @@ public record ConformOutput(
             lines.add("The schedule for --replay:");
             lines.add(failing.text());
         }
-        JUnitXml.write(
-                xml,
-                "conform",
-                List.of(new JUnitXml.Case(
-                        String.join(" ", command),
-                        report.totals().seconds(),
-                        exit(report),
-                        report.text(),
-                        String.join("\n", lines))));
+        String name = String.join(" ", command);
+        double seconds = report.totals().seconds();
+        JUnitXml.Case test = new JUnitXml.Case(name, seconds, exit(report), report.text(), String.join("\n", lines));
+        JUnitXml.write(xml, "conform", List.of(test));
     }
 
     private void draw(ConformReport report) throws IOException {

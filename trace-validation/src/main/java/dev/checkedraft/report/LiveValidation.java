@@ -1,10 +1,8 @@
-package dev.checkedraft.live;
+package dev.checkedraft.report;
 
 import dev.checkedraft.messages.MemoryEstimates;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.report.ErrorText;
-import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;
@@ -93,13 +91,10 @@ public final class LiveValidation {
     /** Creates a validation of traces from any source. */
     public static LiveValidation of(
             List<String> names, boolean merge, Source source, ValidatorOptions options, Consumer<TraceReport> decided) {
-        LiveValidation validation =
-                new LiveValidation(names.size(), merge ? 1 : names.size(), source, options, decided);
-        if (merge) {
-            validation.runs.add(validation.new Run(names));
-        } else {
-            names.forEach(name -> validation.runs.add(validation.new Run(List.of(name))));
-        }
+        List<List<String>> runs =
+                merge ? List.of(names) : names.stream().map(List::of).toList();
+        LiveValidation validation = new LiveValidation(names.size(), runs.size(), source, options, decided);
+        runs.forEach(traces -> validation.runs.add(validation.new Run(traces)));
         return validation;
     }
 
@@ -176,19 +171,18 @@ public final class LiveValidation {
     private final class Run {
         private final List<String> names;
         private final long start = System.nanoTime();
-        private final boolean[] ended;
         private @Nullable TraceHeader header;
         private @Nullable TraceValidator validator;
         private @Nullable Merger merger;
         private boolean isOver;
         private long events;
+        private int endedTraces;
 
         /** For each trace, the memory taken by its largest event so far. */
         private final long[] largest;
 
         Run(List<String> names) {
             this.names = names;
-            ended = new boolean[names.size()];
             largest = new long[names.size()];
         }
 
@@ -243,7 +237,6 @@ public final class LiveValidation {
         }
 
         synchronized void traceEnded(int source) {
-            ended[source] = true;
             Merger all = merger;
             if (all != null && !isOver) {
                 all.end(source);
@@ -252,12 +245,9 @@ public final class LiveValidation {
                 }
                 notifyAll();
             }
-            for (boolean hasEnded : ended) {
-                if (!hasEnded) {
-                    return;
-                }
+            if (++endedTraces == names.size()) {
+                end(verdict());
             }
-            end(verdict());
         }
 
         synchronized TraceReport verdict() {

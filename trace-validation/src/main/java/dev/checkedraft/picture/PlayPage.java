@@ -1,9 +1,7 @@
-package dev.checkedraft.play;
+package dev.checkedraft.picture;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.core.Action;
-import dev.checkedraft.picture.SpecText;
+import dev.checkedraft.text.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,26 +19,42 @@ public final class PlayPage {
     /** The lines that only Node.js understands. */
     private static final Pattern NODE_JS_ONLY = Pattern.compile("(?m)^(?:#!|import ).*\\n");
 
-    private static final JsonMapper JSON = new JsonMapper();
+    /**
+     * The lessons. Each file is a schedule that {@code raft simulate --schedule} accepts, with comments of
+     * three kinds: {@code #=} is the title, {@code #>} is the text shown after the decisions that follow it, and {@code #?}
+     * suggests an experiment for the end of the lesson.
+     */
+    static final List<String> LESSONS = List.of(
+            "election.schedule",
+            "split-vote.schedule",
+            "conflict.schedule",
+            "late.schedule",
+            "figure-8.schedule",
+            "members.schedule",
+            "members-early.schedule");
 
     private PlayPage() {}
 
     /** The page's text. */
     public static String html() {
         Map<String, Object> data = new LinkedHashMap<>();
-        data.put("lessons", Lesson.all());
+        data.put("lessons", LESSONS.stream().map(PlayPage::resource).toList());
         data.put("spec", List.of(spec(false), spec(true)));
-        return Lesson.resource("play.html")
-                .replace("/*STYLE*/", Lesson.resource("play.css"))
+        return resource("play.html")
+                .replace("/*STYLE*/", resource("play.css"))
                 .replace("/*SCRIPTS*/", scripts())
                 // The data is inserted last, so that placeholders in it are not replaced.
                 .replace("\"DATA\"", json(data));
     }
 
+    private static String resource(String file) {
+        return Html.resource("play/" + file);
+    }
+
     /** Returns all scripts as one module without imports. */
     private static String scripts() {
         return SCRIPTS.stream()
-                .map(file -> NODE_JS_ONLY.matcher(Lesson.resource(file)).replaceAll(""))
+                .map(file -> NODE_JS_ONLY.matcher(resource(file)).replaceAll(""))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -59,10 +73,6 @@ public final class PlayPage {
 
     /** Formats JSON for use in a script element. */
     static String json(Object data) {
-        try {
-            return JSON.writeValueAsString(data).replace("<", "\\u003c");
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return JsonWriter.text(data).replace("<", "\\u003c");
     }
 }

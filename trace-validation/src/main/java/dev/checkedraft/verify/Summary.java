@@ -1,8 +1,7 @@
-package dev.checkedraft.summary;
+package dev.checkedraft.verify;
 
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
-import dev.checkedraft.fuzz.CheckedRuns;
 import dev.checkedraft.picture.FoundRun;
 import dev.checkedraft.picture.Html;
 import dev.checkedraft.proof.ProofTable;
@@ -17,7 +16,6 @@ import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -98,10 +96,8 @@ public final class Summary {
             List<Object> row = new ArrayList<>(List.of(claim));
             for (String column : proof.columns()) {
                 String cell = cells.getOrDefault(column, "");
-                row.add(
-                        cell.equals("OPEN") || cell.equals("LIMIT")
-                                ? Table.result(false, cell)
-                                : new Table.NumberCell(cell));
+                boolean isUnproved = cell.equals("OPEN") || cell.equals("LIMIT");
+                row.add(isUnproved ? Table.result(false, cell) : Table.number(cell));
             }
             table.row(row.toArray());
         });
@@ -150,14 +146,15 @@ public final class Summary {
                     Locale.ROOT, "%s, seed %d: %,d events in %.2f s", part, slow.seed(), slow.events(), slow.seconds());
             String again = "To run it again: " + ShellCommand.raft() + " verify --part " + part + " --seed "
                     + slow.seed() + " --runs 1";
-            link = new Table.LinkCell("slow-" + part, "seed " + slow.seed());
+            link = Table.link("slow-" + part, "seed " + slow.seed());
+            AtomicFile.Content trace = out -> CheckedRuns.writeTrace(slow.plan(), out);
             pictures.add("<h3 id=\"slow-" + part + "\">" + title + "</h3>\n"
-                    + frame(title, new FoundRun(part + ", seed " + slow.seed(), List.of(again), slow::writeTo)));
+                    + frame(title, new FoundRun(part + ", seed " + slow.seed(), List.of(again), trace)));
         }
         parts.row(
                 part,
                 runs.runs(),
-                new Table.NumberCell(Long.toString(runs.seed())),
+                Table.number(Long.toString(runs.seed())),
                 runs.evidence().events(),
                 Table.result(
                         runs.failed().isEmpty(), Integer.toString(runs.failed().size())),
@@ -216,16 +213,11 @@ public final class Summary {
      */
     public void write(Path file, String command, boolean holds) throws IOException {
         String verdict = verdict(holds);
-        StringBuilder body = new StringBuilder();
-        body.append("<header><h1>Checked Raft: ").append(verdict).append("</h1>\n<p>Results of ");
-        body.append("<code>")
-                .append(Html.escape(command))
-                .append("</code> on ")
-                .append(ZonedDateTime.now(ZoneId.systemDefault()).format(DATE));
-        body.append(", with Java ")
-                .append(Html.escape(System.getProperty("java.version", "?")))
-                .append(" and ");
-        body.append(Runtime.getRuntime().availableProcessors()).append(" processors.</p></header>\n<main>\n");
+        String date = ZonedDateTime.now(ZoneId.systemDefault()).format(DATE);
+        String java = Html.escape(System.getProperty("java.version", "?"));
+        StringBuilder body = new StringBuilder("<header><h1>Checked Raft: " + verdict + "</h1>\n<p>Results of <code>"
+                + Html.escape(command) + "</code> on " + date + ", with Java " + java + " and "
+                + Runtime.getRuntime().availableProcessors() + " processors.</p></header>\n<main>\n");
         if (models.html("").isEmpty()) {
             body.append(
                     "<p>Only runs were requested: the spec was neither model-checked nor proved, and the core was not"
@@ -246,23 +238,17 @@ public final class Summary {
         section(body, "The slowest run of each part", String.join("", pictures));
         body.append("<p>The build also measures how many planted bugs these checks find: see");
         body.append(" <code>docs/CLAIMS.md</code>.</p>\n</main>\n");
-        String page = Html.resource("/dev/checkedraft/summary/summary.html")
+        String style = Html.resource("picture/palette.css") + Html.resource("verify/summary.css");
+        String page = Html.resource("verify/summary.html")
                 .replace("@@TITLE@@", "Checked Raft: " + verdict)
-                .replace(
-                        "@@STYLE@@",
-                        Html.resource("/dev/checkedraft/picture/palette.css")
-                                + Html.resource("/dev/checkedraft/summary/summary.css"))
+                .replace("@@STYLE@@", style)
                 .replace("@@BODY@@", body);
-        AtomicFile.write(file, out -> out.write(page.getBytes(StandardCharsets.UTF_8)));
+        AtomicFile.writeString(file, page);
     }
 
     private static void section(StringBuilder body, String title, String content) {
         if (!content.isEmpty()) {
-            body.append("<section><h2>")
-                    .append(title)
-                    .append("</h2>\n")
-                    .append(content)
-                    .append("</section>\n");
+            body.append("<section><h2>" + title + "</h2>\n" + content + "</section>\n");
         }
     }
 }
