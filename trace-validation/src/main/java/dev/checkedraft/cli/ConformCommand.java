@@ -12,7 +12,6 @@ import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortProcess;
-import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.CrashDuring;
@@ -177,10 +176,7 @@ final class ConformCommand implements Callable<Integer> {
         Conformance conformance = new Conformance(new Processes(command, isReplay, new AtomicBoolean()), options);
         ProgressPrinter progress = new ProgressPrinter();
         conformance.listen(progress::print);
-        ExitHook atExit = new ExitHook(() -> {
-            int exit = output.write(conformance.stop());
-            return System.out.checkError() ? ExitCode.FAULT : exit;
-        });
+        ExitHook atExit = new ExitHook(() -> Main.checkOutput(output.write(conformance.stop())));
         ConformReport report;
         try {
             report = schedule != null

@@ -64,6 +64,7 @@ final class RenderCommand implements Callable<Integer> {
                     reader, options, events -> progress.show("%,d events validated", events));
             progress.clear();
             report = TraceReport.of(trace.toString(), verdict, (System.nanoTime() - began) / 1e9);
+            report = strict ? report.requiringSafety() : report;
             picture = new Picture(trace, verdict, report);
         } catch (IOException | IllegalArgumentException e) {
             progress.clear();

@@ -117,6 +117,26 @@ class RenderCommandTest {
     }
 
     /** Also checks that a character that reverses the direction of text is shown as its code. */
+    /** The trace leaves open whom c voted for. */
+    @Test
+    void strictIsUndecidedIfSafetyWasNotChecked() throws IOException {
+        Path open = write(
+                "open.ndjson",
+                List.of(
+                        "{\"format\":\"checked-raft-trace\",\"version\":1,\"servers\":[\"a\",\"b\",\"c\"]}",
+                        "{\"event\":\"StartElection\",\"node\":\"a\"}",
+                        "{\"event\":\"StartElection\",\"node\":\"b\"}",
+                        "{\"event\":\"HandleRequestVote\",\"node\":\"c\"}"));
+        CommandRun run = raft(
+                "render",
+                "--strict",
+                open.toString(),
+                "-o",
+                dir.resolve("open.html").toString());
+        assertEquals(3, run.exit(), run.out());
+        assertTrue(run.out().contains("safety was checked after only 2 of 3 events"), run.out());
+    }
+
     @Test
     void firstRestartIsNotMarkedAsCrash() throws IOException {
         String page = render(
