@@ -40,11 +40,8 @@ public final class InvalidInputs {
         long last = node.lastIndex();
         // A newer term, which the node must not adopt either.
         long term = node.currentTerm() + 1;
-        addMessage(
-                node,
-                inputs,
-                "a request from an unknown server",
-                new RequestVote(term, UNKNOWN_SERVER, node.id(), 0, 0));
+        RequestVote unknown = new RequestVote(term, UNKNOWN_SERVER, node.id(), 0, 0);
+        addMessage(node, inputs, "a request from an unknown server", unknown);
         if (node.isLeader()) {
             inputs.put("an election while it is leader", node::startElection);
             inputs.put("an empty value", () -> node.propose(Entry.NO_OP));

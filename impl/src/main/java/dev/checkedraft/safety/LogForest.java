@@ -17,20 +17,10 @@ final class LogForest {
     static final class SharedEntry {
         final long index;
         final Entry entry;
-        private final @Nullable SharedEntry predecessor;
-        private @Nullable SharedEntry sibling;
-        private int holders = 0;
 
-        private SharedEntry(long index, Entry entry, @Nullable SharedEntry predecessor, @Nullable SharedEntry sibling) {
+        private SharedEntry(long index, Entry entry) {
             this.index = index;
             this.entry = entry;
-            this.predecessor = predecessor;
-            this.sibling = sibling;
-        }
-
-        /** The number of logs that contain this entry, and hence all entries before it. */
-        int holders() {
-            return holders;
         }
     }
 
@@ -40,15 +30,11 @@ final class LogForest {
     /** Indexed by node. */
     private final List<List<SharedEntry>> logs = new ArrayList<>();
 
-    /** For each index after the base, the different entries that logs have there, as a linked list of siblings. */
-    private final List<@Nullable SharedEntry> byIndex = new ArrayList<>();
-
     LogForest(int nodes, long base) {
         this.base = base;
         for (int node = 0; node <= nodes; node++) {
             logs.add(new ArrayList<>());
         }
-        byIndex.add(null);
     }
 
     long lastIndex(int node) {
@@ -63,6 +49,15 @@ final class LogForest {
     /** Whether a node's log contains this entry, and hence all entries before it. */
     boolean holds(int node, SharedEntry shared) {
         return shared.index <= lastIndex(node) && get(node, shared.index) == shared;
+    }
+
+    /** The number of logs that contain this entry. */
+    int holders(SharedEntry shared) {
+        int holders = 0;
+        for (int node = 1; node < logs.size(); node++) {
+            holders += holds(node, shared) ? 1 : 0;
+        }
+        return holders;
     }
 
     /**
@@ -81,7 +76,7 @@ final class LogForest {
             same++;
         }
         while (base + log.size() >= from + same) {
-            release(log.remove(log.size() - 1));
+            log.remove(log.size() - 1);
         }
         for (Entry entry : entries.subList(same, entries.size())) {
             SharedEntry conflict = append(log, entry);
@@ -93,42 +88,19 @@ final class LogForest {
     }
 
     private @Nullable SharedEntry append(List<SharedEntry> log, Entry entry) {
-        int place = log.size() + 1;
-        SharedEntry predecessor = place == 1 ? null : log.get(place - 2);
-        while (byIndex.size() <= place) {
-            byIndex.add(null);
+        int at = log.size();
+        for (List<SharedEntry> other : logs) {
+            if (at < other.size() && other.get(at).entry.term() == entry.term()) {
+                SharedEntry shared = other.get(at);
+                boolean samePredecessors = at == 0 || other.get(at - 1) == log.get(at - 1);
+                if (!samePredecessors || !shared.entry.equals(entry)) {
+                    return shared;
+                }
+                log.add(shared);
+                return null;
+            }
         }
-        SharedEntry first = byIndex.get(place);
-        SharedEntry shared = first;
-        while (shared != null && shared.entry.term() != entry.term()) {
-            shared = shared.sibling;
-        }
-        if (shared == null) {
-            shared = new SharedEntry(base + place, entry, predecessor, first);
-            byIndex.set(place, shared);
-        } else if (shared.predecessor != predecessor || !shared.entry.equals(entry)) {
-            return shared;
-        }
-        shared.holders++;
-        log.add(shared);
+        log.add(new SharedEntry(base + at + 1, entry));
         return null;
-    }
-
-    private void release(SharedEntry shared) {
-        if (--shared.holders > 0) {
-            return;
-        }
-        int place = (int) (shared.index - base);
-        SharedEntry before = byIndex.get(place);
-        if (before == shared) {
-            byIndex.set(place, shared.sibling);
-            return;
-        }
-        while (before != null && before.sibling != shared) {
-            before = before.sibling;
-        }
-        if (before != null) {
-            before.sibling = shared.sibling;
-        }
     }
 }

@@ -11,9 +11,6 @@ import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -133,9 +130,7 @@ public final class ProgressCheck {
     }
 
     private void deliverAll() {
-        List<Packet<?>> arriving = new ArrayList<>(cluster.links().inFlight());
-        arriving.sort(Comparator.comparingLong(Packet::age));
-        for (Packet<?> packet : arriving) {
+        for (Packet<?> packet : cluster.links().oldestFirst()) {
             steps.accept(cluster.isUp(packet.to()) ? new Deliver(packet.ref()) : new Drop(packet.ref()));
         }
     }
@@ -183,10 +178,9 @@ public final class ProgressCheck {
             return null;
         }
         String its = lagging == leader
-                ? "its"
-                : NodeIds.name(lagging) + " has a log of " + cluster.lastIndex(lagging) + " and";
+                ? "its commit index is "
+                : NodeIds.name(lagging) + " has a log of " + cluster.lastIndex(lagging) + " and commit index ";
         return NodeIds.name(leader) + " leads term " + cluster.currentTerm(leader) + " with a log of "
-                + cluster.lastIndex(leader) + ", and " + its + " commit index "
-                + (lagging == leader ? "is " : "") + cluster.commitIndex(lagging);
+                + cluster.lastIndex(leader) + ", and " + its + cluster.commitIndex(lagging);
     }
 }

@@ -10,7 +10,6 @@ import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.text.EntryText;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -72,8 +71,7 @@ public final class SafetyChecker implements StepChecker {
         for (int node = 1; node <= nodes; node++) {
             durable[node] = begin.hardState();
             logs.replace(node, 1, begin.log());
-            last[node] = new Observation(
-                    node, true, begin.hardState().currentTerm(), null, false, 0, Collections.emptyList(), null, null);
+            last[node] = Observation.restarted(node, begin.hardState().currentTerm(), null);
         }
     }
 
@@ -103,7 +101,7 @@ public final class SafetyChecker implements StepChecker {
         this.last = new Observation[nodes + 1];
         for (int node = 0; node <= nodes; node++) {
             durable[node] = HardState.INITIAL;
-            last[node] = new Observation(node, true, 0, null, false, 0, Collections.emptyList(), null, null);
+            last[node] = Observation.restarted(node, 0L, null);
         }
     }
 
@@ -297,11 +295,12 @@ public final class SafetyChecker implements StepChecker {
         SharedEntry newest = committed.get(committed.size() - 1).held;
         Voters config = voters;
         if (config == null) {
-            if (2 * newest.holders() <= nodes) {
+            int holders = logs.holders(newest);
+            if (2 * holders <= nodes) {
                 violated(
                         Property.COMMITTED_ENTRIES_SURVIVE,
                         EntryText.of(newest.entry) + " is committed at index " + newest.index + ", and "
-                                + newest.holders() + " of " + nodes + " nodes hold it: " + name(now) + " " + did
+                                + holders + " of " + nodes + " nodes hold it: " + name(now) + " " + did
                                 + " it");
             }
             return;

@@ -87,13 +87,13 @@ public final class TimerChecker {
         if (message instanceof AppendEntries && message.term() == after.currentTerm()) {
             checkNamed(step, message.from(), after);
         }
+        Timer timer = timers[node];
         boolean leads = after.isLeader();
         if (leads && !led) {
-            checkSent(
-                    step, timers[node].config, () -> "became leader and sent AppendEntries", timers[node].peers, ready);
+            checkSent(step, timer.config, () -> "became leader and sent AppendEntries", timer.peers, ready);
         }
         if (leads != led || ready.action() == Action.START_ELECTION || (!leads && resetsTimer(message, after, ready))) {
-            timers[node].reset(after.currentTerm());
+            timer.reset(after.currentTerm());
         }
     }
 
@@ -106,12 +106,8 @@ public final class TimerChecker {
                 return;
             }
         }
-        throw new SafetyViolation(
-                Property.ANSWERED,
-                step,
-                request.to() + " did not answer the " + request.type() + " of " + request.from() + " in term "
-                        + request.term(),
-                null);
+        String what = request.type() + " of " + request.from() + " in term " + request.term();
+        throw new SafetyViolation(Property.ANSWERED, step, request.to() + " did not answer the " + what, null);
     }
 
     private static void checkNamed(long step, String leader, RaftNode after) {

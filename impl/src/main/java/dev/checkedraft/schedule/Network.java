@@ -9,6 +9,7 @@ import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Partition;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -27,7 +28,7 @@ public final class Network<P extends Packet<?>> {
     private final int nodes;
 
     /** Indexed by link and kind. */
-    private final SentMessages<P>[] sent;
+    private final List<SentMessages<P>> sent = new ArrayList<>();
 
     /** In an arbitrary but deterministic order. */
     private final List<P> inFlight = new ArrayList<>();
@@ -40,8 +41,10 @@ public final class Network<P extends Packet<?>> {
     /** @param remembered the number of messages to remember of each kind on each link, a power of two */
     public Network(int nodes, int remembered) {
         this.nodes = nodes;
-        this.sent = SentMessages.links((nodes + 1) * (nodes + 1) * KINDS, remembered);
         this.cut = new int[nodes + 1];
+        for (int k = 0; k < (nodes + 1) * (nodes + 1) * KINDS; k++) {
+            sent.add(new SentMessages<>(remembered));
+        }
     }
 
     /** Sends a message: it is now in flight. */
@@ -121,6 +124,13 @@ public final class Network<P extends Packet<?>> {
         return inFlight;
     }
 
+    /** A copy of the messages in flight, in the order in which they were sent. */
+    public List<P> oldestFirst() {
+        List<P> sorted = new ArrayList<>(inFlight);
+        sorted.sort(Comparator.comparingLong(Packet::age));
+        return sorted;
+    }
+
     /** Adds a copy of a message to those in flight. */
     private void addCopy(P packet) {
         if (packet.copies++ == 0) {
@@ -196,53 +206,39 @@ public final class Network<P extends Packet<?>> {
     }
 
     private SentMessages<P> sent(int from, int to, MessageKind kind) {
-        return sent[(from * (nodes + 1) + to) * KINDS + kind.code()];
+        return sent.get((from * (nodes + 1) + to) * KINDS + kind.code());
     }
 
     /** The most recent messages of one kind that were sent on one link. */
-    private static final class SentMessages<P> {
+    private static final class SentMessages<P extends Packet<?>> {
         private final int remembered;
 
-        /** A ring buffer: the k-th message sent is at {@code k - 1} modulo the length, a power of two. */
-        private @Nullable Object[] last = new @Nullable Object[4];
+        /** A ring buffer: the k-th message sent is at {@code k - 1} modulo {@code remembered}. */
+        private final List<P> last = new ArrayList<>();
 
         private int count = 0;
 
-        private SentMessages(int remembered) {
+        SentMessages(int remembered) {
             this.remembered = remembered;
-        }
-
-        @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no other way to create a generic array
-        static <P> SentMessages<P>[] links(int count, int remembered) {
-            SentMessages<P>[] links = new SentMessages[count];
-            for (int k = 0; k < count; k++) {
-                links[k] = new SentMessages<>(remembered);
-            }
-            return links;
         }
 
         /** Adds a message; returns the one it displaces, or null. */
         @Nullable
         P add(P packet) {
-            if (count == last.length && count < remembered) {
-                last = Arrays.copyOf(last, 2 * last.length);
+            if (++count > remembered) {
+                return last.set(slot(count), packet);
             }
-            int slot = count++ & last.length - 1;
-            P displaced = at(slot);
-            last[slot] = packet;
-            return displaced;
+            last.add(packet);
+            return null;
         }
 
         @Nullable
         P get(int ordinal) {
-            return ordinal < 1 || ordinal > count || ordinal <= count - last.length
-                    ? null
-                    : at(ordinal - 1 & last.length - 1);
+            return ordinal > count || ordinal <= count - last.size() ? null : last.get(slot(ordinal));
         }
 
-        @SuppressWarnings("unchecked") // only a P is ever stored
-        private @Nullable P at(int slot) {
-            return (P) last[slot];
+        private int slot(int ordinal) {
+            return (ordinal - 1) & (remembered - 1);
         }
     }
 }

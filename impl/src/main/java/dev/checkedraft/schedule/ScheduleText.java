@@ -26,64 +26,55 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.StringJoiner;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Reads and writes the text form of schedules: one decision per line, as words separated by blanks. */
 final class ScheduleText {
     private static final String NO_NODES = "the size of the cluster is missing: begin with a line such as \"nodes 3\"";
 
+    private static final Setup DEFAULTS = Setup.of(1, 0);
+
     private int nodes = 0;
-    private int minElectionTimeout;
-    private int maxElectionTimeout;
-    private int heartbeatInterval;
-    private int maxEntries;
-    private long seed;
-    private long baseTerm;
-    private int baseLog;
+    private int minElectionTimeout = DEFAULTS.minElectionTimeout();
+    private int maxElectionTimeout = DEFAULTS.maxElectionTimeout();
+    private int heartbeatInterval = DEFAULTS.heartbeatInterval();
+    private int maxEntries = DEFAULTS.maxEntries();
+    private long seed = 0;
+    private long baseTerm = 0;
+    private int baseLog = 0;
     private @Nullable List<String> names;
     private int voters = 0;
     private List<String> options = List.of();
     private final List<Decision> decisions = new ArrayList<>();
 
-    private ScheduleText() {
-        Setup defaults = Setup.of(1, 0);
-        minElectionTimeout = defaults.minElectionTimeout();
-        maxElectionTimeout = defaults.maxElectionTimeout();
-        heartbeatInterval = defaults.heartbeatInterval();
-        maxEntries = defaults.maxEntries();
-        seed = defaults.seed();
-        baseTerm = defaults.baseTerm();
-        baseLog = defaults.baseLog();
-    }
+    private ScheduleText() {}
 
     static String print(Schedule schedule) {
         Setup setup = schedule.setup();
-        StringBuilder out = new StringBuilder();
-        out.append("nodes ").append(setup.nodes());
-        out.append("\nelection-timeout ").append(setup.minElectionTimeout());
-        out.append(' ').append(setup.maxElectionTimeout());
-        out.append("\nheartbeat-interval ").append(setup.heartbeatInterval());
-        out.append("\nmax-entries ").append(setup.maxEntries());
-        out.append("\nseed ").append(setup.seed()).append('\n');
+        StringJoiner lines = new StringJoiner("\n", "", "\n");
+        lines.add("nodes " + setup.nodes());
+        lines.add("election-timeout " + setup.minElectionTimeout() + " " + setup.maxElectionTimeout());
+        lines.add("heartbeat-interval " + setup.heartbeatInterval());
+        lines.add("max-entries " + setup.maxEntries());
+        lines.add("seed " + setup.seed());
         if (setup.baseTerm() > 0) {
-            out.append("base-term ").append(setup.baseTerm()).append('\n');
+            lines.add("base-term " + setup.baseTerm());
         }
         if (setup.baseLog() > 0) {
-            out.append("base-log ").append(setup.baseLog()).append('\n');
+            lines.add("base-log " + setup.baseLog());
         }
         if (!setup.names().equals(NodeIds.names(setup.nodes()))) {
-            out.append("names ").append(String.join(" ", setup.names())).append('\n');
+            lines.add("names " + String.join(" ", setup.names()));
         }
         if (setup.voters() > 0) {
-            out.append("voters ").append(setup.voters()).append('\n');
+            lines.add("voters " + setup.voters());
         }
         if (!setup.options().isEmpty()) {
-            out.append("with ").append(String.join(" ", setup.options())).append('\n');
+            lines.add("with " + String.join(" ", setup.options()));
         }
-        for (Decision decision : schedule.decisions()) {
-            out.append(decision.text()).append('\n');
-        }
-        return out.toString();
+        schedule.decisions().forEach(decision -> lines.add(decision.text()));
+        return lines.toString();
     }
 
     static Schedule parse(String text) {
@@ -228,15 +219,14 @@ final class ScheduleText {
             return MessageRef.oldest(from, to);
         }
         words.word("a kind of message");
-        boolean counted = words.more() && !words.peek().startsWith("crash-");
-        return new MessageRef(from, to, kind, counted ? words.integer("a message number") : 0);
+        return new MessageRef(from, to, kind, words.moreBeforeCrash() ? words.integer("a message number") : 0);
     }
 
     private List<Integer> side(Words words) {
         List<Integer> side = new ArrayList<>();
         do {
             side.add(node(words));
-        } while (words.more() && !words.peek().startsWith("crash-"));
+        } while (words.moreBeforeCrash());
         return side;
     }
 
@@ -263,6 +253,10 @@ final class ScheduleText {
 
         boolean more() {
             return next < words.length;
+        }
+
+        boolean moreBeforeCrash() {
+            return more() && !peek().startsWith("crash-");
         }
 
         String peek() {

@@ -4,9 +4,9 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Restart;
-import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.Packet;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -20,10 +20,8 @@ final class BugSeekingMoves {
     private final Rng rng;
     private final int nodes;
 
-    /** The relative frequency of each move, drawn for each run; may be 0. */
-    private final int[] weights;
-
-    private final int totalWeight;
+    /** Each move as many times as its relative frequency, which is drawn for each run and may be 0. */
+    private final List<Runnable> moves = new ArrayList<>();
 
     /** Whether nodes may crash, which they do only if they can restart. */
     private final boolean crashes;
@@ -36,44 +34,27 @@ final class BugSeekingMoves {
         this.rng = run.rng;
         this.nodes = run.cluster.setup().nodes();
         this.crashes = run.profile.restart() > 0;
-        this.weights = new int[] {
-            rng.oneOf(2, 4, 8), // campaign
-            rng.oneOf(2, 4, 8), // replicate
-            rng.oneOf(1, 2, 4), // propose
-            rng.oneOf(0, 1, 3), // crash, restart
-            rng.oneOf(0, 1, 4), // messages in flight
-            rng.oneOf(0, 1, 4), // old messages
-            rng.oneOf(0, 0, 1), // all messages in flight to a node are lost
-            1, // a different set of nodes communicates
-        };
-        int total = 0;
-        for (int weight : weights) {
-            total += weight;
-        }
-        this.totalWeight = total;
+        add(this::campaign, rng.oneOf(2, 4, 8));
+        add(this::replicate, rng.oneOf(2, 4, 8));
+        add(this::propose, rng.oneOf(1, 2, 4));
+        add(this::crashAndRestart, rng.oneOf(0, 1, 3));
+        add(this::deliverInFlight, rng.oneOf(0, 1, 4));
+        add(this::deliverOld, rng.oneOf(0, 1, 4));
+        add(this::dropIncoming, rng.oneOf(0, 0, 1));
+        add(this::chooseConnected, 1);
         chooseConnected();
+    }
+
+    private void add(Runnable move, int frequency) {
+        moves.addAll(Collections.nCopies(frequency, move));
     }
 
     /** Makes a random move. */
     void move() {
         if (run.changesVoters() && rng.chance(0.15)) {
             run.changeVoters();
-            return;
-        }
-        int left = rng.below(totalWeight);
-        int move = 0;
-        while (left >= weights[move]) {
-            left -= weights[move++];
-        }
-        switch (move) {
-            case 0 -> campaign();
-            case 1 -> replicate();
-            case 2 -> propose();
-            case 3 -> crashAndRestart();
-            case 4 -> deliverInFlight();
-            case 5 -> deliverOld();
-            case 6 -> dropIncoming();
-            default -> chooseConnected();
+        } else {
+            moves.get(rng.below(moves.size())).run();
         }
     }
 
@@ -104,9 +85,9 @@ final class BugSeekingMoves {
             if (run.cluster.leads(candidate) && !more) {
                 return;
             }
-            deliverLast(candidate, voter, MessageKind.REQUEST_VOTE);
+            run.deliverLast(candidate, voter, MessageKind.REQUEST_VOTE);
             if (rng.chance(0.9)) {
-                deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
+                run.deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
             }
         }
     }
@@ -124,8 +105,7 @@ final class BugSeekingMoves {
         int rounds = 1 + rng.below(3);
         for (int follower : others(leader)) {
             for (int round = 0; round < rounds && rng.chance(0.9); round++) {
-                deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
-                deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
+                run.appendEntries(leader, follower);
             }
         }
     }
@@ -178,10 +158,6 @@ final class BugSeekingMoves {
                 run.step(new Drop(packet.ref()));
             }
         }
-    }
-
-    private void deliverLast(int from, int to, MessageKind kind) {
-        run.deliver(run.cluster.links().find(new MessageRef(from, to, kind, -1)));
     }
 
     /** The other nodes that communicate, shuffled. */

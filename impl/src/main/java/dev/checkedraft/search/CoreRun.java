@@ -11,7 +11,7 @@ import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
-import dev.checkedraft.sim.StepListener.Step;
+import dev.checkedraft.sim.StepEffects;
 import dev.checkedraft.trace.TraceSink;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -22,9 +22,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Runs a linked schedule in a {@link Simulation}. */
 final class CoreRun {
     private final Simulation simulation;
-
-    /** The last step. Earlier ones are not kept, since each has a copy of a log. */
-    private @Nullable Step last = null;
 
     /** For each step number, the id of its decision. */
     private final List<Integer> ids = new ArrayList<>(List.of(-1));
@@ -37,7 +34,6 @@ final class CoreRun {
     private CoreRun(Setup setup) {
         // No safety checks here: the caller decides what counts as a failure.
         simulation = new Simulation(setup, TraceSink.NONE, StepChecker.NONE);
-        simulation.listen(step -> last = step);
     }
 
     /** Returns the decisions that applied, with updated links, up to a failure of the core if there was one. */
@@ -62,18 +58,18 @@ final class CoreRun {
         ids.add(item.id());
         boolean failed = false;
         try {
-            simulation.step(decision);
+            if (!simulation.step(decision)) {
+                return true;
+            }
         } catch (SafetyViolation e) {
             failed = true;
         }
-        Step step = last;
-        if (step != null && step.applied()) {
-            Packet<?> packet = step.packet();
-            int sender = packet == null ? -1 : ids.get((int) packet.sentAt());
-            Decision resolved = packet == null ? decision : decision.about(packet.ref());
-            applied.add(new Item(item.id(), resolved, sender, 0, timeless(resolved, step.ready())));
-            sent.put(item.id(), step.sent());
-        }
+        StepEffects step = simulation.effects();
+        Packet<?> packet = step.packet();
+        int sender = packet == null ? -1 : ids.get((int) packet.sentAt());
+        Decision resolved = packet == null ? decision : decision.about(packet.ref());
+        applied.add(new Item(item.id(), resolved, sender, 0, timeless(resolved, step.ready())));
+        sent.put(item.id(), step.sent());
         return !failed;
     }
 

@@ -1,6 +1,5 @@
 package dev.checkedraft.search;
 
-import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Append;
@@ -14,7 +13,6 @@ import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.search.RandomSchedules.Plan;
-import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.trace.TraceSink;
 import java.util.ArrayList;
@@ -68,26 +66,6 @@ public final class Minimizer {
         this.best = failing;
         this.trial = trial;
         this.triesLeft = tries;
-    }
-
-    /**
-     * Minimizes the schedule of a failed run. The result violates the same property.
-     *
-     * @param failed the outcome of a failed run
-     */
-    public static Schedule minimize(RunOutcome failed) {
-        SafetyViolation failure = failed.failure();
-        if (failure == null) {
-            throw new IllegalArgumentException("the run did not fail");
-        }
-        return minimize(failed.schedule(), schedule -> failsLike(failure, schedule), 100_000);
-    }
-
-    private static boolean failsLike(SafetyViolation failure, Schedule schedule) {
-        SafetyViolation other = RunOutcome.of(schedule).failure();
-        return other != null
-                && other.property() == failure.property()
-                && (failure.getCause() == null) == (other.getCause() == null);
     }
 
     /**
@@ -201,16 +179,13 @@ public final class Minimizer {
         if (kept == 0) {
             setup = setup.with(1 + rng.below(setup.nodes()), rng.oneOf(1, 2, setup.maxEntries()));
         }
-        List<Decision> decisions = new ArrayList<>();
         try (Simulation simulation = new Simulation(setup, TraceSink.NONE, StepChecker.NONE)) {
             for (Item item : from.items().subList(0, kept)) {
-                decisions.add(item.decision());
                 simulation.step(item.decision());
             }
             Plan plan = new Plan(setup, FaultProfile.seekingBugs(rng), rng.next(), size - kept);
-            decisions.addAll(plan.run(simulation).schedule().decisions());
+            return plan.run(simulation).schedule();
         }
-        return new Schedule(setup, decisions);
     }
 
     /** Replaces the best schedule by a candidate if that still fails. */
@@ -259,8 +234,8 @@ public final class Minimizer {
     }
 
     private LinkedSchedule without(int from, int to) {
-        List<Item> rest = new ArrayList<>(best.items().subList(0, from));
-        rest.addAll(best.items().subList(to, best.items().size()));
+        List<Item> rest = new ArrayList<>(best.items());
+        rest.subList(from, to).clear();
         return best.with(rest);
     }
 

@@ -12,9 +12,9 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
-import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * Short sequences of decisions that lead to states in which bugs of options and snapshots tend to show: a read from a
@@ -81,22 +81,14 @@ final class OptionMoves {
         if (leader == 0 || nodes == 1) {
             return;
         }
-        int to = other(leader);
+        int to = run.anyOther(leader);
         run.input(new Transfer(leader, to));
         if (rng.chance(0.3)) {
             run.step(new Partition(List.of(rng.chance(0.5) ? leader : to)));
         }
         for (int k = rng.below(4); k > 0; k--) {
             run.input(new Tick(leader));
-            deliverLast(leader, to, MessageKind.REQUEST_VOTE);
-        }
-    }
-
-    private void deliverToAll(int from, MessageKind kind) {
-        for (int to = 1; to <= nodes; to++) {
-            if (to != from) {
-                deliverLast(from, to, kind);
-            }
+            run.deliverLast(leader, to, MessageKind.REQUEST_VOTE);
         }
     }
 
@@ -106,18 +98,14 @@ final class OptionMoves {
             return;
         }
         int next = successor(leader);
-        int ally = other(leader);
+        int ally = run.anyOther(leader);
         boolean hasAlly = nodes > 4 && ally != next && rng.chance(0.5);
         boolean answersLate = rng.chance(0.5);
         if (answersLate) {
             // The servers that confirm this read do not know the next leader yet, and their responses are delayed.
-            for (int from = 1; from <= nodes; from++) {
-                if (from != leader) {
-                    run.step(new Cut(from, leader));
-                }
-            }
+            others(leader).forEach(from -> run.step(new Cut(from, leader)));
             read(leader);
-            deliverToAll(leader, MessageKind.APPEND_ENTRIES);
+            others(leader).forEach(to -> run.deliverLast(leader, to, MessageKind.APPEND_ENTRIES));
         }
         run.step(new Partition(hasAlly ? List.of(leader, ally) : List.of(leader)));
         elect(next);
@@ -125,16 +113,13 @@ final class OptionMoves {
         replicate(next, 2);
         read(leader);
         if (hasAlly) {
-            deliverLast(leader, ally, MessageKind.APPEND_ENTRIES);
-            deliverLast(ally, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
+            run.appendEntries(leader, ally);
         }
         if (answersLate || rng.chance(0.5)) {
             run.step(new HealAll());
         }
-        for (int from = 1; answersLate && from <= nodes; from++) {
-            if (from != leader) {
-                deliverLast(from, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
-            }
+        if (answersLate) {
+            others(leader).forEach(from -> run.deliverLast(from, leader, MessageKind.APPEND_ENTRIES_RESPONSE));
         }
         for (int k = 0; k < 4; k++) {
             run.replay();
@@ -154,7 +139,7 @@ final class OptionMoves {
             returnAfterLeading(leader);
             return;
         }
-        int absent = other(leader);
+        int absent = run.anyOther(leader);
         boolean crashes = rng.chance(0.4);
         run.step(crashes ? new Crash(absent) : new Partition(List.of(absent)));
         if (!crashes && rng.chance(0.3)) {
@@ -172,7 +157,7 @@ final class OptionMoves {
         if (rng.chance(0.3)) {
             run.step(new Crash(leader));
             run.step(new Restart(leader));
-            elect(rng.chance(0.5) ? leader : other(leader));
+            elect(rng.chance(0.5) ? leader : run.anyOther(leader));
         }
         run.step(crashes ? new Restart(absent) : new HealAll());
         replicate(leader, 3);
@@ -225,7 +210,7 @@ final class OptionMoves {
         if (!run.changesVoters() || leader == 0 || nodes < 3) {
             return;
         }
-        int next = other(leader);
+        int next = run.anyOther(leader);
         boolean isCutOff = rng.chance(0.5);
         if (isCutOff) {
             run.step(new Partition(List.of(leader)));
@@ -255,15 +240,9 @@ final class OptionMoves {
     }
 
     private void elect(int node) {
-        if (run.cluster.leads(node)) {
-            return;
-        }
-        run.startElection(node);
-        for (int voter = 1; voter <= nodes; voter++) {
-            if (voter != node) {
-                deliverLast(node, voter, MessageKind.REQUEST_VOTE);
-                deliverLast(voter, node, MessageKind.REQUEST_VOTE_RESPONSE);
-            }
+        if (!run.cluster.leads(node)) {
+            run.startElection(node);
+            others(node).forEach(voter -> run.requestVote(node, voter));
         }
     }
 
@@ -276,22 +255,13 @@ final class OptionMoves {
             if (rng.chance(0.5)) {
                 run.heartbeat(leader);
             }
-            for (int follower = 1; follower <= nodes; follower++) {
-                if (follower != leader) {
-                    deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
-                    deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
-                }
-            }
+            others(leader).forEach(follower -> run.appendEntries(leader, follower));
         }
-    }
-
-    private void deliverLast(int from, int to, MessageKind kind) {
-        run.deliver(run.cluster.links().find(new MessageRef(from, to, kind, -1)));
     }
 
     /** A node that the others may elect in place of the leader: a voter, if nodes act by their clocks. */
     private int successor(int leader) {
-        int next = other(leader);
+        int next = run.anyOther(leader);
         if (!run.actsByClock()) {
             return next;
         }
@@ -303,7 +273,7 @@ final class OptionMoves {
         return next;
     }
 
-    private int other(int node) {
-        return 1 + (node + rng.below(nodes - 1)) % nodes;
+    private IntStream others(int node) {
+        return IntStream.rangeClosed(1, nodes).filter(other -> other != node);
     }
 }

@@ -25,14 +25,12 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
-import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.trace.TraceSink;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.function.IntPredicate;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -51,7 +49,7 @@ public final class RandomSchedules {
     private final int steps;
     private final Tick[] ticks;
     private final UnaryOperator<Decision> change;
-    private final List<Decision> decisions = new ArrayList<>();
+    private int decisions = 0;
     private long proposals = 0;
 
     /** Whether clients only propose two different values, as in a third of the runs. */
@@ -60,15 +58,14 @@ public final class RandomSchedules {
     /** Chooses values. It is separate, so that the other decisions do not depend on them. */
     private final Rng values;
 
-    private RandomSchedules(
-            Cluster cluster, FaultProfile profile, long seed, int steps, UnaryOperator<Decision> change) {
+    private RandomSchedules(Cluster cluster, Plan plan, UnaryOperator<Decision> change) {
         this.change = change;
         this.cluster = cluster;
         this.nodes = cluster.setup().nodes();
-        this.profile = profile;
-        this.rng = new Rng(seed);
-        this.steps = steps;
-        this.values = new Rng(~seed);
+        this.profile = plan.profile;
+        this.rng = new Rng(plan.seed);
+        this.steps = plan.steps;
+        this.values = new Rng(~plan.seed);
         this.repeatsValues = values.below(3) == 0;
         this.ticks = new Tick[nodes + 1];
         for (int node = 0; node <= nodes; node++) {
@@ -139,19 +136,17 @@ public final class RandomSchedules {
             }
         }
 
-        /** Runs the plan on an existing cluster of the same setup, from its current state. */
+        /** Continues the run of a cluster of the same setup; returns the outcome of the whole run. */
         public RunOutcome run(Simulation cluster) {
-            RandomSchedules run = new RandomSchedules(cluster, profile, seed, steps, UnaryOperator.identity());
-            SafetyViolation failure = null;
             try {
-                run.run(beginning, ending);
+                run(cluster, UnaryOperator.identity());
+                return cluster.outcome(null);
             } catch (SafetyViolation e) {
-                failure = e;
+                return cluster.outcome(e);
             } catch (IndexOutOfBoundsException | IllegalArgumentException | ArithmeticException e) {
                 // The core is in an impossible state, from which no decision can be chosen.
-                failure = SafetyViolation.of(cluster.steps(), e);
+                return cluster.outcome(SafetyViolation.of(cluster.steps(), e));
             }
-            return new RunOutcome(new Schedule(setup, run.decisions), cluster.skipped(), cluster.reached(), failure);
         }
 
         /**
@@ -160,7 +155,7 @@ public final class RandomSchedules {
          * @param change replaces each decision before it is carried out
          */
         public void run(Cluster cluster, UnaryOperator<Decision> change) {
-            new RandomSchedules(cluster, profile, seed, steps, change).run(beginning, ending);
+            new RandomSchedules(cluster, this, change).run(beginning, ending);
         }
     }
 
@@ -168,8 +163,8 @@ public final class RandomSchedules {
         BugSeekingMoves bugSeeking = new BugSeekingMoves(this);
         OptionMoves options = cluster.hasOptions() ? new OptionMoves(this) : null;
         beginning.forEach(this::step);
-        while (decisions.size() < steps) {
-            int before = decisions.size();
+        while (decisions < steps) {
+            int before = decisions;
             if (options != null && rng.chance(0.1)) {
                 options.move();
             } else if (rng.chance(profile.seekBugs())) {
@@ -177,29 +172,25 @@ public final class RandomSchedules {
             } else {
                 randomStep();
             }
-            if (decisions.size() == before) {
+            if (decisions == before) {
                 // Time passes when nothing else can happen.
                 tick();
             }
         }
-        for (Decision last : ending) {
-            decisions.add(last);
-            cluster.step(last);
-        }
+        ending.forEach(cluster::step);
     }
 
     /** Carries out a decision, unless the run has reached its length. */
     void step(Decision decision) {
-        if (decisions.size() < steps) {
-            Decision changed = change.apply(decision);
-            decisions.add(changed);
-            cluster.step(changed);
+        if (decisions < steps) {
+            decisions++;
+            cluster.step(change.apply(decision));
         }
     }
 
     /** Gives a node an input, during which it sometimes crashes. */
     void input(Input input) {
-        // A quarter of all crashes; decide() makes the others.
+        // A quarter of all crashes; randomStep() makes the others.
         step(rng.chance(profile.crash() / 4) ? crashDuring(input) : input);
     }
 
@@ -224,7 +215,7 @@ public final class RandomSchedules {
             slice();
         } else if (nodes > 1 && rng.chance(profile.replay())) {
             replay();
-        } else if (rng.chance(inFlightCount() > 50 * nodes ? 0.95 : 0.6)) {
+        } else if (rng.chance(cluster.links().inFlight().size() > 50 * nodes ? 0.95 : 0.6)) {
             arrive();
         } else {
             tick();
@@ -261,7 +252,7 @@ public final class RandomSchedules {
 
     /** Restarts a node that is down, if there is one. */
     void restartOne() {
-        int node = pick(set -> !cluster.isUp(set));
+        int node = pick(each -> !cluster.isUp(each));
         if (node > 0) {
             step(new Restart(node));
         }
@@ -271,7 +262,7 @@ public final class RandomSchedules {
         int leader = anyLeader();
         if (rng.chance(0.3)) {
             int from = 1 + rng.below(nodes);
-            int to = 1 + (from + rng.below(nodes - 1)) % nodes;
+            int to = anyOther(from);
             if (!cluster.links().isCut(from, to)) {
                 step(new Cut(from, to));
             }
@@ -288,8 +279,7 @@ public final class RandomSchedules {
         for (int voter = 1; actsByClock() && voter <= nodes; voter++) {
             // It may start with a PreVote.
             if (voter != node && rng.chance(0.8)) {
-                deliver(cluster.links().find(new MessageRef(node, voter, MessageKind.REQUEST_VOTE, -1)));
-                deliver(cluster.links().find(new MessageRef(voter, node, MessageKind.REQUEST_VOTE_RESPONSE, -1)));
+                requestVote(node, voter);
             }
         }
     }
@@ -315,9 +305,7 @@ public final class RandomSchedules {
 
     /** Delivers the messages that are in flight now, the oldest first. */
     void deliverAll() {
-        List<Packet<?>> arriving = new ArrayList<>(cluster.links().inFlight());
-        arriving.sort(Comparator.comparingLong(Packet::age));
-        arriving.forEach(this::deliver);
+        cluster.links().oldestFirst().forEach(this::deliver);
     }
 
     /** Whether servers send heartbeats and start elections only when their clocks tick. */
@@ -380,7 +368,7 @@ public final class RandomSchedules {
         if (leader == 0) {
             return;
         }
-        int to = 1 + (leader + rng.below(nodes - 1)) % nodes;
+        int to = anyOther(leader);
         int last = cluster.lastIndex(leader);
         int after = rng.chance(0.5) ? rng.below(last + 1) : last - rng.below(Math.min(last, 4) + 1);
         int most = Math.min(last - after, rng.oneOf(0, 1, 3, LONGEST_SLICE));
@@ -389,7 +377,7 @@ public final class RandomSchedules {
         long commit = rng.chance(0.6) ? commitIndex : rng.below((int) commitIndex + 1);
         input(new Send(leader, to, after, count, commit));
         if (rng.chance(0.7)) {
-            deliver(cluster.links().find(new MessageRef(leader, to, MessageKind.APPEND_ENTRIES, -1)));
+            deliverLast(leader, to, MessageKind.APPEND_ENTRIES);
         }
     }
 
@@ -399,7 +387,7 @@ public final class RandomSchedules {
             return;
         }
         int from = 1 + rng.below(nodes);
-        int to = 1 + (from + rng.below(nodes - 1)) % nodes;
+        int to = anyOther(from);
         MessageKind kind = KINDS[rng.below(KINDS.length)];
         int count = cluster.links().count(from, to, kind);
         if (count > 0 && mayArrive(from, to)) {
@@ -425,10 +413,27 @@ public final class RandomSchedules {
     }
 
     /** Delivers a message; does nothing if it is null or cannot arrive. */
-    void deliver(@Nullable Packet<?> packet) {
+    private void deliver(@Nullable Packet<?> packet) {
         if (packet != null && mayArrive(packet.from(), packet.to())) {
             input(new Deliver(packet.ref()));
         }
+    }
+
+    /** Delivers the last message of a kind that was sent on a link. */
+    void deliverLast(int from, int to, MessageKind kind) {
+        deliver(cluster.links().find(new MessageRef(from, to, kind, -1)));
+    }
+
+    /** Delivers a candidate's last request to a voter, and the response. */
+    void requestVote(int candidate, int voter) {
+        deliverLast(candidate, voter, MessageKind.REQUEST_VOTE);
+        deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
+    }
+
+    /** Delivers a leader's last AppendEntries to a follower, and the response. */
+    void appendEntries(int leader, int follower) {
+        deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
+        deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
     }
 
     private @Nullable Packet<?> next() {
@@ -450,10 +455,6 @@ public final class RandomSchedules {
         return cluster.isUp(to) && !cluster.links().isCut(from, to);
     }
 
-    private int inFlightCount() {
-        return cluster.links().inFlight().size();
-    }
-
     private boolean anyDown() {
         for (int node = 1; node <= nodes; node++) {
             if (!cluster.isUp(node)) {
@@ -468,32 +469,31 @@ public final class RandomSchedules {
         return pick(cluster::isUp);
     }
 
+    /** A random node other than this one. */
+    int anyOther(int node) {
+        return 1 + (node + rng.below(nodes - 1)) % nodes;
+    }
+
     /** A random leader; 0 if there is none. */
     int anyLeader() {
         return pick(cluster::leads);
     }
 
     /** A node that satisfies the condition, chosen uniformly at random; 0 if there is none. */
-    int pick(Condition condition) {
+    int pick(IntPredicate condition) {
         int count = 0;
         for (int node = 1; node <= nodes; node++) {
-            count += condition.holds(node) ? 1 : 0;
+            count += condition.test(node) ? 1 : 0;
         }
         if (count == 0) {
             return 0;
         }
         int skip = rng.below(count);
         for (int node = 1; node <= nodes; node++) {
-            if (condition.holds(node) && skip-- == 0) {
+            if (condition.test(node) && skip-- == 0) {
                 return node;
             }
         }
         throw new AssertionError(count);
-    }
-
-    /** A condition on a node. */
-    @FunctionalInterface
-    interface Condition {
-        boolean holds(int node);
     }
 }

@@ -88,6 +88,6 @@ final class CoreDisk implements Server.Disk {
         DurableState durable = DeepCopies.of(new DurableState(hardState, snapshot, log));
         return hasOptions
                 ? new OptionsServer(RaftNode.restart(config, durable), data)
-                : CoreServer.restart(config, durable, determinism, step);
+                : new CoreServer(config, durable, determinism, step);
     }
 }

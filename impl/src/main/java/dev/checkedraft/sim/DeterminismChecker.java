@@ -54,11 +54,8 @@ final class DeterminismChecker {
         String before = givesInvalid ? describe(copy) : "";
         Ready ready = handler.apply(node);
         if (givesInvalid && !before.equals(describe(copy))) {
-            throw new SafetyViolation(
-                    Property.DETERMINISM,
-                    step,
-                    "a step of " + node.id() + " changes its copy from " + before + " to " + describe(copy),
-                    null);
+            String what = "a step of " + node.id() + " changes its copy from " + before + " to " + describe(copy);
+            throw new SafetyViolation(Property.DETERMINISM, step, what, null);
         }
         Ready again = handler.apply(copy);
         if (!ready.equals(again) || !isSameState(node, copy)) {
@@ -98,14 +95,9 @@ final class DeterminismChecker {
     }
 
     private static String describe(RaftNode node) {
-        StringBuilder text = new StringBuilder(node.role());
-        text.append(" of ").append(node.leader()).append(", term ").append(node.currentTerm());
-        text.append(", vote ")
-                .append(node.votedFor())
-                .append(", ")
-                .append(node.log().size());
-        text.append(" entries, ").append(node.commitIndex()).append(" committed, votes ");
-        text.append(node.votesGranted()).append(node.votesRefused());
+        StringBuilder text = new StringBuilder(node.role() + " of " + node.leader() + ", term " + node.currentTerm()
+                + ", vote " + node.votedFor() + ", " + node.log().size() + " entries, " + node.commitIndex()
+                + " committed, votes " + node.votesGranted() + node.votesRefused());
         for (String peer : node.config().peers()) {
             text.append(' ').append(node.matchIndex(peer)).append('-').append(node.nextIndex(peer));
         }

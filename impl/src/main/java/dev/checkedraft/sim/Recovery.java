@@ -84,8 +84,7 @@ final class Recovery {
         int leader = progress.leader();
         String name = NodeIds.name(leader);
         // Waits for messages that were sent before the last responses arrived.
-        progress.round();
-        progress.round();
+        rounds(2);
 
         traffic.entries = 0;
         long term = cluster.currentTerm(leader);
@@ -93,8 +92,7 @@ final class Recovery {
         // The next heartbeat carries the entry at the latest, the response takes a round, and another heartbeat has the
         // commit index.
         settle(2 * setup.heartbeatInterval() + 3, "after a proposal");
-        progress.round();
-        progress.round();
+        rounds(2);
         // Each follower gets the entry at once, and again if a heartbeat is due before its response arrives.
         if (traffic.entries > 2 * others) {
             throw excessTraffic(name + " sent " + traffic.entries + " entries to " + others

@@ -5,13 +5,11 @@ import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.safety.TimerChecker;
-import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Network;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.sim.StepListener.NodeState;
-import dev.checkedraft.sim.StepListener.Step;
+import dev.checkedraft.sim.StepEffects.NodeState;
 import dev.checkedraft.trace.TraceSink;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,9 +29,6 @@ final class RunObservers {
 
     final Milestones reached;
 
-    @Nullable
-    StepListener listener = null;
-
     /** The number of the decision. */
     long step = 0;
 
@@ -49,7 +44,7 @@ final class RunObservers {
     @Nullable
     NodeState crashed = null;
 
-    List<Packet<?>> sent = List.of();
+    private final List<Packet<?>> sent = new ArrayList<>();
 
     /** The highest commit index that any server has had. */
     private long committed = 0;
@@ -72,20 +67,17 @@ final class RunObservers {
         packet = null;
         ready = null;
         crashed = null;
-        sent = new ArrayList<>();
+        sent.clear();
     }
 
     /** Sends a message. */
     void send(Packet<?> message) {
         network.send(message);
-        if (listener != null) {
-            sent.add(message);
-        }
+        sent.add(message);
     }
 
-    /** The current decision with its effects. */
-    Step step(Decision decision, boolean applied, @Nullable NodeState before, @Nullable NodeState after) {
-        return new Step(step, decision, applied, packet, ready, sent, before, crashed == null ? after : crashed);
+    StepEffects effects() {
+        return new StepEffects(packet, ready, List.copyOf(sent), crashed);
     }
 
     void updateCommitted(long index) {

@@ -1,7 +1,6 @@
 package dev.checkedraft.sim;
 
 import dev.checkedraft.safety.SafetyViolation;
-import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceSink;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -33,18 +32,11 @@ public record RunOutcome(
 
     /** Runs a schedule on a fresh simulation. */
     static RunOutcome run(Schedule schedule, Simulation simulation) {
-        SafetyViolation failure = null;
         try {
-            for (Decision decision : schedule.decisions()) {
-                simulation.step(decision);
-            }
+            schedule.decisions().forEach(simulation::step);
+            return simulation.outcome(null);
         } catch (SafetyViolation e) {
-            failure = e;
+            return simulation.outcome(e);
         }
-        return new RunOutcome(
-                new Schedule(schedule.setup(), schedule.decisions().subList(0, Math.toIntExact(simulation.steps()))),
-                simulation.skipped(),
-                simulation.reached(),
-                failure);
     }
 }

@@ -24,6 +24,7 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.sim.StepEffects.NodeState;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,58 +45,57 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>Log positions are written as index/term, entries as term:value.
  */
-public final class Transcript implements StepListener {
+public final class Transcript {
     private static final String ARROW = "\n        -> ";
 
     /** The maximum number of entries of a log that are shown. */
     private static final int MAX_ENTRIES = 100;
 
-    private final StringBuilder text = new StringBuilder();
-
     private Transcript() {}
 
     /** Runs a schedule, and returns its transcript up to the end or a failure, followed by the nodes' final states. */
     public static String of(Schedule schedule) {
-        Transcript transcript = new Transcript();
+        StringBuilder text = new StringBuilder();
         try (Simulation simulation = new Simulation(schedule.setup())) {
-            simulation.listen(transcript);
-            SafetyViolation failure = RunOutcome.run(schedule, simulation).failure();
-            transcript.text.append('\n');
+            SafetyViolation failure = null;
+            for (int k = 0; k < schedule.size() && failure == null; k++) {
+                Decision decision = schedule.decisions().get(k);
+                NodeState before = stateOf(simulation, decision.node());
+                boolean applied = true;
+                try {
+                    applied = simulation.step(decision);
+                } catch (SafetyViolation e) {
+                    failure = e;
+                }
+                StepEffects step = simulation.effects();
+                NodeState after = step.crashed() == null ? stateOf(simulation, decision.node()) : step.crashed();
+                String effects = applied ? effects(decision, step, before, after) : "skipped: does not apply";
+                text.append(String.format("%4d  %s", k + 1, input(decision, step.packet())));
+                text.append(effects.isEmpty() ? "" : ARROW + effects).append('\n');
+            }
+            text.append('\n');
             for (int node = 1; node <= schedule.setup().nodes(); node++) {
-                transcript.text.append(state(node, simulation.state(node))).append('\n');
+                text.append(state(node, stateOf(simulation, node))).append('\n');
             }
             if (failure != null) {
-                transcript.text.append('\n').append(failure.getMessage()).append('\n');
+                text.append('\n').append(failure.getMessage()).append('\n');
             }
         }
-        return transcript.text.toString();
+        return text.toString();
     }
 
-    @Override
-    public void onStep(Step step) {
-        text.append(String.format("%4d  %s", step.number(), describe(step)));
-        if (!step.applied()) {
-            text.append(ARROW).append("skipped: does not apply");
-        } else {
-            String effects = String.join("; ", effects(step));
-            text.append(effects.isEmpty() ? "" : ARROW + effects);
-        }
-        text.append('\n');
-    }
-
-    private static String describe(Step step) {
-        if (step.decision() instanceof CrashDuring crash) {
-            return input(crash.input(), step.packet()) + ", and crashes "
-                    + (crash.sent() == CrashDuring.BEFORE_PERSISTING
-                            ? "before persisting anything"
-                            : "after sending " + crash.sent());
-        }
-        return input(step.decision(), step.packet());
+    private static @Nullable NodeState stateOf(Simulation simulation, int node) {
+        RaftState state = simulation.state(node);
+        return state == null ? null : NodeState.of(state);
     }
 
     /** Describes a decision, and the message that it refers to. */
     static String input(Decision decision, @Nullable Packet<?> packet) {
-        if (packet == null) {
+        if (decision instanceof CrashDuring crash) {
+            boolean isEarly = crash.sent() == CrashDuring.BEFORE_PERSISTING;
+            return input(crash.input(), packet) + ", and crashes "
+                    + (isEarly ? "before persisting anything" : "after sending " + crash.sent());
+        } else if (packet == null) {
             if (decision instanceof Timeout timeout) {
                 return NodeIds.name(timeout.node()) + " times out";
             } else if (decision instanceof ChangeVoters change) {
@@ -106,7 +106,6 @@ public final class Transcript implements StepListener {
                 return NodeIds.name(append.node()) + " is proposed " + append.value() + " "
                         + Plurals.of(append.count(), "times") + " and sends nothing yet";
             }
-            return decision.text();
         } else if (decision instanceof Deliver) {
             return NodeIds.name(packet.to()) + " handles " + describe(packet);
         } else if (decision instanceof Drop) {
@@ -117,18 +116,17 @@ public final class Transcript implements StepListener {
         return decision.text();
     }
 
-    private static List<String> effects(Step step) {
+    private static String effects(
+            Decision decision, StepEffects step, @Nullable NodeState before, @Nullable NodeState after) {
         List<String> effects = new ArrayList<>();
-        NodeState before = step.before();
-        NodeState after = step.after();
-        if (step.decision() instanceof Restart && after != null) {
+        if (decision instanceof Restart && after != null) {
             effects.add(
                     "Follower, term " + after.currentTerm() + ", vote " + vote(after) + ", log " + log(after.log()));
         } else if (before != null && after != null) {
             changes(before, after, step.ready(), effects);
         }
         effects.addAll(sends(step.sent()));
-        return effects;
+        return String.join("; ", effects);
     }
 
     /**
@@ -175,11 +173,10 @@ public final class Transcript implements StepListener {
         }
     }
 
-    private static String state(int node, @Nullable RaftState raft) {
-        if (raft == null) {
+    private static String state(int node, @Nullable NodeState state) {
+        if (state == null) {
             return NodeIds.name(node) + " is down";
         }
-        NodeState state = NodeState.of(raft);
         return NodeIds.name(node) + " " + state.role() + ", term " + state.currentTerm() + ", vote " + vote(state)
                 + ", log " + log(state.log()) + ", commit index " + state.commitIndex();
     }

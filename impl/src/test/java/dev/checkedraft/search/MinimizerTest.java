@@ -87,7 +87,6 @@ class MinimizerTest {
     @Test
     void refusesScheduleThatDoesNotFail() {
         RunOutcome fine = Plan.of(0, 10).run(TraceSink.NONE);
-        assertThrows(IllegalArgumentException.class, () -> Minimizer.minimize(fine));
         assertThrows(IllegalArgumentException.class, () -> Minimizer.minimize(fine.schedule(), schedule -> false, 100));
     }
 }

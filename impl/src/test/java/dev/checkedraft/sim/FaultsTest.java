@@ -155,6 +155,13 @@ class FaultsTest {
                 .coverage(seen -> seen.check(true).percentage(percent -> percent >= percentage));
     }
 
+    private static boolean failsLike(SafetyViolation failure, Schedule schedule) {
+        SafetyViolation other = RunOutcome.of(schedule).failure();
+        return other != null
+                && other.property() == failure.property()
+                && (failure.getCause() == null) == (other.getCause() == null);
+    }
+
     /** If the run failed, saves a minimized schedule and fails with its transcript. */
     private static void check(RunOutcome outcome) {
         SafetyViolation failure = outcome.failure();
@@ -162,7 +169,7 @@ class FaultsTest {
             assertNull(failure);
             return;
         }
-        Schedule minimal = Minimizer.minimize(outcome);
+        Schedule minimal = Minimizer.minimize(outcome.schedule(), schedule -> failsLike(failure, schedule), 100_000);
         String name = "found-" + failure.property().label() + "-"
                 + Integer.toHexString(minimal.text().hashCode());
         Path file = Path.of(System.getProperty(
