@@ -58,7 +58,7 @@ class LayersTest {
         validate         judge messages replay tlc core trace
         explain          text judge validate replay tlc core trace
         Ports:
-        explore          tlc core trace schedule safety
+        explore          tlc core trace schedule safety text
         port             text options core trace schedule
         drive            port explain validate replay safety schedule core trace text
         portadapter      drive core explain port replay schedule text trace validate

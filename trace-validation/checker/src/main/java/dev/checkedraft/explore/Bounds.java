@@ -1,8 +1,9 @@
 package dev.checkedraft.explore;
 
-import dev.checkedraft.core.Voters;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.text.Plurals;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * The bounds of an exploration. Steps that would exceed them are not taken.
@@ -35,22 +36,20 @@ public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int vo
 
     @Override
     public String toString() {
-        return count(nodes, "server") + ", " + count(maxTerm, "term") + ", "
-                + (maxLog == 1 ? "1 entry" : maxLog + " entries") + ", " + count(maxRestarts, "restart")
-                + (voters == 0 ? "" : ", " + count(voters, "voter") + " at first and " + MOST_CHANGES + " change");
+        return Plurals.of(nodes, "servers") + ", " + Plurals.of(maxTerm, "terms") + ", " + Plurals.of(maxLog, "entries")
+                + ", " + Plurals.of(maxRestarts, "restarts")
+                + (voters == 0
+                        ? ""
+                        : ", " + Plurals.of(voters, "voters") + " at first and " + MOST_CHANGES + " change");
     }
 
-    private static String count(int number, String what) {
-        return number + " " + what + (number == 1 ? "" : "s");
-    }
-
-    /** The voters while the log contains no change of voters. */
-    Voters firstVoters() {
-        return Voters.of(servers().subList(0, voters == 0 ? nodes : voters));
+    /** The cluster that is explored. */
+    Setup setup() {
+        return Setup.of(nodes, 0).voting(voters);
     }
 
     /** The servers' names: n1, n2, and so on. */
     public List<String> servers() {
-        return IntStream.rangeClosed(1, nodes).mapToObj(k -> "n" + k).toList();
+        return NodeIds.names(nodes);
     }
 }

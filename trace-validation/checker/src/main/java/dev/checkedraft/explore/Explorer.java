@@ -32,8 +32,11 @@ public final class Explorer {
         void onInputs(int at, int node, int state, int[] inputs);
     }
 
+    /** A step of the cluster: an input of the server with this index. */
+    record Step(int node, int input) {}
+
     /** A violation, and the step that caused it. */
-    private record Violation(String what, int node, int input) {}
+    private record Violation(String what, Step step) {}
 
     private final Bounds bounds;
     private final Setup setup;
@@ -56,6 +59,8 @@ public final class Explorer {
     private long transitions = 0;
 
     private int[] parents = new int[1 << 16];
+
+    /** The step to each state, with the node in the upper 32 bits and its input in the lower. */
     private long[] causes = new long[1 << 16];
 
     /** Prepares an exploration that treats states as equal if they differ only in the servers' names. */
@@ -73,9 +78,9 @@ public final class Explorer {
         this.visitor = visitor;
         this.bounds = bounds;
         this.nodes = bounds.nodes();
-        this.setup = Setup.of(nodes, 0).voting(bounds.voters());
+        this.setup = bounds.setup();
         this.servers = bounds.servers();
-        Voters voters = bounds.firstVoters();
+        Voters voters = setup.firstVoters();
         List<Renaming> all = Renaming.all(servers).stream()
                 .filter(names -> names.of(voters).equals(voters))
                 .toList();
@@ -115,8 +120,7 @@ public final class Explorer {
             }
             Violation found = stepsFrom(queue.remove());
             if (found != null) {
-                List<String> schedule = schedule(explored, found.node(), found.input());
-                return result(false, depth + 1, start, found.what(), schedule);
+                return result(false, depth + 1, start, found.what(), schedule(explored, found.step()));
             }
             explored++;
             if ((explored & 0x3fff) == 0) {
@@ -129,16 +133,9 @@ public final class Explorer {
     private Exploration result(
             boolean exhausted, int depth, long start, @Nullable String violation, List<String> schedule) {
         double seconds = (System.nanoTime() - start) / 1e9;
+        int localStates = local.states.size();
         return new Exploration(
-                exhausted,
-                seen.size(),
-                transitions,
-                depth,
-                local.states.size(),
-                local.size(),
-                seconds,
-                violation,
-                schedule);
+                exhausted, seen.size(), transitions, depth, localStates, local.size(), seconds, violation, schedule);
     }
 
     /** Takes every step from a state; returns the first violation, or null. */
@@ -153,7 +150,7 @@ public final class Explorer {
                         violated = step.next() == state[node] ? null : afterStep(state, node, input, step.next());
                     }
                     if (violated != null) {
-                        return new Violation(violated, node, input);
+                        return new Violation(violated, new Step(node, input));
                     }
                 }
             }
@@ -187,10 +184,9 @@ public final class Explorer {
     private @Nullable String violatedOnPathTo(int state) {
         int[] now = initial();
         List<NodeState> run = new ArrayList<>();
-        for (long step : path(state)) {
-            int node = (int) (step >>> 32);
-            now[node] = local.step(now[node], (int) step).next();
-            run.add(local.states.get(now[node]));
+        for (Step step : path(state)) {
+            now[step.node] = local.step(now[step.node], step.input).next();
+            run.add(local.states.get(now[step.node]));
         }
         return SafetyCheck.ofRun(setup, run);
     }
@@ -210,13 +206,13 @@ public final class Explorer {
     private int[] inputsAt(int[] state, int node, int at) {
         if (at > nodes + 1) {
             ReceivableMessages.Reactions reactions = network.reactions(state[node], state[at]);
-            transitions += reactions.unmoved().length;
+            transitions += reactions.unmoved.length;
             if (!reactions.seen) {
                 reactions.seen = true;
-                inputListener.onInputs(explored, node, state[node], reactions.inputs());
-                inputListener.onInputs(explored, node, state[node], reactions.unmoved());
+                inputListener.onInputs(explored, node, state[node], reactions.inputs);
+                inputListener.onInputs(explored, node, state[node], reactions.unmoved);
             }
-            return reactions.inputs();
+            return reactions.inputs;
         }
         boolean leads = local.states.get(state[node]).isLeader();
         int[] own = {leads ? LocalSteps.PROPOSE : LocalSteps.START_ELECTION};
@@ -289,39 +285,32 @@ public final class Explorer {
         causes[number] = (long) node << 32 | input;
     }
 
-    /**
-     * The steps from the initial state to a state, each with the node in the upper 32 bits and its input in the lower.
-     */
-    ArrayDeque<Long> path(int state) {
-        ArrayDeque<Long> path = new ArrayDeque<>();
+    /** The steps from the initial state to a state. */
+    ArrayDeque<Step> path(int state) {
+        ArrayDeque<Step> path = new ArrayDeque<>();
         for (int at = state; at != 0; at = parents[at]) {
-            path.addFirst(causes[at]);
+            path.addFirst(new Step((int) (causes[at] >>> 32), (int) causes[at]));
         }
         return path;
     }
 
     /** Describes the steps from the initial state to a state, followed by one more. */
-    private List<String> schedule(int state, int lastNode, int lastInput) {
-        ArrayDeque<Long> steps = path(state);
-        steps.add((long) lastNode << 32 | lastInput);
+    private List<String> schedule(int state, Step last) {
         int[] now = initial();
         Set<Message> sent = new HashSet<>();
         List<String> lines = new ArrayList<>();
-        for (long step : steps) {
-            int node = (int) (step >>> 32);
-            lines.add(describe(node, (int) step, sent));
-            if (lines.size() < steps.size()) {
-                sent.addAll(local.sent(now[node], (int) step));
-                now[node] = local.step(now[node], (int) step).next();
-            }
+        for (Step step : path(state)) {
+            lines.add(describe(step, sent));
+            sent.addAll(local.sent(now[step.node], step.input));
+            now[step.node] = local.step(now[step.node], step.input).next();
         }
+        lines.add(describe(last, sent));
         return lines;
     }
 
-    private String describe(int node, int input, Set<Message> sent) {
-        String text = local.describe(servers.get(node), input);
-        Message message =
-                input < LocalSteps.FIRST_MESSAGE ? null : local.messages.get(input - LocalSteps.FIRST_MESSAGE);
+    private String describe(Step step, Set<Message> sent) {
+        String text = local.describe(servers.get(step.node), step.input);
+        Message message = local.message(step.input);
         return message == null || sent.contains(message)
                 ? text
                 : text + ", which " + message.from()

@@ -102,64 +102,36 @@ sealed interface HistoryFact {
     }
 
     /**
-     * A follower's log has matched its leader's up to an index, and the follower may have acknowledged any index up to
-     * that one.
+     * A server was, in a term, in a state in which it answers AppendEntries from a leader with these values of
+     * matchIndex. A follower whose log has matched its leader's up to an index may have acknowledged any index up to
+     * that one. A refusal has the prevLogIndex of its request.
      */
-    record Acknowledged(long term, String from, String to, long index) implements HistoryFact {
-        @Override
-        public List<Message> messagesTo(String server) {
-            List<Message> messages = new ArrayList<>();
-            for (long k = 0; k <= index && server.equals(to); k++) {
-                messages.add(new AppendEntriesResponse(term, from, to, true, k));
-            }
-            return messages;
-        }
-
-        @Override
-        public HistoryFact renamed(Renaming names) {
-            return new Acknowledged(term, names.of(from), names.of(to), index);
-        }
-
-        @Override
-        public Object subject() {
-            return List.of("Acknowledged", term, from, to);
-        }
-
-        @Override
-        public HistoryFact join(HistoryFact other) {
-            return ((Acknowledged) other).index > index ? other : this;
-        }
-    }
-
-    /**
-     * A server was, in a term, in a state in which it refuses AppendEntries from a leader with these values of
-     * prevLogIndex.
-     */
-    record Refused(long term, String from, String to, SortedSet<Long> prevLogIndexes) implements HistoryFact {
+    record Answered(long term, String from, String to, boolean success, SortedSet<Long> indexes)
+            implements HistoryFact {
         @Override
         public List<Message> messagesTo(String server) {
             List<Message> messages = new ArrayList<>();
             if (server.equals(to)) {
-                prevLogIndexes.forEach(prev -> messages.add(new AppendEntriesResponse(term, from, to, false, prev)));
+                indexes.forEach(index -> messages.add(new AppendEntriesResponse(term, from, to, success, index)));
             }
             return messages;
         }
 
         @Override
         public HistoryFact renamed(Renaming names) {
-            return new Refused(term, names.of(from), names.of(to), prevLogIndexes);
+            return new Answered(term, names.of(from), names.of(to), success, indexes);
         }
 
         @Override
         public Object subject() {
-            return List.of("Refused", term, from, to);
+            return List.of("Answered", term, from, to, success);
         }
 
         @Override
         public HistoryFact join(HistoryFact other) {
-            SortedSet<Long> both = new TreeSet<>(prevLogIndexes);
-            both.addAll(((Refused) other).prevLogIndexes);
-            return new Refused(term, from, to, both);
+            SortedSet<Long> both = new TreeSet<>(indexes);
+            both.addAll(((Answered) other).indexes);
+            return new Answered(term, from, to, success, both);
         }
     }
 }

@@ -12,6 +12,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.HangDetector;
 import dev.checkedraft.safety.InvalidInputs;
 import dev.checkedraft.schedule.DeepCopies;
+import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -91,22 +92,21 @@ final class LocalSteps {
 
     /** The initial state of a server. */
     int initial(String server) {
+        Config config = bounds.setup().config(NodeIds.number(server));
         return state(TermShift.ALL.stream()
-                .map(shift -> RaftNode.restart(config(server), shift.initial()))
+                .map(shift -> RaftNode.restart(config, shift.initial()))
                 .toList());
     }
 
-    private Config config(String server) {
-        Config usual = Config.of(server, bounds.servers(), 0);
-        return new Config(
-                server,
-                usual.servers(),
-                usual.minElectionTimeout(),
-                usual.maxElectionTimeout(),
-                usual.heartbeatInterval(),
-                usual.maxEntries(),
-                usual.seed(),
-                bounds.firstVoters());
+    /** The input in which a message arrives. */
+    int input(Message message) {
+        return FIRST_MESSAGE + messages.of(message);
+    }
+
+    /** The message that arrives in an input; null if there is none. */
+    @Nullable
+    Message message(int input) {
+        return input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
     }
 
     /**
@@ -116,8 +116,7 @@ final class LocalSteps {
     int[] changes(int state) {
         return changes.computeIfAbsent(
                 state,
-                at -> IntStream.range(CHANGE_VOTERS + 1, FIRST_MESSAGE)
-                        .limit((1 << bounds.nodes()) - 1)
+                at -> IntStream.range(CHANGE_VOTERS + 1, CHANGE_VOTERS + (1 << bounds.nodes()))
                         .filter(input -> isAccepted(nodes.get(at).get(0), input))
                         .toArray());
     }
@@ -183,7 +182,7 @@ final class LocalSteps {
             default ->
                 input < FIRST_MESSAGE
                         ? server + " ChangeVoters to " + voters(input)
-                        : server + " handles " + messages.get(input - FIRST_MESSAGE);
+                        : server + " handles " + message(input);
         };
     }
 
@@ -191,13 +190,13 @@ final class LocalSteps {
     private LocalStep take(int state, int input) {
         checked++;
         NodeState before = states.get(state);
-        Message message = input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
+        Message message = message(input);
         CoreStep coreStep = run(nodes.get(state).get(0), input, message);
         String failure = failure(nodes.get(state).get(0), input, message, coreStep);
         Map<List<Integer>, LocalStep> steps = new LinkedHashMap<>();
         for (Renaming names : renamings) {
             int renamed = states.of(names.of(before));
-            int otherInput = message == null ? renamed(input, names) : FIRST_MESSAGE + messages.of(names.of(message));
+            int otherInput = message == null ? renamed(input, names) : input(names.of(message));
             if (!steps.containsKey(List.of(renamed, otherInput))) {
                 LocalStep step = repeat(renamed, otherInput, coreStep, names, failure);
                 failure = step.failure();
@@ -214,7 +213,7 @@ final class LocalSteps {
 
     /** Repeats a step with other names and terms; its result must differ only in those. */
     private LocalStep repeat(int state, int input, CoreStep coreStep, Renaming names, @Nullable String failure) {
-        Message message = input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
+        Message message = message(input);
         List<RaftNode> after = new ArrayList<>();
         for (int k = 0; k < TermShift.ALL.size(); k++) {
             TermShift shift = TermShift.ALL.get(k);
@@ -237,8 +236,7 @@ final class LocalSteps {
 
     /** The messages that a server sends in a valid step, and the heartbeats that it can send after it. */
     List<Message> sent(int state, int input) {
-        CoreStep coreStep =
-                run(nodes.get(state).get(0), input, input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE));
+        CoreStep coreStep = run(nodes.get(state).get(0), input, message(input));
         List<Message> sent = new ArrayList<>(coreStep.ready().messages());
         if (coreStep.after() != null) {
             sent.addAll(coreStep.after().sendHeartbeats().messages());
@@ -319,19 +317,18 @@ final class LocalSteps {
         }
         if (failure == null && !states.has(NodeState.of(after))) {
             failure = check.neglected(after);
-            if (failure == null && after.isLeader()) {
-                failure = heartbeatsFailure(after);
-            }
-            if (failure == null) {
-                failure = refusalFailure(after);
-            }
+            return failure == null ? stateFailure(after) : failure;
         }
         return failure;
     }
 
-    private @Nullable String heartbeatsFailure(RaftNode leader) {
+    /** Checks what a server does in a new state without leaving it: its heartbeats, and its refusals. */
+    private @Nullable String stateFailure(RaftNode node) {
         try {
-            return check.mismatch(leader, null, null, leader, leader.copy().sendHeartbeats());
+            String failure = node.isLeader()
+                    ? check.mismatch(node, null, null, node, node.copy().sendHeartbeats())
+                    : null;
+            return failure == null ? refusalFailure(node) : failure;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             return "the core fails: " + e;
         }
@@ -341,26 +338,22 @@ final class LocalSteps {
      * Checks that invalid inputs are refused without any effect: until the next timeout, two copies must behave alike.
      */
     private static @Nullable String refusalFailure(RaftNode node) {
-        try {
-            RaftNode tested = node.copy();
-            tested.tick(); // so that a reset of its clock would show
-            RaftNode control = tested.copy();
-            String accepted = InvalidInputs.accepted(tested);
-            if (accepted != null) {
-                return node.id() + " accepts " + accepted;
-            }
-            for (int tick = 0; tick < node.config().maxElectionTimeout(); tick++) {
-                Ready ready = tested.tick();
-                if (!ready.equals(control.tick()) || !NodeState.of(tested).equals(NodeState.of(control))) {
-                    return "an input that " + node.id() + " refuses changes its behavior at tick " + (tick + 1);
-                }
-                if (!ready.messages().isEmpty()) {
-                    break;
-                }
-            }
-            return null;
-        } catch (RuntimeException | AssertionError | StackOverflowError e) {
-            return "the core fails: " + e;
+        RaftNode tested = node.copy();
+        tested.tick(); // so that a reset of its clock would show
+        RaftNode control = tested.copy();
+        String accepted = InvalidInputs.accepted(tested);
+        if (accepted != null) {
+            return node.id() + " accepts " + accepted;
         }
+        for (int tick = 0; tick < node.config().maxElectionTimeout(); tick++) {
+            Ready ready = tested.tick();
+            if (!ready.equals(control.tick()) || !NodeState.of(tested).equals(NodeState.of(control))) {
+                return "an input that " + node.id() + " refuses changes its behavior at tick " + (tick + 1);
+            }
+            if (!ready.messages().isEmpty()) {
+                break;
+            }
+        }
+        return null;
     }
 }

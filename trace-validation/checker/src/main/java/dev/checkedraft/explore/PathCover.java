@@ -6,15 +6,20 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.explore.Explorer.Step;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -44,13 +49,13 @@ public final class PathCover {
 
     private final Bounds bounds;
     private final Explorer explorer;
+    private final LocalSteps local;
 
     /**
      * All steps, each where it was first found, by a hash of state and input that is independent of the servers' names.
      */
-    private final Map<Long, Edge> edges = new HashMap<>();
+    private final Map<Long, Edge> edges = new LinkedHashMap<>();
 
-    private final List<Edge> inOrder = new ArrayList<>();
     private final Interner<NodeState> specStates;
     private final List<Renaming> renamings;
     private final Set<Long> covered = new HashSet<>();
@@ -60,6 +65,7 @@ public final class PathCover {
         this.renamings = Renaming.all(bounds.servers());
         this.specStates = new Interner<>(renamings, Renaming::of);
         this.explorer = new Explorer(bounds, check);
+        this.local = explorer.local;
     }
 
     /**
@@ -97,11 +103,8 @@ public final class PathCover {
     private void addEdges(int at, int node, int state, int[] inputs) {
         for (int input : inputs) {
             // The next state is -1 if it is out of bounds.
-            if (explorer.local.step(state, input).next() >= 0) {
-                Edge edge = new Edge(at, node, state, input);
-                if (edges.putIfAbsent(key(state, input), edge) == null) {
-                    inOrder.add(edge);
-                }
+            if (local.step(state, input).next() >= 0) {
+                edges.putIfAbsent(key(state, input), new Edge(at, node, state, input));
             }
         }
     }
@@ -111,12 +114,12 @@ public final class PathCover {
      * spec does not have.
      */
     private long key(int state, int input) {
-        int specState = specStates.of(explorer.local.states.get(state).withoutNextIndex());
+        int specState = specStates.of(local.states.get(state).withoutNextIndex());
         long least = Long.MAX_VALUE;
         for (int k = 0; k < renamings.size(); k++) {
             long message = input < LocalSteps.FIRST_MESSAGE
                     ? input
-                    : explorer.local.messages.fingerprint(input - LocalSteps.FIRST_MESSAGE, k);
+                    : local.messages.fingerprint(input - LocalSteps.FIRST_MESSAGE, k);
             least = Math.min(
                     least, SplitMix64.mix(specStates.fingerprint(specState, k) + 31 * SplitMix64.mix(message)));
         }
@@ -126,8 +129,9 @@ public final class PathCover {
     /** Starts with the deepest steps, since the paths to them cover many others. */
     private List<List<Move>> paths() {
         List<List<Move>> paths = new ArrayList<>();
-        for (int k = inOrder.size() - 1; k >= 0; k--) {
-            Edge edge = inOrder.get(k);
+        List<Edge> deepestFirst = new ArrayList<>(edges.values());
+        Collections.reverse(deepestFirst);
+        for (Edge edge : deepestFirst) {
             if (!covered.contains(key(edge.state(), edge.input()))) {
                 paths.add(new Path(edge).moves());
             }
@@ -135,72 +139,73 @@ public final class PathCover {
         return paths;
     }
 
+    /**
+     * A state on a path, and the step that leaves it. Before that step come moves that change no server: sends, then
+     * requests that arrive, then responses.
+     */
+    private static final class Stop {
+        final int[] state;
+        final Step step;
+        final Set<Send> sends = new LinkedHashSet<>();
+        final Set<Message> requests = new LinkedHashSet<>();
+        final Set<Message> responses = new LinkedHashSet<>();
+
+        Stop(int[] state, Step step) {
+            this.state = state;
+            this.step = step;
+        }
+    }
+
     /** A path through the cluster's states. */
     private final class Path {
-        private final List<int[]> states = new ArrayList<>();
-
-        /** The step that leaves each state. */
-        private final List<Long> steps = new ArrayList<>();
-
-        /**
-         * For each state, what happens before the step that leaves it, without changing any server: sends, then
-         * requests that arrive, then responses.
-         */
-        private final List<Set<Send>> sends = new ArrayList<>();
-
-        private final List<Set<Message>> requests = new ArrayList<>();
-        private final List<Set<Message>> responses = new ArrayList<>();
+        private final List<Stop> stops = new ArrayList<>();
 
         /** The messages sent, each with the first state in which it was. */
         private final Map<Message, Integer> sent = new HashMap<>();
 
         Path(Edge last) {
-            steps.addAll(explorer.path(last.at()));
-            steps.add((long) last.node() << 32 | last.input());
+            Deque<Step> steps = explorer.path(last.at());
+            steps.add(new Step(last.node(), last.input()));
             int[] now = explorer.initial();
-            for (int k = 0; k < steps.size(); k++) {
-                states.add(now);
-                sends.add(new LinkedHashSet<>());
-                requests.add(new LinkedHashSet<>());
-                responses.add(new LinkedHashSet<>());
-                int next = explorer.local.step(now[node(k)], input(k)).next();
-                covered.add(key(now[node(k)], input(k)));
-                for (Message message : explorer.local.sent(now[node(k)], input(k))) {
-                    if (!(message instanceof AppendEntries)) {
-                        sent.putIfAbsent(message, k + 1);
-                    }
-                }
-                now = next == now[node(k)] ? now : explorer.successor(now, node(k), input(k), next);
+            for (Step step : steps) {
+                stops.add(new Stop(now, step));
+                int before = now[step.node()];
+                int next = local.step(before, step.input()).next();
+                covered.add(key(before, step.input()));
+                recordSent(before, step.input(), stops.size());
+                now = next == before ? now : explorer.successor(now, step.node(), step.input(), next);
             }
         }
 
-        private int node(int k) {
-            return (int) (steps.get(k) >>> 32);
-        }
-
-        private int input(int k) {
-            return (int) (long) steps.get(k);
+        /** Records that the messages of a server's step exist from state {@code k} on, except for AppendEntries. */
+        private void recordSent(int state, int input, int k) {
+            for (Message message : local.sent(state, input)) {
+                if (!(message instanceof AppendEntries)) {
+                    sent.merge(message, k, Math::min);
+                }
+            }
         }
 
         List<Move> moves() {
-            for (int k = 0; k < steps.size(); k++) {
-                if (input(k) >= LocalSteps.FIRST_MESSAGE) {
-                    provide(message(input(k)), k);
+            for (int k = 0; k < stops.size(); k++) {
+                int input = stops.get(k).step.input();
+                if (input >= LocalSteps.FIRST_MESSAGE) {
+                    provide(message(input), k);
                 }
                 addUnmoved(k);
             }
             List<Move> moves = new ArrayList<>();
-            for (int k = 0; k < steps.size(); k++) {
-                sends.get(k).forEach(send -> moves.add(Move.of(send)));
-                requests.get(k).forEach(message -> moves.add(Move.arrival(message)));
-                responses.get(k).forEach(message -> moves.add(Move.arrival(message)));
-                int node = node(k) + 1;
-                switch (input(k)) {
+            for (Stop stop : stops) {
+                stop.sends.forEach(send -> moves.add(Move.of(send)));
+                stop.requests.forEach(message -> moves.add(Move.arrival(message)));
+                stop.responses.forEach(message -> moves.add(Move.arrival(message)));
+                int node = stop.step.node() + 1;
+                switch (stop.step.input()) {
                     case LocalSteps.START_ELECTION -> moves.add(Move.of(new Timeout(node)));
                     case LocalSteps.PROPOSE -> moves.add(Move.of(new Propose(node, LocalSteps.VALUE)));
                     case LocalSteps.RESTART ->
                         moves.addAll(List.of(Move.of(new Crash(node)), Move.of(new Restart(node))));
-                    default -> moves.add(Move.arrival(message(input(k))));
+                    default -> moves.add(Move.arrival(message(stop.step.input())));
                 }
             }
             return moves;
@@ -208,11 +213,10 @@ public final class PathCover {
 
         /** Adds steps that change nothing and are not covered yet. */
         private void addUnmoved(int k) {
-            int[] state = states.get(k);
+            int[] state = stops.get(k).state;
             for (int node = 0; node < bounds.nodes(); node++) {
                 for (int at = bounds.nodes() + 2; at < state.length; at++) {
-                    for (int input :
-                            explorer.network.reactions(state[node], state[at]).unmoved()) {
+                    for (int input : explorer.network.reactions(state[node], state[at]).unmoved) {
                         if (covered.add(key(state[node], input))) {
                             arrive(message(input), k);
                         }
@@ -223,14 +227,11 @@ public final class PathCover {
 
         private void arrive(Message message, int k) {
             provide(message, k);
-            boolean isRequest = isRequest(message);
-            (isRequest ? requests : responses).get(k).add(message);
-            if (isRequest) {
-                for (Message reply : explorer.local.sent(states.get(k)[server(message.to())], input(message))) {
-                    if (!(reply instanceof AppendEntries)) {
-                        sent.merge(reply, k, Math::min);
-                    }
-                }
+            if (isRequest(message)) {
+                stops.get(k).requests.add(message);
+                recordSent(stateOf(message.to(), k), local.input(message), k);
+            } else {
+                stops.get(k).responses.add(message);
             }
         }
 
@@ -241,15 +242,12 @@ public final class PathCover {
                 return;
             }
             for (int earlier = k; earlier >= 0; earlier--) {
-                if (message instanceof AppendEntries append && couldSend(append, earlier)) {
-                    sends.get(earlier)
-                            .add(new Send(
-                                    server(append.from()) + 1,
-                                    server(append.to()) + 1,
-                                    append.prevLogIndex(),
-                                    append.entries().size(),
-                                    append.leaderCommit()));
-                    sent.merge(append, earlier, Math::min);
+                if (message instanceof AppendEntries m && couldSend(m, earlier)) {
+                    int from = NodeIds.number(m.from());
+                    int to = NodeIds.number(m.to());
+                    Send send = new Send(from, to, m.prevLogIndex(), m.entries().size(), m.leaderCommit());
+                    stops.get(earlier).sends.add(send);
+                    sent.merge(m, earlier, Math::min);
                     return;
                 }
                 Message request = isRequest(message) ? null : requestFor(message, earlier);
@@ -262,7 +260,7 @@ public final class PathCover {
         }
 
         private boolean couldSend(AppendEntries m, int k) {
-            NodeState leader = explorer.local.states.get(states.get(k)[server(m.from())]);
+            NodeState leader = local.states.get(stateOf(m.from(), k));
             int prev = (int) m.prevLogIndex();
             List<Entry> log = leader.log();
             return leader.isLeader()
@@ -274,18 +272,18 @@ public final class PathCover {
 
         /** A request to which a server gives this response in that state without changing it; null if there is none. */
         private @Nullable Message requestFor(Message response, int k) {
-            int[] state = states.get(k);
-            int responder = state[server(response.from())];
+            int[] state = stops.get(k).state;
+            int responder = stateOf(response.from(), k);
             MessageKind kind = response.kind() == MessageKind.REQUEST_VOTE_RESPONSE
                     ? MessageKind.REQUEST_VOTE
                     : MessageKind.APPEND_ENTRIES;
             for (int at = bounds.nodes() + 2; at < state.length; at++) {
                 for (Message request : explorer.network.fact(state[at]).messagesTo(response.from())) {
-                    int input = input(request);
+                    int input = local.input(request);
                     if (request.kind() == kind
                             && request.from().equals(response.to())
-                            && explorer.local.step(responder, input).next() == responder
-                            && explorer.local.sent(responder, input).contains(response)) {
+                            && local.step(responder, input).next() == responder
+                            && local.sent(responder, input).contains(response)) {
                         return request;
                     }
                 }
@@ -293,17 +291,13 @@ public final class PathCover {
             return null;
         }
 
-        private int input(Message message) {
-            return LocalSteps.FIRST_MESSAGE + explorer.local.messages.of(message);
+        private int stateOf(String server, int k) {
+            return stops.get(k).state[NodeIds.number(server) - 1];
         }
 
         private Message message(int input) {
-            return explorer.local.messages.get(input - LocalSteps.FIRST_MESSAGE);
+            return local.messages.get(input - LocalSteps.FIRST_MESSAGE);
         }
-    }
-
-    private int server(String name) {
-        return bounds.servers().indexOf(name);
     }
 
     private static boolean isRequest(Message message) {

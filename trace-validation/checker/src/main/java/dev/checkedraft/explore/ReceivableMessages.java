@@ -2,19 +2,20 @@ package dev.checkedraft.explore;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
-import dev.checkedraft.explore.HistoryFact.Acknowledged;
+import dev.checkedraft.explore.HistoryFact.Answered;
 import dev.checkedraft.explore.HistoryFact.Led;
-import dev.checkedraft.explore.HistoryFact.Refused;
 import dev.checkedraft.explore.HistoryFact.RequestedVotes;
 import dev.checkedraft.explore.HistoryFact.Voted;
 import dev.checkedraft.explore.LocalSteps.LocalStep;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The messages that each server may receive in a state: all those that {@code spec/Raft.tla} allows correct servers to
@@ -33,8 +34,11 @@ import java.util.TreeSet;
 final class ReceivableMessages {
     /** A server's reactions to all messages that follow from a fact. */
     static final class Reactions {
-        private final int[] inputs;
-        private final int[] unmoved;
+        /** The messages that change the server's state, or to which it reacts wrongly. Must not be modified. */
+        final int[] inputs;
+
+        /** The messages that rightly leave the server's state unchanged. Must not be modified. */
+        final int[] unmoved;
 
         /** Whether they have already been reported for some state of the cluster. */
         boolean seen = false;
@@ -42,16 +46,6 @@ final class ReceivableMessages {
         Reactions(int[] inputs, int[] unmoved) {
             this.inputs = inputs;
             this.unmoved = unmoved;
-        }
-
-        /** The messages that change the server's state, or to which it reacts wrongly. Must not be modified. */
-        int[] inputs() {
-            return inputs;
-        }
-
-        /** The messages that rightly leave the server's state unchanged. Must not be modified. */
-        int[] unmoved() {
-            return unmoved;
         }
     }
 
@@ -84,11 +78,11 @@ final class ReceivableMessages {
     Reactions reactions(int state, int fact) {
         Reactions known = reactions.get(state, fact);
         if (known == null) {
-            List<Integer> inputs = new ArrayList<>();
-            List<Integer> unmoved = new ArrayList<>();
+            IntStream.Builder inputs = IntStream.builder();
+            IntStream.Builder unmoved = IntStream.builder();
             for (Message message :
                     facts.get(fact).messagesTo(local.states.get(state).id())) {
-                int input = LocalSteps.FIRST_MESSAGE + local.messages.of(message);
+                int input = local.input(message);
                 LocalStep step = local.step(state, input);
                 if (step.failure() != null || (step.next() >= 0 && step.next() != state)) {
                     inputs.add(input);
@@ -96,9 +90,7 @@ final class ReceivableMessages {
                     unmoved.add(input);
                 }
             }
-            known = new Reactions(
-                    inputs.stream().mapToInt(k -> k).toArray(),
-                    unmoved.stream().mapToInt(k -> k).toArray());
+            known = new Reactions(inputs.build().toArray(), unmoved.build().toArray());
             reactions.put(state, fact, known);
         }
         return known;
@@ -175,13 +167,7 @@ final class ReceivableMessages {
         if (number >= subjects.length) {
             subjects = Arrays.copyOf(subjects, 2 * subjects.length);
         }
-        Object subject = fact.subject();
-        Integer known = subjectNumbers.get(subject);
-        if (known == null) {
-            known = subjectNumbers.size();
-            subjectNumbers.put(subject, known);
-        }
-        subjects[number] = known;
+        subjects[number] = subjectNumbers.computeIfAbsent(fact.subject(), subject -> subjectNumbers.size());
         return number;
     }
 
@@ -208,11 +194,7 @@ final class ReceivableMessages {
         }
         if (s.isCandidate()) {
             // A candidate's log does not change, so it is the one in the request.
-            return List.of(new RequestedVotes(
-                    s.currentTerm(),
-                    s.id(),
-                    s.log().size(),
-                    termAt(s.log(), s.log().size())));
+            return List.of(requestedVotes(s, s.log().size()));
         }
         return s.isLeader() ? factsOfLeader(s) : List.of();
     }
@@ -224,7 +206,11 @@ final class ReceivableMessages {
         while (before < s.log().size() && s.log().get(before).term() < s.currentTerm()) {
             before++;
         }
-        return List.of(new RequestedVotes(s.currentTerm(), s.id(), before, termAt(s.log(), before)), led);
+        return List.of(requestedVotes(s, before), led);
+    }
+
+    private static HistoryFact requestedVotes(NodeState s, int lastIndex) {
+        return new RequestedVotes(s.currentTerm(), s.id(), lastIndex, termAt(s.log(), lastIndex));
     }
 
     /** The facts about replies that follow from a server's state and a request. */
@@ -246,19 +232,22 @@ final class ReceivableMessages {
             if (!old && s.isCandidate()) {
                 return List.of(); // it becomes a follower first
             }
-            List<HistoryFact> found = new ArrayList<>();
+            SortedSet<Long> acknowledged = new TreeSet<>();
             SortedSet<Long> refused = new TreeSet<>();
             for (long prev = m.log().size(); prev >= 0; prev--) {
-                if (old || s.log().size() < prev || termAt(s.log(), prev) != termAt(m.log(), prev)) {
+                boolean matches = !old && prev <= s.log().size() && termAt(s.log(), prev) == termAt(m.log(), prev);
+                if (matches || !acknowledged.isEmpty()) {
+                    acknowledged.add(prev);
+                }
+                if (!matches) {
                     refused.add(prev);
-                } else if (found.isEmpty()) {
-                    found.add(new Acknowledged(m.term(), s.id(), m.from(), prev));
                 }
             }
-            if (!refused.isEmpty()) {
-                found.add(new Refused(s.currentTerm(), s.id(), m.from(), refused));
-            }
-            return found;
+            return Stream.of(
+                            new Answered(m.term(), s.id(), m.from(), true, acknowledged),
+                            new Answered(s.currentTerm(), s.id(), m.from(), false, refused))
+                    .filter(fact -> !fact.indexes().isEmpty())
+                    .collect(Collectors.toList());
         }
         return List.of();
     }

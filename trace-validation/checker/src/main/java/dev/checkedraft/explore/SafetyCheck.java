@@ -40,13 +40,10 @@ final class SafetyCheck {
         List<Entry> committed = before.log().subList(0, (int) before.commitIndex());
         Ready untilNow = new Ready(null, hardState, new LogChange(1, before.log()), List.of(), 1, committed);
         boolean restart = ready.action() == Action.RESTART;
-        String violated = violated(
-                new SafetyChecker(nodes, OF_ONE_SERVER, NodeIds::name),
-                List.of(
-                        Observation.handled(node, nodes, before, untilNow),
-                        restart
-                                ? Observation.restarted(node, nodes, after)
-                                : Observation.handled(node, nodes, after, ready)));
+        Observation last =
+                restart ? Observation.restarted(node, nodes, after) : Observation.handled(node, nodes, after, ready);
+        List<Observation> steps = List.of(Observation.handled(node, nodes, before, untilNow), last);
+        String violated = violated(new SafetyChecker(nodes, OF_ONE_SERVER, NodeIds::name), steps);
         boolean persisted = restart || isPersisted(before.durableState(), ready, after.durableState());
         return violated != null || persisted ? violated : Property.PERSISTED.label();
     }

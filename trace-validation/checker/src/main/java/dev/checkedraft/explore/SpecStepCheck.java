@@ -7,10 +7,9 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
-import dev.checkedraft.trace.Membership;
+import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceEvent;
-import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.Tracer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -21,29 +20,16 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks steps of the Java core against {@code spec/Raft.tla}, with the evaluator used for traces. */
 public final class SpecStepCheck implements StepCheck {
-    private final List<String> servers;
     private final StepReplay replay;
 
     /** Creates a check for a cluster of these servers. */
     public SpecStepCheck(List<String> servers) {
-        this.servers = List.copyOf(servers);
-        this.replay = new StepReplay(servers);
+        this.replay = new StepReplay(SpecEvaluator.of(servers));
     }
 
     /** Creates a check for an exploration, against {@code spec/RaftMembership.tla} if its voters may change. */
     public SpecStepCheck(Bounds bounds) {
-        this.servers = bounds.servers();
-        this.replay = bounds.voters() == 0
-                ? new StepReplay(servers)
-                : new StepReplay(new TraceHeader(
-                        TraceHeader.MEMBERS,
-                        servers,
-                        Set.of(),
-                        Map.of(),
-                        Set.of(),
-                        null,
-                        Map.of(),
-                        new Membership(bounds.firstVoters(), true)));
+        this.replay = new StepReplay(SpecEvaluator.of(bounds.setup().traceHeader(Map.of(), Set.of())));
     }
 
     @Override
@@ -68,7 +54,7 @@ public final class SpecStepCheck implements StepCheck {
      * Describes a message with a wrong recipient; null if there is none. Events contain the recipients of AppendEntries
      * only, so those of other messages are checked here.
      */
-    private @Nullable String misaddressed(RaftNode before, @Nullable Message message, Ready ready) {
+    private static @Nullable String misaddressed(RaftNode before, @Nullable Message message, Ready ready) {
         List<String> expected = List.of();
         if (ready.action() == Action.START_ELECTION) {
             expected = before.config().peers().stream().sorted().toList();
@@ -121,22 +107,13 @@ public final class SpecStepCheck implements StepCheck {
     }
 
     /** The step as trace events, with the server's whole state in each. */
-    private List<TraceEvent> events(
+    private static List<TraceEvent> events(
             RaftNode before, @Nullable String value, @Nullable Message message, RaftNode after, Ready ready) {
         List<TraceEvent> events = new ArrayList<>();
-        Tracer tracer = new Tracer(
-                before.id(),
-                servers.stream().filter(server -> !server.equals(before.id())).toList(),
-                event -> events.add(new TraceEvent(
-                        event.action(),
-                        event.node(),
-                        event.msg(),
-                        event.sent(),
-                        event.value(),
-                        event.voters(),
-                        state(after),
-                        Set.of())));
-        tracer.handled(after, message, value, ready);
+        new Tracer(before.id(), before.config().peers(), events::add).handled(after, message, value, ready);
+        Map<String, Object> whole = state(after);
+        events.replaceAll(
+                e -> new TraceEvent(e.action(), e.node(), e.msg(), e.sent(), e.value(), e.voters(), whole, Set.of()));
         return events;
     }
 

@@ -9,7 +9,6 @@ import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.TlcValues;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.TraceEvent;
-import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,21 +28,11 @@ import util.UniqueString;
  * Checks single steps of a server against the spec, from any state. The rest of the cluster is not needed, because a
  * step reads and changes only the server's own variables, handles one message, and adds the messages it sends.
  */
-public final class StepReplay {
+final class StepReplay {
     private final SpecEvaluator spec;
     private final TlcValues cluster;
 
-    /** Creates a replay for the servers of one cluster. */
-    public StepReplay(List<String> servers) {
-        this(SpecEvaluator.of(servers));
-    }
-
-    /** Creates a replay for the cluster of a trace. */
-    public StepReplay(TraceHeader header) {
-        this(SpecEvaluator.of(header));
-    }
-
-    private StepReplay(SpecEvaluator spec) {
+    StepReplay(SpecEvaluator spec) {
         this.spec = spec;
         cluster = spec.cluster();
     }
@@ -56,7 +45,8 @@ public final class StepReplay {
      * @return null if it is; otherwise the number of steps that the spec has for the event, and the first field that
      *     differs
      */
-    public @Nullable String mismatch(Map<String, Object> before, TraceEvent event) {
+    @Nullable
+    String mismatch(Map<String, Object> before, TraceEvent event) {
         TLCState bound = bind(before, event);
         if (!spec.isFixed()) {
             return isStep(bound, event)
@@ -99,7 +89,7 @@ public final class StepReplay {
     }
 
     /** Whether the event's action is enabled in the spec, whatever its result. */
-    public boolean isEnabled(Map<String, Object> before, TraceEvent event) {
+    boolean isEnabled(Map<String, Object> before, TraceEvent event) {
         return !spec.enumeratedSteps(event.action().label(), bind(before, event))
                 .isEmpty();
     }
@@ -118,12 +108,8 @@ public final class StepReplay {
 
     private TLCState stateOf(String node, Map<String, Object> fields) {
         TLCState state = spec.initial().copy();
-        Value reported = Variables.at(
-                cluster.event(
-                        new TraceEvent(Action.RESTART, node, null, null, null, fields),
-                        cluster.observes(Set.of()),
-                        false),
-                "state");
+        TraceEvent restart = new TraceEvent(Action.RESTART, node, null, null, null, fields);
+        Value reported = Variables.at(cluster.event(restart, cluster.observes(Set.of()), false), "state");
         for (Map.Entry<String, Object> field : fields.entrySet()) {
             String name = field.getKey();
             Value all = Variables.value(state, name);

@@ -5,10 +5,9 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
-import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
-import dev.checkedraft.core.Message.RequestVoteResponse;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Increases all terms of a history by a constant. Raft only compares terms and adds one to them, so its behavior must
@@ -47,29 +46,16 @@ record TermShift(long by) {
         return entries.stream().map(entry -> entry.in(entry.term() + by)).toList();
     }
 
-    /** The term of the entry at an index; at index 0, which has no entry, it remains 0. */
-    private long ofEntry(long index, long term) {
-        return index == 0 ? term : term + by;
-    }
-
+    /** The term at index 0, which has no entry, remains 0. */
     Message of(Message message) {
-        if (message instanceof RequestVote m) {
-            long lastLogTerm = ofEntry(m.lastLogIndex(), m.lastLogTerm());
-            return new RequestVote(m.term() + by, m.from(), m.to(), m.lastLogIndex(), lastLogTerm);
-        } else if (message instanceof RequestVoteResponse m) {
-            return new RequestVoteResponse(m.term() + by, m.from(), m.to(), m.voteGranted());
+        Map<String, Object> fields = message.fields();
+        fields.put("term", message.term() + by);
+        if (message instanceof RequestVote m && m.lastLogIndex() > 0) {
+            fields.put("lastLogTerm", m.lastLogTerm() + by);
         } else if (message instanceof AppendEntries m) {
-            return new AppendEntries(
-                    m.term() + by,
-                    m.from(),
-                    m.to(),
-                    m.prevLogIndex(),
-                    ofEntry(m.prevLogIndex(), m.prevLogTerm()),
-                    of(m.entries()),
-                    m.leaderCommit());
-        } else if (message instanceof AppendEntriesResponse m) {
-            return new AppendEntriesResponse(m.term() + by, m.from(), m.to(), m.success(), m.matchIndex());
+            fields.put("prevLogTerm", m.prevLogIndex() == 0 ? 0L : m.prevLogTerm() + by);
+            fields.put("entries", of(m.entries()));
         }
-        throw new AssertionError(message);
+        return Message.of(message.kind(), fields);
     }
 }
