@@ -81,7 +81,7 @@ public final class Emitter {
         }
 
         private boolean isOfTerm(Map<String, Object> state) {
-            return ReportedState.number(state, ReportedState.TERM) == message.term();
+            return ReportedState.term(state) == message.term();
         }
 
         /** Whether a server could send this message before a step, but not after it. */
@@ -204,7 +204,7 @@ public final class Emitter {
             }
         }
         if (performed != null) {
-            events.addAll(events(performed, commonFields(response), after, log.length()));
+            events.addAll(events(performed, response, after, log.length()));
         }
         for (PendingMessage message : pending) {
             if (!message.belongsBefore(before, after)) {
@@ -256,17 +256,13 @@ public final class Emitter {
             MessageFields unhandled = input;
             input = step.message();
             boolean handlesInput = input != null && input == unhandled;
-            Map<String, Object> sent = handlesInput ? commonFields(response) : commonFields(findVoteRequest(step));
+            MessageFields sent = handlesInput ? response : findVoteRequest(step);
             events.addAll(events(step.action(), sent, step.after(), step.logEnd()));
             input = handlesInput ? null : unhandled;
         }
         close();
         write(events);
         toSend.forEach(message -> message.transmit.run());
-    }
-
-    private static @Nullable Map<String, Object> commonFields(@Nullable MessageFields message) {
-        return message == null ? null : message.common();
     }
 
     /** The RequestVote sent by a step that starts an election; null if there is none. */
@@ -308,9 +304,7 @@ public final class Emitter {
         if (!action.isRead()) {
             throw new IllegalArgumentException(action.label() + " is not an event of a read");
         }
-        synchronized (sink) {
-            sink.accept(new TraceEvent(action, node, null, null, name, Map.of()));
-        }
+        write(List.of(new TraceEvent(action, node, null, null, name, Map.of())));
     }
 
     /**
@@ -320,12 +314,11 @@ public final class Emitter {
     public void crash() {
         MessageFields handled = input;
         TermAndVote hardState = persisted;
-        long term = hardState == null ? last.number(ReportedState.TERM) : hardState.currentTerm();
-        Object vote = hardState == null ? last.get(ReportedState.VOTE) : Optional.ofNullable(hardState.votedFor());
-        boolean voted =
-                term != last.number(ReportedState.TERM) || (vote != null && !vote.equals(last.get(ReportedState.VOTE)));
+        long term = hardState == null ? last.term() : hardState.currentTerm();
+        Object vote = hardState == null ? last.vote() : Optional.ofNullable(hardState.votedFor());
+        boolean voted = term != last.term() || (vote != null && !vote.equals(last.vote()));
         Long commit = persistedCommit;
-        boolean committed = commit != null && commit != last.number(ReportedState.COMMIT);
+        boolean committed = commit != null && commit != last.commit();
         boolean stored = log.hasUntracedOnDisk();
         pending.clear();
         log.crash();
@@ -335,10 +328,10 @@ public final class Emitter {
                 performed = handlerOf(handled.kind());
             } else if (stored && last.role().equals("Leader")) {
                 performed = TraceAction.PROPOSE;
-            } else if (term == last.number(ReportedState.TERM) + 1) {
+            } else if (term == last.term() + 1) {
                 // If the vote was not persisted, the Restart event is enough to report the term.
                 performed = Optional.of(node).equals(vote) ? TraceAction.START_ELECTION : null;
-            } else if (term != last.number(ReportedState.TERM)) {
+            } else if (term != last.term()) {
                 performed = TraceAction.HANDLE_REQUEST_VOTE;
             } else if (committed) {
                 performed = TraceAction.ADVANCE_COMMIT_INDEX;
@@ -352,7 +345,7 @@ public final class Emitter {
                     // Conflicting entries may have been removed before the message's own entries were stored.
                     log.append(handled.entriesBeyond(log.length()));
                 }
-                write(events(performed, sentFields(performed), after, log.length()));
+                write(events(performed, sentBy(performed), after, log.length()));
                 log.crash();
             }
         }
@@ -374,17 +367,15 @@ public final class Emitter {
         if (handled != null) {
             TraceAction handler = handlerOf(handled.kind());
             TraceMessage response = handler.sends();
-            return response != null && !changed && sentFields(handler) == null ? TraceAction.IGNORE : handler;
+            return response != null && !changed && sentBy(handler) == null ? TraceAction.IGNORE : handler;
         }
         if (!changed) {
             // A follower that fetches entries acknowledges them without an AppendEntries. A response of an older term
             // is a repeated one.
-            Map<String, Object> response = sentFields(TraceAction.HANDLE_APPEND_ENTRIES);
-            boolean isNew =
-                    response != null && ReportedState.number(response, "term") == last.number(ReportedState.TERM);
-            return isNew ? TraceAction.HANDLE_APPEND_ENTRIES : null;
+            MessageFields response = sentBy(TraceAction.HANDLE_APPEND_ENTRIES);
+            return response != null && response.term() == last.term() ? TraceAction.HANDLE_APPEND_ENTRIES : null;
         }
-        boolean sameTerm = ReportedState.number(after, ReportedState.TERM) == last.number(ReportedState.TERM);
+        boolean sameTerm = ReportedState.term(after) == last.term();
         String was = last.role();
         String is = ReportedState.role(after);
         if (!sameTerm) {
@@ -397,7 +388,7 @@ public final class Emitter {
                     : is.equals("Leader") ? TraceAction.LEAD : TraceAction.IGNORE;
         } else if (is.equals("Leader") && !log.isTraced()) {
             return TraceAction.PROPOSE;
-        } else if (ReportedState.number(after, ReportedState.COMMIT) != last.number(ReportedState.COMMIT)) {
+        } else if (ReportedState.commit(after) != last.commit()) {
             return TraceAction.ADVANCE_COMMIT_INDEX;
         }
         // If no action explains the change, write an Ignore with the new state, and leave the verdict to the validator.
@@ -412,11 +403,6 @@ public final class Emitter {
             case APPEND_ENTRIES_RESPONSE -> TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE;
             case HEARTBEAT -> TraceAction.HANDLE_HEARTBEAT;
         };
-    }
-
-    /** The fields shared by all messages that the action itself sends; null if it sends none. */
-    private @Nullable Map<String, Object> sentFields(TraceAction action) {
-        return commonFields(sentBy(action));
     }
 
     /**
@@ -441,7 +427,7 @@ public final class Emitter {
 
     /** The events of an action: one, or one for each entry proposed, the last of which has the state. */
     private List<TraceEvent> events(
-            TraceAction performed, @Nullable Map<String, Object> sent, Map<String, Object> after, int logEnd) {
+            TraceAction performed, @Nullable MessageFields sent, Map<String, Object> after, int logEnd) {
         List<TraceEvent> events = new ArrayList<>();
         if ((performed != TraceAction.PROPOSE && performed != TraceAction.CHANGE_VOTERS)
                 || log.tracedLength() >= logEnd) {
@@ -465,8 +451,7 @@ public final class Emitter {
                 : new TraceEvent(TraceAction.CHANGE_VOTERS, node, null, null, null, voters, state, unknown);
     }
 
-    private TraceEvent event(
-            TraceAction action, @Nullable Map<String, Object> sent, Map<String, Object> after, int logEnd) {
+    private TraceEvent event(TraceAction action, @Nullable MessageFields sent, Map<String, Object> after, int logEnd) {
         Map<String, Object> state = last.changes(after);
         Object change = log.takeChange(logEnd);
         if (change != null) {
@@ -481,7 +466,8 @@ public final class Emitter {
         boolean includesMessage = handled != null
                 && (action == TraceAction.IGNORE || (action.told() == handled.kind() && !action.isSend()));
         Map<String, Object> msg = includesMessage && handled != null ? handled.map() : null;
-        return new TraceEvent(action, node, msg, sent, null, state, last.unknown(after));
+        Map<String, Object> common = sent == null ? null : sent.common();
+        return new TraceEvent(action, node, msg, common, null, state, last.unknown(after));
     }
 
     /** Adds the event of a message that a leader sends on its own. */

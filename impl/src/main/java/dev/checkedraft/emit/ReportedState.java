@@ -66,21 +66,30 @@ final class ReportedState {
         return Collections.unmodifiableMap(fields);
     }
 
-    @Nullable
-    Object get(String field) {
-        return fields.get(field);
+    long term() {
+        return term(fields);
     }
 
-    long number(String field) {
-        return number(fields, field);
+    /** The vote as an {@link java.util.Optional}; null if it is unknown. */
+    @Nullable
+    Object vote() {
+        return fields.get(VOTE);
+    }
+
+    long commit() {
+        return commit(fields);
     }
 
     String role() {
         return role(fields);
     }
 
-    static long number(Map<String, Object> state, String field) {
-        return state.get(field) instanceof Long number ? number : 0;
+    static long term(Map<String, Object> state) {
+        return state.get(TERM) instanceof Long term ? term : 0;
+    }
+
+    static long commit(Map<String, Object> state) {
+        return state.get(COMMIT) instanceof Long commit ? commit : 0;
     }
 
     /** The leader's {@code matchIndex} by peer, without zeros. */

@@ -58,9 +58,8 @@ final class StateSnapshot {
         if (!ReportedState.role(observed).equals(LEADER)) {
             this.observed.computeIfPresent(ReportedState.MATCH, (field, indexes) -> Map.of());
         }
-        term = ReportedState.number(observed, ReportedState.TERM);
-        startedElection =
-                term > traced.number(ReportedState.TERM) && Optional.of(node).equals(observed.get(ReportedState.VOTE));
+        term = ReportedState.term(observed);
+        startedElection = term > traced.term() && Optional.of(node).equals(observed.get(ReportedState.VOTE));
     }
 
     /**
@@ -72,7 +71,7 @@ final class StateSnapshot {
      */
     @Nullable
     Step next(@Nullable MessageFields message, @Nullable MessageFields response, @Nullable MessageFields lastAppend) {
-        long tracedTerm = traced.number(ReportedState.TERM);
+        long tracedTerm = traced.term();
         Step own = traced.role().equals(FOLLOWER) ? null : nextInTracedTerm(tracedTerm, message);
         if (own != null) {
             return own;
@@ -92,7 +91,7 @@ final class StateSnapshot {
         }
         String role = ReportedState.role(observed);
         if (role.equals(FOLLOWER) && !traced.role().equals(FOLLOWER)) {
-            return step(TraceAction.STEP_DOWN, stateWith(term, traced.get(ReportedState.VOTE), FOLLOWER));
+            return step(TraceAction.STEP_DOWN, stateWith(term, traced.vote(), FOLLOWER));
         }
         Map<String, Object> rest = new LinkedHashMap<>(observed);
         if (role.equals(CANDIDATE) && traced.role().equals(FOLLOWER)) {
@@ -101,12 +100,10 @@ final class StateSnapshot {
         if (traced.isTraced(rest) && log.isTraced()) {
             return null;
         }
-        boolean follows = traced.role().equals(FOLLOWER) && lastAppend != null && lastAppend.term() == term;
-        return step(
-                follows ? TraceAction.HANDLE_APPEND_ENTRIES : TraceAction.IGNORE,
-                follows ? lastAppend : null,
-                rest,
-                log.length());
+        if (traced.role().equals(FOLLOWER) && lastAppend != null && lastAppend.term() == term) {
+            return step(TraceAction.HANDLE_APPEND_ENTRIES, lastAppend, rest, log.length());
+        }
+        return step(TraceAction.IGNORE, null, rest, log.length());
     }
 
     /** Whether this message may have decided the election of this term, which a late vote does not. */
@@ -122,13 +119,12 @@ final class StateSnapshot {
         TraceMessage kind = message == null ? null : message.kind();
         boolean leadsNow = term == tracedTerm && ReportedState.role(observed).equals(LEADER);
         int proposed = log.endOfTerm(tracedTerm);
+        Map<String, Object> after = stateWith(tracedTerm, traced.vote(), LEADER);
         if (traced.role().equals(CANDIDATE)) {
             boolean mayDecideElection = kind == TraceMessage.APPEND_ENTRIES || isVoteIn(tracedTerm, message);
             boolean leads = !mayDecideElection && (leadsNow || proposed > log.tracedLength());
-            Map<String, Object> after = stateWith(tracedTerm, traced.get(ReportedState.VOTE), LEADER);
             return leads ? step(TraceAction.LEAD, null, after, log.endOfNoOp(tracedTerm)) : null;
         }
-        Map<String, Object> after = stateWith(tracedTerm, traced.get(ReportedState.VOTE), LEADER);
         if (proposed > log.tracedLength()) {
             return step(TraceAction.PROPOSE, null, after, proposed);
         }
@@ -140,17 +136,14 @@ final class StateSnapshot {
             if ((leadsNow || !matches.isEmpty())
                     && !peer.equals(responder)
                     && !matches.getOrDefault(peer, 0L).equals(before.getOrDefault(peer, 0L))) {
-                return step(
-                        TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE,
-                        MessageFields.anyAppendResponse(tracedTerm, peer, node),
-                        withMatchIndex(after, peer, matches),
-                        ReportedLog.NO_LOG_CHANGE);
+                updateMatchIndex(after, peer);
+                MessageFields response = MessageFields.anyAppendResponse(tracedTerm, peer, node);
+                return step(TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE, response, after, ReportedLog.NO_LOG_CHANGE);
             }
         }
         // A deposed leader may have learned of later commits from its successor.
         boolean hearsNewLeader = kind == TraceMessage.APPEND_ENTRIES || kind == TraceMessage.HEARTBEAT;
-        if (observedCommit() != traced.number(ReportedState.COMMIT)
-                && (leadsNow ? responder.isEmpty() : !hearsNewLeader)) {
+        if (observedCommit() != traced.commit() && (leadsNow ? responder.isEmpty() : !hearsNewLeader)) {
             after.put(ReportedState.COMMIT, observedCommit());
             return step(TraceAction.ADVANCE_COMMIT_INDEX, after);
         }
@@ -160,7 +153,7 @@ final class StateSnapshot {
     /** The step that handles this message, after which the server is in term {@code next}. */
     private Step stepFor(long tracedTerm, long next, MessageFields message, boolean grants) {
         TraceAction action = Emitter.handlerOf(message.kind());
-        Object old = next == tracedTerm ? traced.get(ReportedState.VOTE) : Optional.empty();
+        Object old = next == tracedTerm ? traced.vote() : Optional.empty();
         Object vote = grants
                 ? Optional.of(message.from())
                 : next == term && !startedElection ? observed.get(ReportedState.VOTE) : old;
@@ -182,7 +175,7 @@ final class StateSnapshot {
             return step(action, message, after, log.length());
         }
         if (role.equals(LEADER) && message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && next == term) {
-            after = withMatchIndex(after, message.from(), matches);
+            updateMatchIndex(after, message.from());
             after.put(ReportedState.COMMIT, observedCommit());
         }
         return step(action, message, after, ReportedLog.NO_LOG_CHANGE);
@@ -201,7 +194,7 @@ final class StateSnapshot {
         }
         after.put(ReportedState.ROLE, role);
         if (observed.containsKey(ReportedState.COMMIT)) {
-            after.put(ReportedState.COMMIT, traced.number(ReportedState.COMMIT));
+            after.put(ReportedState.COMMIT, traced.commit());
         }
         if (observed.containsKey(ReportedState.MATCH)) {
             boolean leadsOn = role.equals(LEADER) && traced.role().equals(LEADER);
@@ -210,22 +203,18 @@ final class StateSnapshot {
         return after;
     }
 
-    private static Map<String, Object> withMatchIndex(
-            Map<String, Object> after, String peer, Map<String, Long> matches) {
-        Map<String, Object> indexes = new LinkedHashMap<>(ReportedState.matches(after));
+    /** Gives a peer its observed {@code matchIndex} in this state. */
+    private void updateMatchIndex(Map<String, Object> after, String peer) {
+        Map<String, Long> indexes = ReportedState.matches(after);
         indexes.remove(peer);
         Long index = matches.get(peer);
         if (index != null) {
             indexes.put(peer, index);
         }
-        Map<String, Object> updated = new LinkedHashMap<>(after);
-        updated.computeIfPresent(ReportedState.MATCH, (field, old) -> indexes);
-        return updated;
+        after.computeIfPresent(ReportedState.MATCH, (field, old) -> indexes);
     }
 
     private long observedCommit() {
-        return observed.containsKey(ReportedState.COMMIT)
-                ? ReportedState.number(observed, ReportedState.COMMIT)
-                : traced.number(ReportedState.COMMIT);
+        return observed.containsKey(ReportedState.COMMIT) ? ReportedState.commit(observed) : traced.commit();
     }
 }

@@ -26,16 +26,16 @@ final class FaultInjector {
     FaultInjector(ThreadedRun run, Random random) {
         this.run = run;
         this.random = random;
-        network = run.network();
-        timeout = run.timeout();
-        if (run.faults() == Faults.FIRST_ENTRY) {
+        network = run.network;
+        timeout = run.timeout;
+        if (run.faults == Faults.FIRST_ENTRY) {
             run.recordDecision("the first leader is cut off before it sends any message");
         }
     }
 
     /** Runs a round; returns the number of further rounds that it took. */
     int round(int round) throws IOException {
-        Faults faults = run.faults();
+        Faults faults = run.faults;
         if (faults == Faults.TAILS || faults == Faults.LOST_WRITES) {
             leaveTail(faults == Faults.LOST_WRITES);
             return TAIL_ROUNDS;

@@ -8,7 +8,6 @@ public final class Machine {
     private final String server;
     private final ClientHistory history;
     private final TreeMap<Long, String> values = new TreeMap<>();
-    private long last = 0;
 
     Machine(String server, ClientHistory history) {
         this.server = server;
@@ -19,13 +18,12 @@ public final class Machine {
     /** Applies a client's value. The log's first entry has the index 1. */
     public synchronized void apply(long index, String value) {
         values.put(index, value);
-        last = Math.max(last, index);
         history.applied(server, index, value);
     }
 
     /** The index of the last value; 0 if there is none. */
     public synchronized long last() {
-        return last;
+        return values.isEmpty() ? 0 : values.lastKey();
     }
 
     /** Returns the complete state as text, for a snapshot. */
@@ -39,7 +37,6 @@ public final class Machine {
     /** Replaces the state by one that {@link #save} returned, on this or another server. */
     public synchronized void load(String saved) {
         values.clear();
-        last = 0;
         history.reset(server);
         saved.lines().forEach(line -> {
             int space = line.indexOf(' ');

@@ -76,7 +76,7 @@ public final class Surroundings {
         this.run = run;
         this.server = server;
         this.emitter = emitter;
-        machine = new Machine(name, run.history());
+        machine = new Machine(name, run.history);
     }
 
     /** The server's name. */
@@ -91,12 +91,12 @@ public final class Surroundings {
 
     /** The shortest election timeout to use, in milliseconds. The longest is twice that. */
     public int timeout() {
-        return run.timeout();
+        return run.timeout;
     }
 
     /** The kinds of faults in this run. */
     public Faults faults() {
-        return run.faults();
+        return run.faults;
     }
 
     /**
@@ -141,7 +141,7 @@ public final class Surroundings {
         Consumer<IOException> lost = answer::completeExceptionally;
         Runnable arrives = () -> run.server(to).receive(name, message, traced, answer);
         PendingMessage packet =
-                new PendingMessage(traced, () -> run.network().send(name, to, false, arrives, lost), lost);
+                new PendingMessage(traced, () -> run.network.send(name, to, false, arrives, lost), lost);
         if (inbox.isHeldByCurrentThread()) {
             pending.add(packet);
             return answer;
@@ -230,7 +230,7 @@ public final class Surroundings {
         } catch (IOException e) {
             answer.completeExceptionally(e);
         } catch (RuntimeException e) {
-            run.history().failed(name, e);
+            run.history.failed(name, e);
             answer.completeExceptionally(e);
         }
         return false;
@@ -248,7 +248,7 @@ public final class Surroundings {
                         if (reply != null) {
                             Consumer<IOException> lost = answer::completeExceptionally;
                             Runnable returns = () -> run.server(from).receiveResponse(reply, answer);
-                            Runnable leave = () -> run.network().send(name, from, true, returns, lost);
+                            Runnable leave = () -> run.network.send(name, from, true, returns, lost);
                             pending.add(new PendingMessage(reply.told(), leave, lost));
                         }
                     } finally {
@@ -298,7 +298,7 @@ public final class Surroundings {
     /** Starts or restarts the server. */
     void start() throws IOException {
         Map<String, Object> before = observed;
-        machine = new Machine(name, run.history());
+        machine = new Machine(name, run.history);
         synchronized (disk) {
             isFrozen = false;
         }

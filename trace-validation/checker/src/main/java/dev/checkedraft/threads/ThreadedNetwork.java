@@ -1,7 +1,6 @@
 package dev.checkedraft.threads;
 
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -19,11 +18,7 @@ import java.util.function.Consumer;
  */
 final class ThreadedNetwork implements AutoCloseable {
     /** Identifies a link; {@code answers} is true for the link of responses. */
-    private record LinkId(String from, String to, boolean answers) {
-        LinkId requestLink() {
-            return new LinkId(from, to, false);
-        }
-    }
+    private record LinkId(String from, String to, boolean answers) {}
 
     private static final class Link {
         private final Random random;
@@ -64,14 +59,13 @@ final class ThreadedNetwork implements AutoCloseable {
      * @param lost notifies the sender's transport if the message is lost
      */
     void send(String from, String to, boolean answers, Runnable arrives, Consumer<IOException> lost) {
-        LinkId id = new LinkId(from, to, answers);
-        Link link = link(id);
+        Link link = link(new LinkId(from, to, answers));
         try {
             link.thread.execute(() -> {
                 boolean isLate = link.random.nextInt(100) < 3;
                 int delay = link.random.nextInt(3);
                 boolean isLost = link.random.nextDouble() < loss;
-                boolean isCut = cut.contains(id.requestLink());
+                boolean isCut = cut.contains(new LinkId(from, to, false));
                 if (WallClock.sleep(isCut ? lossDelay : isLate ? 80 : delay) && !isCut && !isLost) {
                     arrives.run();
                 } else {
@@ -104,6 +98,6 @@ final class ThreadedNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        new ArrayList<>(links.values()).forEach(link -> link.thread.shutdownNow());
+        links.values().forEach(link -> link.thread.shutdownNow());
     }
 }

@@ -1,7 +1,6 @@
 package dev.checkedraft.threads;
 
 import dev.checkedraft.explain.Finding;
-import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -32,24 +31,6 @@ public record ThreadedReport(
         List<Finding> findings,
         TraceHeader header,
         List<TraceEvent> events) {
-    ThreadedReport(
-            List<String> decisions,
-            ClientHistory history,
-            List<String> behind,
-            WholeTrace.Result trace,
-            TraceHeader header,
-            List<TraceEvent> events) {
-        this(
-                List.copyOf(decisions),
-                history.acknowledged(),
-                history.reads(),
-                behind,
-                history.wrong(),
-                trace.verdict(),
-                trace.findings(),
-                header,
-                events);
-    }
 
     /**
      * Lists all failures, except for known divergences and those that may follow from them.

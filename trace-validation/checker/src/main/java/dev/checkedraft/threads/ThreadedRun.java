@@ -36,13 +36,13 @@ public final class ThreadedRun {
     /** The maximum time for all servers to catch up at the end, in election timeouts. */
     private static final int SETTLE_TIMEOUTS = 20;
 
-    private final Faults faults;
+    final Faults faults;
+    final int timeout;
+    final ThreadedNetwork network;
+    final ClientHistory history;
+
     private final long seed;
-    private final int timeout;
-    private final Random random;
     private final TraceHeader header;
-    private final ThreadedNetwork network;
-    private final ClientHistory history;
     private final Map<String, Surroundings> servers = new LinkedHashMap<>();
     private final List<String> decisions = new ArrayList<>();
     private final List<TraceEvent> events = new ArrayList<>();
@@ -64,19 +64,12 @@ public final class ThreadedRun {
         this.faults = faults;
         this.seed = seed;
         this.timeout = timeout;
-        random = new Random(seed);
         List<String> names =
                 IntStream.rangeClosed(1, size).mapToObj(k -> "n" + k).toList();
         List<ThreadedServer> made = new ArrayList<>();
         names.forEach(name -> made.add(each.get()));
-        header = new TraceHeader(
-                TraceHeader.ANY_RAFT,
-                names,
-                made.get(0).observes(),
-                Map.of("faults", faults.name(), "seed", Long.toString(seed)),
-                Set.of(),
-                null,
-                Map.of());
+        Map<String, String> about = Map.of("faults", faults.name(), "seed", Long.toString(seed));
+        header = new TraceHeader(TraceHeader.ANY_RAFT, names, made.get(0).observes(), about, Set.of(), null, Map.of());
         network = new ThreadedNetwork(
                 seed, faults == Faults.CALM ? 0 : 0.02, faults == Faults.FIRST_ENTRY ? timeout / 2 : 10);
         history = new ClientHistory(names);
@@ -99,7 +92,7 @@ public final class ThreadedRun {
             for (Surroundings server : servers.values()) {
                 server.start();
             }
-            FaultInjector faultInjector = new FaultInjector(this, random);
+            FaultInjector faultInjector = new FaultInjector(this, new Random(seed));
             for (int round = 1; round <= rounds; round++) {
                 round += faultInjector.round(round);
             }
@@ -117,7 +110,17 @@ public final class ThreadedRun {
         synchronized (sink) {
             recorded = List.copyOf(events);
         }
-        return new ThreadedReport(decisions, history, behind, validate(recorded), header, recorded);
+        WholeTrace.Result trace = validate(recorded);
+        return new ThreadedReport(
+                List.copyOf(decisions),
+                history.acknowledged(),
+                history.reads(),
+                behind,
+                history.wrong(),
+                trace.verdict(),
+                trace.findings(),
+                header,
+                recorded);
     }
 
     /** Ends all faults, and waits until all servers have applied a new write. Returns those that have not in time. */
@@ -235,21 +238,5 @@ public final class ThreadedRun {
 
     List<String> servers() {
         return header.servers();
-    }
-
-    ThreadedNetwork network() {
-        return network;
-    }
-
-    ClientHistory history() {
-        return history;
-    }
-
-    int timeout() {
-        return timeout;
-    }
-
-    Faults faults() {
-        return faults;
     }
 }
