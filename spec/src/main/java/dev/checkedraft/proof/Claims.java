@@ -5,7 +5,7 @@ import dev.checkedraft.proof.Plan.Claim;
 import dev.checkedraft.proof.Plan.Help;
 import dev.checkedraft.proof.Plan.Refinement;
 import dev.checkedraft.proof.Plan.Sort;
-import dev.checkedraft.smt.NormalForm;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.UntranslatableException;
 import dev.checkedraft.syntax.SpecTree;
 import dev.checkedraft.translation.ActionPath;
@@ -23,14 +23,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class Claims {
     private final Path file;
     private final Plan plan;
-    private final @Nullable Plan base;
+    /** The plan that this one builds on, if this one's module extends the other's. */
+    private final @Nullable Plan extended;
+    /** The plan that this one builds on, if this one's module has an instance of the other's. */
+    private final @Nullable Plan instantiated;
     /** The claims that are proved elsewhere, by the names that they have in this plan's module. */
     private final Map<String, Claim> taken;
 
-    private Claims(Path file, Plan plan, @Nullable Plan base, Map<String, Claim> taken) {
+    private Claims(Path file, Plan own, @Nullable Plan base, Map<String, Claim> taken) {
         this.file = file;
-        this.plan = plan;
-        this.base = base;
+        boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
+        this.extended = isExtension ? base : null;
+        this.instantiated = isExtension ? null : base;
+        this.plan = extended == null ? own : own.with(extended);
         this.taken = taken;
     }
 
@@ -53,7 +58,7 @@ final class Claims {
             base = other.plan;
             other.all().forEach(claim -> taken.put(from.as() + claim.name(), claim.in(from.as())));
         }
-        Claims claims = new Claims(file, base != null && own.isExtension() ? own.with(base) : own, base, taken);
+        Claims claims = new Claims(file, own, base, taken);
         claims.check();
         return claims;
     }
@@ -65,29 +70,31 @@ final class Claims {
 
     /** All claims, those taken first. */
     List<Claim> all() {
-        return NormalForm.join(List.copyOf(taken.values()), plan.claims());
+        return Lists.join(List.copyOf(taken.values()), plan.claims());
     }
 
     /** The relation of which the proof that this one builds on shows that it is well defined, see {@link ActionPath.Relation}. */
     String defined() {
-        return base != null && plan.isExtension() ? base.next() : instance();
+        return extended == null ? instance() : extended.next();
     }
 
     /** The assumptions of the module of which this one has an instance, which are to be shown. */
     List<String> assumptions() {
-        return base == null || plan.isExtension()
+        return instantiated == null
                 ? List.of()
-                : base.assumptions().stream().map(name -> instance() + name).toList();
+                : instantiated.assumptions().stream()
+                        .map(name -> instance() + name)
+                        .toList();
     }
 
     /** The initial predicate of the proof that this one builds on, if that is of a module extended by this one's. */
     List<String> initial() {
-        return base == null || !plan.isExtension() ? List.of() : List.of(base.init());
+        return extended == null ? List.of() : List.of(extended.init());
     }
 
     /** The module of the proof that this one extends; "" if there is none. */
     String extended() {
-        return base == null || !plan.isExtension() ? "" : base.module();
+        return extended == null ? "" : extended.module();
     }
 
     private String instance() {
@@ -96,27 +103,25 @@ final class Claims {
 
     /** Checks that the claims taken hold after this step: it is one of the module extended, or changes nothing there. */
     void check(ActionPath step, SpecTree tree) {
-        if (base == null || !plan.isExtension()) {
+        if (extended == null) {
             return;
         }
-        List<String> variables = tree.variables(base.module());
+        List<String> variables = tree.variables(extended.module());
         if (variables.isEmpty()) {
-            throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + base.module());
+            throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended.module());
         }
         if (!step.isKnown() && !step.leaves(variables)) {
-            throw new UntranslatableException(file + ": " + step.action() + " is no step of " + base.next()
-                    + ", but does not say that it leaves all variables of " + base.module() + " unchanged");
+            throw new UntranslatableException(file + ": " + step.action() + " is no step of " + extended.next()
+                    + ", but does not say that it leaves all variables of " + extended.module() + " unchanged");
         }
     }
 
     /** What may be used of a step: if it is none of the module extended, nothing is known of steps there. */
     Help of(ActionPath step, Help help) {
-        if (base == null || !plan.isExtension() || step.isKnown()) {
+        if (extended == null || step.isKnown()) {
             return help;
         }
-        List<String> uses = help.uses().stream()
-                .filter(use -> !taken.containsKey(use) || !isStep(use))
-                .toList();
+        List<String> uses = withoutTakenSteps(help.uses());
         return new Help(help.action(), help.because(), uses, help.hides(), help.hints(), help.cases());
     }
 
@@ -125,18 +130,22 @@ final class Claims {
      * not: there may be steps besides.
      */
     List<String> definedInStep() {
-        return NormalForm.join(
-                plan.defined(),
-                plan.definedAfter().stream()
-                        .filter(use -> !taken.containsKey(use) || !isStep(use))
-                        .toList());
+        return Lists.join(plan.defined(), withoutTakenSteps(plan.definedAfter()));
+    }
+
+    private List<String> withoutTakenSteps(List<String> uses) {
+        return uses.stream()
+                .filter(use -> !taken.containsKey(use) || !isStep(use))
+                .toList();
     }
 
     /** A claim of this proof or of the one that it builds on; null if there is none with this name. */
     @Nullable
     Claim find(String name) {
-        Claim claim = taken.get(name);
-        return claim == null ? plan.find(name) : claim;
+        return all().stream()
+                .filter(claim -> claim.name().equals(name))
+                .findFirst()
+                .orElse(null);
     }
 
     boolean isStep(String name) {
@@ -160,9 +169,8 @@ final class Claims {
     private void check() throws IOException {
         Set<String> states = new HashSet<>();
         Set<String> steps = new HashSet<>();
-        taken.forEach((name, claim) -> (claim.sort() == Sort.STEP ? steps : states).add(name));
         Set<String> proved = new HashSet<>(taken.keySet());
-        plan.claims().forEach(claim -> (claim.sort() == Sort.STEP ? steps : states).add(claim.name()));
+        all().forEach(claim -> (claim.sort() == Sort.STEP ? steps : states).add(claim.name()));
         List<String> defined = new ArrayList<>(plan.unreachable());
         defined.addAll(plan.defined());
         plan.definedAfter().stream().filter(use -> !steps.contains(use)).forEach(use -> defined.add(stateOf(use)));
@@ -198,24 +206,24 @@ final class Claims {
                 throw new IOException(file + ": two claims are called " + claim.name());
             }
         }
-        if (base != null && !plan.isExtension() && plan.refinements().stream().noneMatch(this::isOfBase)) {
-            throw new IOException(file + ": no refinement has init " + instance() + base.init() + " and next "
-                    + instance() + base.next() + ", so nothing can be taken from that proof");
+        if (instantiated != null) {
+            String init = instance() + instantiated.init();
+            String next = instance() + instantiated.next();
+            if (plan.refinements().stream()
+                    .noneMatch(one -> one.init().equals(init) && one.next().equals(next))) {
+                throw new IOException(file + ": no refinement has init " + init + " and next " + next
+                        + ", so nothing can be taken from that proof");
+            }
         }
         for (Refinement refinement : plan.refinements()) {
             for (String use : refinement.uses()) {
                 boolean early = !use.endsWith("'") && states.contains(use);
-                if (!states.contains(stateOf(use)) || (!early && base != null)) {
+                if (!states.contains(stateOf(use))
+                        || (!early && !plan.inherits().isEmpty())) {
                     throw new IOException(file + ": " + refinement.name() + " uses " + use
                             + ", which is no claim about the state before the step");
                 }
             }
         }
-    }
-
-    private boolean isOfBase(Refinement refinement) {
-        return base != null
-                && refinement.init().equals(instance() + base.init())
-                && refinement.next().equals(instance() + base.next());
     }
 }

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * A proof obligation: a set of formulas for the solver to refute.
  *
- * @param claim the claim, or one of those in {@link Proof} that every plan has
+ * @param claim the claim, or one of those in {@link Obligations} that every plan has
  * @param action the action of the step; "Init" for the initial state, "" if there is no step
  * @param way the conditions that select one path through the action, as written in the spec
  * @param step the number of the path among all; -1 if there is no step

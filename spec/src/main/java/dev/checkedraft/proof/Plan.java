@@ -1,16 +1,14 @@
 package dev.checkedraft.proof;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
-import dev.checkedraft.smt.NormalForm;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.spec.manifest.JsonFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * What to prove of a spec, in which order, and with which hints for the solver. It is read from a file next to the
@@ -62,11 +60,6 @@ record Plan(
      */
     record Base(String plan, String as) {}
 
-    /** Whether this module extends that of the proof that it builds on. */
-    boolean isExtension() {
-        return inherits.stream().anyMatch(from -> from.as().isEmpty());
-    }
-
     /** This plan, with what it shares with the plan of the module that it extends. */
     Plan with(Plan base) {
         return new Plan(
@@ -75,14 +68,14 @@ record Plan(
                 init,
                 next,
                 union(base.actions, actions),
-                NormalForm.join(base.assumptions, assumptions),
-                NormalForm.join(base.kinds, kinds),
+                Lists.join(base.assumptions, assumptions),
+                Lists.join(base.kinds, kinds),
                 union(base.named, named),
-                NormalForm.join(base.closed, closed),
-                NormalForm.join(base.unreachable, unreachable),
+                Lists.join(base.closed, closed),
+                Lists.join(base.unreachable, unreachable),
                 union(base.impossible, impossible),
-                NormalForm.join(base.defined, defined),
-                NormalForm.join(base.definedAfter, definedAfter),
+                Lists.join(base.defined, defined),
+                Lists.join(base.definedAfter, definedAfter),
                 refinements,
                 claims);
     }
@@ -123,9 +116,12 @@ record Plan(
             List<String> cases) {}
 
     /** All TLA+ expressions of the plan. */
-    List<String> expressions() {
-        List<String> all = new ArrayList<>();
-        claims.forEach(claim -> all.addAll(claim.expressions()));
+    Set<String> expressions() {
+        Set<String> all = new LinkedHashSet<>();
+        for (Claim claim : claims) {
+            all.addAll(claim.witnesses.values());
+            claim.help.forEach(help -> all.addAll(Lists.join(help.hints, help.cases)));
+        }
         refinements.forEach(refinement -> refinement.steps.forEach(step -> {
             all.addAll(step.witnesses.values());
             all.addAll(step.hints);
@@ -183,16 +179,6 @@ record Plan(
         Claim in(String instance) {
             return new Claim(instance + name, sort, uses, hides, opens, witnesses, help);
         }
-
-        /** All TLA+ expressions in the claim's help. */
-        List<String> expressions() {
-            List<String> all = new ArrayList<>(witnesses.values());
-            help.forEach(one -> {
-                all.addAll(one.hints());
-                all.addAll(one.cases());
-            });
-            return all;
-        }
     }
 
     /**
@@ -217,14 +203,5 @@ record Plan(
     /** Reads a plan, without the one that it builds on, see {@link Claims}. */
     static Plan read(Path file) throws IOException {
         return JsonFile.read(file, Plan.class);
-    }
-
-    /** The claim with this name; null if there is none. */
-    @Nullable
-    Claim find(String name) {
-        return claims.stream()
-                .filter(claim -> claim.name.equals(name))
-                .findFirst()
-                .orElse(null);
     }
 }

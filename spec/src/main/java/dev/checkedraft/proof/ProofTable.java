@@ -62,13 +62,11 @@ public record ProofTable(List<String> columns, Map<String, Map<String, String>> 
     }
 
     private static String cell(List<ProofVerdict> verdicts) {
-        return verdicts.stream().allMatch(ProofVerdict::isProved)
-                ? String.format(
-                        Locale.ROOT,
-                        "%.2f",
-                        verdicts.stream().mapToDouble(ProofVerdict::seconds).sum())
-                : verdicts.stream().anyMatch(verdict -> verdict.result() == ProofVerdict.Result.OPEN)
-                        ? "OPEN"
-                        : "LIMIT";
+        if (verdicts.stream().allMatch(ProofVerdict::isProved)) {
+            double seconds =
+                    verdicts.stream().mapToDouble(ProofVerdict::seconds).sum();
+            return String.format(Locale.ROOT, "%.2f", seconds);
+        }
+        return verdicts.stream().anyMatch(verdict -> verdict.result() == ProofVerdict.Result.OPEN) ? "OPEN" : "LIMIT";
     }
 }

@@ -2,7 +2,7 @@ package dev.checkedraft.proof;
 
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.UntranslatableException;
-import dev.checkedraft.syntax.SpecTree;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.translation.Environment;
 import dev.checkedraft.translation.Translation;
 import dev.checkedraft.translation.Translator;
@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import tla2sany.semantic.ASTConstants;
+import java.util.stream.Stream;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
@@ -69,8 +69,9 @@ final class StepRefinement {
         }
         OpApplNode application = (OpApplNode) node;
         SemanticNode[] args = application.getArgs();
-        String name = application.getOperator().getName().toString();
-        if (isDefined(application) && application.getOperator() instanceof OpDefNode definition) {
+        String name = Nodes.operator(node);
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
             return name.equals(action)
                     ? translator.formula(application, env)
                     : of(definition.getBody(), Environment.parameters(definition.getParams(), args, env, env));
@@ -89,7 +90,7 @@ final class StepRefinement {
                 OpApplNode arm = (OpApplNode) having(args);
                 yield Term.and(translator.formula(arm.getArgs()[0], env), of(arm.getArgs()[1], env));
             }
-            default -> throw Translator.unknown(node, "no choice between actions");
+            default -> throw Nodes.unknown(node, "no choice between actions");
         };
     }
 
@@ -97,7 +98,7 @@ final class StepRefinement {
         return instances == 1
                 && part instanceof OpApplNode application
                 && application.getArgs().length == 0
-                && given.contains(application.getOperator().getName().toString());
+                && given.contains(Nodes.operator(part));
     }
 
     private Term bound(OpApplNode node, Environment env) {
@@ -120,12 +121,10 @@ final class StepRefinement {
     }
 
     private SemanticNode having(SemanticNode... parts) {
-        for (SemanticNode part : parts) {
-            if (has(part)) {
-                return part;
-            }
-        }
-        throw new UntranslatableException("no action " + action);
+        return Stream.of(parts)
+                .filter(this::has)
+                .findFirst()
+                .orElseThrow(() -> new UntranslatableException("no action " + action));
     }
 
     private boolean has(SemanticNode node) {
@@ -135,24 +134,12 @@ final class StepRefinement {
         if (node instanceof LetInNode let) {
             return has(let.getBody());
         }
-        if (!(node instanceof OpApplNode application)) {
-            return false;
-        }
-        if (isDefined(application) && application.getOperator() instanceof OpDefNode definition) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
             return definition.getName().equals(action)
                     || (definition.getLevel() >= LevelConstants.ActionLevel && has(definition.getBody()));
         }
-        for (SemanticNode part : application.getArgs()) {
-            if (!Translator.isOther(part) && has(part)) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean isDefined(OpApplNode application) {
-        return application.getOperator() instanceof OpDefNode definition
-                && definition.getKind() != ASTConstants.BuiltInKind
-                && !SpecTree.isStandard(definition);
+        return node instanceof OpApplNode application
+                && Stream.of(application.getArgs()).anyMatch(part -> !Nodes.isOther(part) && has(part));
     }
 }

@@ -2,12 +2,13 @@ package dev.checkedraft.proof;
 
 import dev.checkedraft.proof.Plan.Sort;
 import dev.checkedraft.smt.Term;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.translation.Environment;
 import dev.checkedraft.translation.Translator;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
@@ -29,29 +30,21 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
     private void add(SemanticNode node, Environment env) {
         if (node instanceof SubstInNode instance) {
             add(instance.getBody(), Environment.substituted(instance, env));
-            return;
-        }
-        if (node instanceof OpApplNode application && application.getLevel() >= LevelConstants.TemporalLevel) {
-            String name = application.getOperator().getName().toString();
+        } else if (node instanceof OpApplNode application && application.getLevel() >= LevelConstants.TemporalLevel) {
             SemanticNode[] args = application.getArgs();
-            if (name.equals("[]")) {
+            OpDefNode definition = Nodes.definition(node);
+            if (Nodes.operator(node).equals("[]")) {
                 always.add(new Part(args[0], env));
-                return;
-            }
-            if (name.equals("$ConjList") || name.equals("\\land")) {
-                for (SemanticNode arg : args) {
-                    add(arg, env);
-                }
-                return;
-            }
-            if (application.getOperator().getKind() != ASTConstants.BuiltInKind
-                    && application.getOperator() instanceof OpDefNode definition) {
+            } else if (Nodes.isConjunction(node)) {
+                Stream.of(args).forEach(arg -> add(arg, env));
+            } else if (definition != null) {
                 add(definition.getBody(), Environment.parameters(definition.getParams(), args, env, env));
-                return;
+            } else {
+                throw Nodes.unknown(node, "a temporal formula other than P /\\ [][A]_v");
             }
-            throw Translator.unknown(node, "a temporal formula other than P /\\ [][A]_v");
+        } else {
+            (isOfStep(node) ? always : initial).add(new Part(node, env));
         }
-        (isOfStep(node) ? always : initial).add(new Part(node, env));
     }
 
     private static boolean isOfStep(SemanticNode node) {
@@ -76,13 +69,15 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
     }
 
     public Term initially(Translator translator) {
-        return Term.and(initial.stream()
-                .map(part -> translator.formula(part.node, part.env))
-                .toList());
+        return conjunction(initial, translator);
     }
 
     public Term always(Translator translator) {
-        return Term.and(always.stream()
+        return conjunction(always, translator);
+    }
+
+    private static Term conjunction(List<Part> parts, Translator translator) {
+        return Term.and(parts.stream()
                 .map(part -> translator.formula(part.node, part.env))
                 .toList());
     }

@@ -1,19 +1,18 @@
 package dev.checkedraft.proof;
 
 import dev.checkedraft.smt.UntranslatableException;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.syntax.SpecTree;
 import dev.checkedraft.translation.ActionPath;
 import dev.checkedraft.translation.Environment;
 import dev.checkedraft.translation.Environment.Moment;
-import dev.checkedraft.translation.Translator;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
-import tla2sany.semantic.ASTConstants;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
@@ -40,18 +39,17 @@ record Theorem(
         Map<String, Boolean> claims) {
     static Theorem of(SpecTree tree, LevelNode node) {
         Theorem theorem = new Theorem(
-                Translator.place(node),
+                Nodes.place(node),
                 tree.text(node),
                 new LinkedHashSet<>(),
                 new LinkedHashSet<>(),
                 new LinkedHashSet<>(),
                 new LinkedHashMap<>());
-        if (!(node instanceof OpApplNode implication)
-                || !implication.getOperator().getName().equals("=>")) {
+        if (!Nodes.operator(node).equals("=>")) {
             throw theorem.unlike(node);
         }
-        theorem.hypothesis(implication.getArgs()[0]);
-        theorem.conclusion(implication.getArgs()[1], false);
+        theorem.hypothesis(Nodes.arguments(node)[0]);
+        theorem.conclusion(Nodes.arguments(node)[1], false);
         if (theorem.next.isEmpty()) {
             throw theorem.unlike(node);
         }
@@ -94,7 +92,7 @@ record Theorem(
     }
 
     private UntranslatableException unlike(SemanticNode node) {
-        return Translator.unknown(node, "a THEOREM that does not have the form Init /\\ [][Next]_v => []P");
+        return Nodes.unknown(node, "a THEOREM that does not have the form Init /\\ [][Next]_v => []P");
     }
 
     private void hypothesis(SemanticNode node) {
@@ -102,16 +100,13 @@ record Theorem(
             throw unlike(node);
         }
         SemanticNode[] args = application.getArgs();
-        String name = application.getOperator().getName().toString();
-        if (isConjunction(application)) {
+        if (Nodes.isConjunction(node)) {
             for (SemanticNode arg : args) {
                 hypothesis(arg);
             }
-        } else if (name.equals("[]")
-                && args[0] instanceof OpApplNode action
-                && action.getOperator().getName().equals("$SquareAct")) {
-            next.addAll(conjuncts(action.getArgs()[0]));
-            subscript.addAll(ActionPath.variables(action.getArgs()[1], Environment.of(Moment.BEFORE)));
+        } else if (Nodes.operator(node).equals("[]") && Nodes.operator(args[0]).equals("$SquareAct")) {
+            next.addAll(conjuncts(Nodes.arguments(args[0])[0]));
+            subscript.addAll(ActionPath.variables(Nodes.arguments(args[0])[1], Environment.of(Moment.BEFORE)));
         } else if (application.getLevel() == LevelConstants.TemporalLevel) {
             hypothesis(body(application));
         } else {
@@ -123,61 +118,49 @@ record Theorem(
         if (!(node instanceof OpApplNode application)) {
             throw unlike(node);
         }
-        if (isConjunction(application) || application.getOperator().getName().equals("[]")) {
+        if (Nodes.isConjunction(node) || Nodes.operator(node).equals("[]")) {
             for (SemanticNode arg : application.getArgs()) {
-                conclusion(arg, !isConjunction(application) || always);
+                conclusion(arg, !Nodes.isConjunction(node) || always);
             }
             return;
         }
         boolean ofSteps = application.getLevel() == LevelConstants.TemporalLevel;
-        if (!isOperator(application) || ofSteps == always) {
+        if (operator(node) == null || ofSteps == always) {
             throw unlike(node);
         }
-        claims.put(application.getOperator().getName().toString(), ofSteps);
+        claims.put(Nodes.operator(node), ofSteps);
     }
 
     /** The operators of which a formula is the conjunction, as far as they are defined as one. */
     private static Set<String> conjuncts(SemanticNode node) {
-        if (isOperator(node) && ((OpApplNode) node).getOperator() instanceof OpDefNode definition) {
-            return conjuncts(definition);
-        }
         Set<String> conjuncts = new LinkedHashSet<>();
-        if (node instanceof OpApplNode application && isConjunction(application)) {
-            Stream.of(application.getArgs()).forEach(part -> conjuncts.addAll(conjuncts(part)));
+        for (SemanticNode part : Nodes.conjuncts(node)) {
+            OpDefNode definition = operator(part);
+            if (definition != null) {
+                conjuncts.addAll(conjuncts(definition));
+            }
         }
         return conjuncts;
     }
 
     private static Set<String> conjuncts(OpDefNode definition) {
-        return definition.getBody() instanceof OpApplNode body && isOfOperators(body)
+        SemanticNode body = definition.getBody();
+        return Nodes.conjuncts(body).stream().allMatch(part -> operator(part) != null)
                 ? conjuncts(body)
                 : Set.of(definition.getName().toString());
     }
 
-    private static boolean isOfOperators(SemanticNode node) {
-        return isOperator(node)
-                || (node instanceof OpApplNode application
-                        && isConjunction(application)
-                        && Stream.of(application.getArgs()).allMatch(Theorem::isOfOperators));
-    }
-
-    /** Whether a node is the use of an operator of the spec that has no parameters. */
-    private static boolean isOperator(SemanticNode node) {
-        return node instanceof OpApplNode application
-                && application.getOperator() instanceof OpDefNode definition
-                && definition.getKind() != ASTConstants.BuiltInKind
-                && application.getArgs().length == 0;
+    /** The operator without parameters that a node is the use of; null if it is something else. */
+    private static @Nullable OpDefNode operator(SemanticNode node) {
+        OpDefNode definition = Nodes.definition(node);
+        return definition != null && Nodes.arguments(node).length == 0 ? definition : null;
     }
 
     private SemanticNode body(OpApplNode node) {
-        if (isOperator(node) && node.getOperator() instanceof OpDefNode definition) {
-            return definition.getBody();
+        OpDefNode definition = operator(node);
+        if (definition == null) {
+            throw unlike(node);
         }
-        throw unlike(node);
-    }
-
-    private static boolean isConjunction(OpApplNode node) {
-        return node.getOperator().getName().equals("$ConjList")
-                || node.getOperator().getName().equals("\\land");
+        return definition.getBody();
     }
 }

@@ -22,9 +22,9 @@ public final class Definedness {
 
     private final Symbols symbols;
     /** For each field that not all records of the union type have, the functions that say which have it. */
-    private final Map<String, List<String>> fields;
+    private final Map<String, List<String>> fields = new HashMap<>();
     /** The partial functions. The domain of {@code termLog}, for example, is {@code termLog.domain}. */
-    private final Set<String> partial;
+    private final Set<String> partial = new HashSet<>();
 
     /**
      * Creates a generator for formulas about these variables.
@@ -33,21 +33,18 @@ public final class Definedness {
      */
     public Definedness(Symbols symbols, Map<String, Kind> variables) {
         this.symbols = symbols;
-        fields = new HashMap<>();
-        partial = new HashSet<>();
         variables.forEach((name, kind) -> {
             if (kind instanceof Kind.Fun function && function.partial()) {
                 partial.addAll(List.of(name, name + "'"));
             }
             if (kind instanceof Kind.SetOf set && set.element() instanceof Kind.Rec union && union.isUnion()) {
                 union.fields().keySet().forEach(field -> {
-                    List<Set<String>> having = union.variants().stream()
+                    List<String> having = union.variants().stream()
                             .filter(variant -> variant.contains(field))
+                            .map(Kinds::variant)
                             .toList();
                     if (having.size() < union.variants().size()) {
-                        fields.put(
-                                union.name() + "." + field,
-                                having.stream().map(Kinds::variant).toList());
+                        fields.put(union.name() + "." + field, having);
                     }
                 });
             }
@@ -99,11 +96,7 @@ public final class Definedness {
         }
         Named named = symbols.named(function);
         if (named != null) {
-            Map<Variable, Term> arguments = new HashMap<>();
-            for (int k = 0; k < named.variables().size(); k++) {
-                arguments.put(named.variables().get(k), apply.argument(k));
-            }
-            return Term.substitute(meaning(function, named), arguments);
+            return Term.substitute(meaning(function, named), named.variables(), apply.arguments());
         }
         if (function.startsWith("at.")) {
             return Term.between(Term.number(1), apply.argument(1), length(apply, "at."));
@@ -116,9 +109,7 @@ public final class Definedness {
                             Term.atMost(apply.argument(2), length(apply, "subSeq."))));
         }
         if (partial.contains(function)) {
-            String domain = function + ".domain";
-            symbols.declare(domain, List.of(apply.argument(0).sort()), Term.BOOL);
-            return Term.apply(domain, Term.BOOL, apply.argument(0));
+            return symbols.declared(function + ".domain", List.of(apply.argument(0)), Term.BOOL);
         }
         List<String> variants = fields.get(function);
         return variants == null
@@ -138,17 +129,14 @@ public final class Definedness {
             case "CHOOSE" -> Term.and(of(meaning), symbols.choice(symbol));
             case Symbols.SEQUENCE -> {
                 Apply key = (Apply) meaning;
-                List<Variable> index = new ArrayList<>(key.argument(2).free());
+                List<Variable> index = new ArrayList<>(key.argument(1).free());
                 index.removeAll(named.variables());
-                Term entry = of(key.argument(2));
-                yield Term.and(
-                        of(key.argument(0)),
-                        index.isEmpty()
-                                ? entry
-                                : Term.forall(
-                                        index,
-                                        Term.implies(
-                                                Term.between(Term.number(1), index.get(0), key.argument(0)), entry)));
+                Term entry = of(key.argument(1));
+                if (!index.isEmpty()) {
+                    Term inside = Term.between(Term.number(1), index.get(0), key.argument(0));
+                    entry = Term.forall(index, Term.implies(inside, entry));
+                }
+                yield Term.and(of(key.argument(0)), entry);
             }
             default -> of(meaning);
         };

@@ -74,10 +74,12 @@ public final class Kinds {
 
     /** The element type of the union of two sets; null stands for that of the empty set. */
     public static @Nullable Kind join(@Nullable Kind a, @Nullable Kind b) {
-        if (a == null || b == null || a.equals(b)) {
-            return a == null ? b : a;
-        }
-        if (a.equals(UNKNOWN) || b.equals(UNKNOWN)) {
+        return a == null ? b : b == null ? a : common(a, b);
+    }
+
+    /** The type that has the values of both. */
+    public static Kind common(Kind a, Kind b) {
+        if (a.equals(b) || a.equals(UNKNOWN) || b.equals(UNKNOWN)) {
             return a.equals(UNKNOWN) ? b : a;
         }
         if (Set.of(a, b).equals(Set.of(Kinds.SERVER, Kinds.VOTE))) {

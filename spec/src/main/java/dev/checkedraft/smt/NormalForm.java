@@ -6,6 +6,7 @@ import dev.checkedraft.smt.Term.Variable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** Converts formulas to clauses, with universal quantifiers in front. This allows separate triggers for each clause. */
 public final class NormalForm {
@@ -18,7 +19,7 @@ public final class NormalForm {
             return new Quantified(quantified.forall() == positive, quantified.variables(), body, quantified.triggers());
         }
         if (!(term instanceof Apply apply)) {
-            return positive ? term : Term.not(term);
+            return literal(term, positive);
         }
         if (apply.function().startsWith(Symbols.KEPT)) {
             return Term.bool(positive);
@@ -29,6 +30,12 @@ public final class NormalForm {
         if (expands && apply.is("=") && !parts.get(0).sort().equals(Term.BOOL)) {
             throw new UntranslatableException(
                     "a quantifier within an equation of " + parts.get(0).sort() + ": " + term);
+        }
+        if (expands) {
+            Term otherwise = apply.is("=")
+                    ? Term.implies(parts.get(1), parts.get(0))
+                    : Term.implies(Term.not(parts.get(0)), parts.get(2));
+            return negationNormal(Term.and(Term.implies(parts.get(0), parts.get(1)), otherwise), positive);
         }
         return switch (apply.function()) {
             case "not" -> negationNormal(parts.get(0), !positive);
@@ -43,22 +50,6 @@ public final class NormalForm {
                 Term to = negationNormal(parts.get(1), positive);
                 yield positive ? Term.or(from, to) : Term.and(from, to);
             }
-            case "=" ->
-                expands
-                        ? negationNormal(
-                                Term.and(
-                                        Term.implies(parts.get(0), parts.get(1)),
-                                        Term.implies(parts.get(1), parts.get(0))),
-                                positive)
-                        : literal(term, positive);
-            case "ite" ->
-                expands
-                        ? negationNormal(
-                                Term.and(
-                                        Term.implies(parts.get(0), parts.get(1)),
-                                        Term.implies(Term.not(parts.get(0)), parts.get(2))),
-                                positive)
-                        : literal(term, positive);
             default -> literal(term, positive);
         };
     }
@@ -94,16 +85,15 @@ public final class NormalForm {
                 clauses.add(quantified);
                 return;
             }
-            split(quantified.body(), join(variables, quantified.variables()), others, finely, clauses);
+            split(quantified.body(), Lists.join(variables, quantified.variables()), others, finely, clauses);
         } else if (term instanceof Apply apply && apply.is("and")) {
             apply.arguments().forEach(part -> split(part, variables, others, finely, clauses));
         } else if (term instanceof Apply apply && apply.is("or")) {
             for (Term part : apply.arguments()) {
-                boolean splits = (part instanceof Quantified quantified && quantified.forall())
-                        || (part instanceof Apply inner
-                                && inner.is("and")
-                                && (hasForall(part)
-                                        || hasValue(inner, variables)
+                boolean splits = isForall(part)
+                        || (Term.applies(part, "and")
+                                && (Term.contains(part, NormalForm::isForall)
+                                        || hasValue(part, variables)
                                         || (finely && !othersQuantify(apply, part))));
                 if (splits) {
                     List<Term> rest = new ArrayList<>(others);
@@ -112,9 +102,9 @@ public final class NormalForm {
                     return;
                 }
             }
-            clauses.add(clause(variables, join(others, apply.arguments())));
+            clauses.add(clause(variables, Lists.join(others, apply.arguments())));
         } else {
-            clauses.add(clause(variables, join(others, List.of(term))));
+            clauses.add(clause(variables, Lists.join(others, List.of(term))));
         }
     }
 
@@ -123,21 +113,23 @@ public final class NormalForm {
     }
 
     /** Whether one of these parts requires a variable to equal a term, so that {@link #clause} can replace it. */
-    private static boolean hasValue(Apply and, List<Variable> variables) {
-        return and.arguments().stream()
-                .anyMatch(part -> part instanceof Apply not
-                        && not.is("not")
-                        && not.argument(0) instanceof Apply equation
-                        && equation.is("=")
-                        && equation.arguments().stream()
-                                .anyMatch(side -> side instanceof Variable variable && variables.contains(variable)));
+    private static boolean hasValue(Term and, List<Variable> variables) {
+        return Term.operands(and, "and").stream()
+                .anyMatch(part -> !unequal(part, variables).isEmpty());
     }
 
-    private static boolean hasForall(Term term) {
-        if (term instanceof Quantified quantified) {
-            return quantified.forall() || hasForall(quantified.body());
+    /** Those of the variables that are a side of a literal {@code a # b}. */
+    private static List<Variable> unequal(Term literal, List<Variable> variables) {
+        List<Variable> sides = new ArrayList<>();
+        if (Term.applies(literal, "not") && Term.not(literal) instanceof Apply equation && equation.is("=")) {
+            equation.arguments()
+                    .forEach(side -> variables.stream().filter(side::equals).forEach(sides::add));
         }
-        return term instanceof Apply apply && apply.arguments().stream().anyMatch(NormalForm::hasForall);
+        return sides;
+    }
+
+    private static boolean isForall(Term term) {
+        return term instanceof Quantified quantified && quantified.forall();
     }
 
     /**
@@ -146,23 +138,15 @@ public final class NormalForm {
      */
     private static Term clause(List<Variable> variables, List<Term> literals) {
         for (Term literal : literals) {
-            if (literal instanceof Apply not
-                    && not.is("not")
-                    && not.argument(0) instanceof Apply equation
-                    && equation.is("=")) {
-                for (int side = 0; side < 2; side++) {
-                    Term value = equation.argument(1 - side);
-                    if (equation.argument(side) instanceof Variable variable
-                            && variables.contains(variable)
-                            && !value.free().contains(variable)) {
-                        return clause(
-                                variables.stream()
-                                        .filter(v -> !v.equals(variable))
-                                        .toList(),
-                                literals.stream()
-                                        .map(other -> Term.substitute(other, Map.of(variable, value)))
-                                        .toList());
-                    }
+            for (Variable variable : unequal(literal, variables)) {
+                Term value = Term.solved(Term.not(literal), variable);
+                if (value != null) {
+                    Map<Variable, Term> replaced = Map.of(variable, value);
+                    return clause(
+                            Lists.without(variables, variable),
+                            literals.stream()
+                                    .map(other -> Term.substitute(other, replaced))
+                                    .toList());
                 }
             }
         }
@@ -173,7 +157,7 @@ public final class NormalForm {
     }
 
     /** Replaces existentially quantified variables by Skolem constants, which {@code names} supplies. */
-    public static Term skolemized(Term clause, java.util.function.Function<Variable, Term> names) {
+    public static Term skolemized(Term clause, Function<Variable, Term> names) {
         if (clause instanceof Quantified quantified && !quantified.forall()) {
             Term body = quantified.body();
             for (Variable variable : quantified.variables()) {
@@ -194,8 +178,7 @@ public final class NormalForm {
      * witness's sort are replaced by the witness.
      */
     public static Term witnessed(Term formula, String name, Term witness) {
-        Term positive = negationNormal(formula, true);
-        return witness(positive, name, witness);
+        return witness(negationNormal(formula, true), name, witness);
     }
 
     private static Term witness(Term term, String name, Term witness) {
@@ -204,19 +187,10 @@ public final class NormalForm {
                 if (Query.baseName(variable.name()).equals(name)
                         && variable.sort().equals(witness.sort())) {
                     Term body = Term.substitute(quantified.body(), Map.of(variable, witness));
-                    List<Variable> others = quantified.variables().stream()
-                            .filter(other -> !other.equals(variable))
-                            .toList();
-                    return witness(Term.exists(others, body), name, witness);
+                    return witness(Term.exists(Lists.without(quantified.variables(), variable), body), name, witness);
                 }
             }
         }
         return Term.map(term, part -> part.sort().equals(Term.BOOL) ? witness(part, name, witness) : part);
-    }
-
-    public static <T> List<T> join(List<? extends T> a, List<? extends T> b) {
-        List<T> all = new ArrayList<>(a);
-        all.addAll(b);
-        return all;
     }
 }

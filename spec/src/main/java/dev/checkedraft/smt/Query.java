@@ -5,6 +5,7 @@ import dev.checkedraft.smt.Term.Apply;
 import dev.checkedraft.smt.Term.Quantified;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A query to the solver: a set of formulas that is unsatisfiable if the goal is provable, with the definitions of all
@@ -65,7 +67,7 @@ public final class Query {
 
     /** Adds a formula as an assumption. */
     public void add(Term formula) {
-        NormalForm.clauses(formula).forEach(this::addClause);
+        clauses.addAll(prepared(formula));
     }
 
     /** Adds the negation of a formula, and returns its Skolem constants by name. */
@@ -126,10 +128,6 @@ public final class Query {
         return variable.substring(0, variable.lastIndexOf('!'));
     }
 
-    private void addClause(Term clause) {
-        clauses.add(Triggers.chosen(clause));
-    }
-
     private void mention(Term term) {
         Clause clause = symbols.clause(term);
         sorts.addAll(clause.sorts);
@@ -178,28 +176,23 @@ public final class Query {
         StringBuilder text = new StringBuilder("(set-logic ALL)\n");
         Map<String, Kind.Rec> records = new TreeMap<>();
         kinds.records().forEach(record -> records.put(record.name(), record));
-        Set<String> open = new TreeSet<>();
-        Set<String> declared = new LinkedHashSet<>(List.of(Term.BOOL, Term.INT));
         text.append(serverSort()).append("(declare-datatypes ((Vote 0)) (((nil) (for (for.server Server)))))\n");
-        declared.addAll(List.of("Server", "Vote"));
-        sorts.forEach(sort -> declareSort(sort, records, declared, open, text));
-        Set<String> texts =
-                mentioned.stream().filter(name -> name.startsWith("\"")).collect(Collectors.toCollection(TreeSet::new));
-        for (Declaration declaration : declarations(records)) {
-            text.append(declaration).append('\n');
+        Set<String> declared = new HashSet<>(List.of(Term.BOOL, Term.INT, "Server", "Vote"));
+        sorts.forEach(sort -> declareSort(sort, records, declared, text));
+        declarations(records).forEach(declaration -> text.append(declaration).append('\n'));
+        List<String> strings = mentioned.stream()
+                .filter(name -> name.startsWith("\""))
+                .sorted()
+                .map(Term::symbol)
+                .toList();
+        if (strings.size() > 1) {
+            text.append("(assert (distinct " + String.join(" ", strings) + "))\n");
         }
-        if (texts.size() > 1) {
-            text.append("(assert (distinct ")
-                    .append(texts.stream().map(Term::symbol).collect(Collectors.joining(" ")))
-                    .append("))\n");
-        }
-        clauses.forEach(clause -> {
-            text.append("(assert ")
-                    .append(symbols.clause(clause).text(mentioned))
-                    .append(')');
+        for (Term clause : clauses) {
             String origin = origins.get(clause);
-            text.append(origin == null ? "\n" : " ; " + origin + "\n");
-        });
+            text.append("(assert ").append(symbols.clause(clause).text(mentioned));
+            text.append(origin == null ? ")\n" : ") ; " + origin + "\n");
+        }
         return text.append("(check-sat)\n").toString();
     }
 
@@ -212,7 +205,7 @@ public final class Query {
     }
 
     private static void declareSort(
-            String sort, Map<String, Kind.Rec> records, Set<String> declared, Set<String> open, StringBuilder text) {
+            String sort, Map<String, Kind.Rec> records, Set<String> declared, StringBuilder text) {
         if (!declared.add(sort)) {
             return;
         }
@@ -221,17 +214,11 @@ public final class Query {
             text.append("(declare-sort ").append(Term.symbol(sort)).append(" 0)\n");
             return;
         }
-        record.fields().values().forEach(field -> declareSort(field.sort(), records, declared, open, text));
-        text.append("(declare-datatypes ((")
-                .append(Term.symbol(sort))
-                .append(" 0)) (((")
-                .append(Term.symbol("mk." + sort));
+        record.fields().values().forEach(field -> declareSort(field.sort(), records, declared, text));
+        text.append("(declare-datatypes ((" + Term.symbol(sort) + " 0)) (((" + Term.symbol("mk." + sort));
         record.fields()
-                .forEach((name, kind) -> text.append(" (")
-                        .append(Term.symbol(sort + "." + name))
-                        .append(' ')
-                        .append(Term.symbol(kind.sort()))
-                        .append(')'));
+                .forEach((name, kind) ->
+                        text.append(" (" + Term.symbol(sort + "." + name) + " " + Term.symbol(kind.sort()) + ")"));
         text.append("))))\n");
     }
 
@@ -239,13 +226,9 @@ public final class Query {
         List<Map<String, Declaration>> all = List.of(own, theory.declarations(), symbols.declarations());
         List<Declaration> used = new ArrayList<>();
         for (String name : mentioned) {
-            List<Declaration> found = new ArrayList<>();
-            for (Map<String, Declaration> some : all) {
-                Declaration declaration = some.get(name);
-                if (declaration != null) {
-                    found.add(declaration);
-                }
-            }
+            List<Declaration> found = all.stream()
+                    .flatMap(some -> Stream.ofNullable(some.get(name)))
+                    .toList();
             if (found.size() + (isOfRecord(name, records) ? 1 : 0) > 1) {
                 throw new UntranslatableException("two meanings of the name " + name);
             }

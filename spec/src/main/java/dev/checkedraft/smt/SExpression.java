@@ -7,16 +7,25 @@ import java.util.regex.Pattern;
 
 /** An S-expression, the syntax of SMT-LIB: a word or a list. */
 public sealed interface SExpression {
-    record Word(String text) implements SExpression {}
+    record Word(String word) implements SExpression {}
 
-    record Group(List<SExpression> parts) implements SExpression {
-        String head() {
-            return !parts.isEmpty() && parts.get(0) instanceof Word word ? word.text() : "";
-        }
+    record Group(List<SExpression> parts) implements SExpression {}
 
-        SExpression part(int k) {
-            return parts.get(k);
-        }
+    default String word() {
+        throw new IllegalArgumentException("a word was expected, not " + this);
+    }
+
+    default List<SExpression> parts() {
+        throw new IllegalArgumentException("a list was expected, not " + this);
+    }
+
+    default SExpression part(int k) {
+        return parts().get(k);
+    }
+
+    /** The word with which a list begins; "" if there is none. */
+    default String head() {
+        return !parts().isEmpty() && part(0) instanceof Word first ? first.word() : "";
     }
 
     Pattern TOKEN = Pattern.compile(";[^\n]*|\\s+|[()]|\\|[^|]*\\||[^\\s()|;]+");

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The functions and constants introduced by a translation, with their definitions. */
@@ -29,9 +30,7 @@ public final class Symbols {
     public record Declaration(String name, List<String> arguments, String sort) {
         @Override
         public String toString() {
-            StringBuilder sorts = new StringBuilder();
-            arguments.forEach(
-                    sort -> sorts.append(sorts.length() == 0 ? "" : " ").append(Term.symbol(sort)));
+            String sorts = arguments.stream().map(Term::symbol).collect(Collectors.joining(" "));
             return "(declare-fun " + Term.symbol(name) + " (" + sorts + ") " + Term.symbol(sort) + ")";
         }
     }
@@ -58,7 +57,7 @@ public final class Symbols {
     private final Map<String, Kind> kinds = new HashMap<>();
 
     /** Names that no new symbol gets: those of the theory and of SMT-LIB, and those of the spec's variables. */
-    private final Set<String> reserved = new HashSet<>(Theory.names());
+    private final Set<String> reserved = new HashSet<>(Theory.NAMES);
 
     private int variables;
 
@@ -131,10 +130,15 @@ public final class Symbols {
         declarations.putIfAbsent(name, new Declaration(name, List.copyOf(arguments), sort));
     }
 
+    /** Applies a function, which it declares for the sorts of these arguments. */
+    public Apply declared(String name, List<Term> arguments, String sort) {
+        declare(name, arguments.stream().map(Term::sort).toList(), sort);
+        return new Apply(name, arguments, sort);
+    }
+
     /** The formula that a value of a union type is of one of its types, see {@link Kinds#variant}. */
     public Term is(String variant, Term value) {
-        declare(variant, List.of(value.sort()), Term.BOOL);
-        return Term.apply(variant, Term.BOOL, value);
+        return declared(variant, List.of(value), Term.BOOL);
     }
 
     /**
@@ -142,10 +146,7 @@ public final class Symbols {
      * it.
      */
     public Term open(String sort, Set<Variable> free) {
-        List<Variable> arguments = List.copyOf(free);
-        String name =
-                fresh(Definedness.OPEN, arguments.stream().map(Variable::sort).toList(), sort);
-        return new Apply(name, List.copyOf(arguments), sort);
+        return fresh(Definedness.OPEN, List.copyOf(free), sort);
     }
 
     /**
@@ -153,23 +154,20 @@ public final class Symbols {
      * solver, yet TLA+ leaves open whether an entry beyond the end of a log is one.
      */
     public Term kept(Term term) {
-        String name = KEPT + term.sort();
-        declare(name, List.of(term.sort()), Term.BOOL);
-        return Term.apply(name, Term.BOOL, term);
+        return declared(KEPT + term.sort(), List.of(term), Term.BOOL);
     }
 
     /** Creates a constant with this name, or a similar one if it is taken. */
     public Term constant(String name, String sort) {
-        return Term.apply(fresh(name, List.of(), sort), sort);
+        return fresh(name, List.of(), sort);
     }
 
-    private String fresh(String base, List<String> arguments, String sort) {
+    private Apply fresh(String base, List<Term> arguments, String sort) {
         String name = base;
         for (int k = 2; declarations.containsKey(name) || reserved.contains(name); k++) {
             name = base + "." + k;
         }
-        declare(name, arguments, sort);
-        return name;
+        return declared(name, arguments, sort);
     }
 
     /** Adds a definition of a symbol, whose triggers contain these functions. */
@@ -187,16 +185,16 @@ public final class Symbols {
      *
      * @param formula the defining formula, given an application of the symbol
      */
-    public Term named(String base, List<Variable> variables, String sort, Term meaning, Function<Term, Term> formula) {
+    public Apply named(String base, List<Variable> variables, String sort, Term meaning, Function<Term, Term> formula) {
         Map<Variable, String> numbers = new HashMap<>();
         variables.forEach(variable -> numbers.put(variable, "?" + numbers.size() + variable.sort()));
         String key = base + ":" + sort + ":" + canonical(meaning, numbers);
         String symbol = known.get(key);
         if (symbol == null) {
-            symbol = fresh(base, variables.stream().map(Variable::sort).toList(), sort);
+            Apply applied = fresh(base, List.copyOf(variables), sort);
+            symbol = applied.function();
             known.put(key, symbol);
             named.put(symbol, new Named(base, List.copyOf(variables), meaning));
-            Term applied = new Apply(symbol, List.copyOf(variables), sort);
             define(symbol, Term.forall(variables, formula.apply(applied)), Set.of(symbol));
         }
         return new Apply(symbol, List.copyOf(variables), sort);
@@ -207,7 +205,7 @@ public final class Symbols {
      * each also triggers the definition of the other.
      */
     public Term operator(String name, List<Variable> parameters, String sort, Term meaning) {
-        Apply symbol = (Apply) named(name, parameters, sort, meaning, s -> Term.equal(s, meaning));
+        Apply symbol = named(name, parameters, sort, meaning, s -> Term.equal(s, meaning));
         Set<String> all = operators.computeIfAbsent(name, k -> new LinkedHashSet<>());
         if (all.add(symbol.function())) {
             for (String other : all) {
@@ -234,11 +232,8 @@ public final class Symbols {
         for (int a = 0; a < symbols.size(); a++) {
             for (int b = 0; b < a; b++) {
                 if (fields.get(a).function().equals(fields.get(b).function())) {
-                    List<Term> equal = new ArrayList<>();
-                    for (int k = 0; k < fields.get(a).arguments().size(); k++) {
-                        equal.add(Term.equal(
-                                fields.get(a).argument(k), fields.get(b).argument(k)));
-                    }
+                    List<Term> equal =
+                            Lists.zip(fields.get(a).arguments(), fields.get(b).arguments(), Term::equal);
                     clauses.add(Term.implies(Term.and(equal), Term.equal(symbols.get(a), symbols.get(b))));
                 }
             }

@@ -3,10 +3,12 @@ package dev.checkedraft.smt;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -167,11 +169,24 @@ public sealed interface Term {
         }
     }
 
-    /** Whether a term is equal to {@code part} or contains it. */
-    static boolean mentions(Term whole, Term part) {
-        return whole.equals(part)
-                || (whole instanceof Apply apply && apply.arguments.stream().anyMatch(inner -> mentions(inner, part)))
-                || (whole instanceof Quantified quantified && mentions(quantified.body, part));
+    static boolean applies(Term term, String function) {
+        return term instanceof Apply apply && apply.is(function);
+    }
+
+    /** The arguments of an application of this function, such as "and"; any other term is its only operand. */
+    static List<Term> operands(Term term, String function) {
+        return term instanceof Apply apply && apply.is(function) ? apply.arguments : List.of(term);
+    }
+
+    /** Whether a term, or any term within it, passes a test. */
+    static boolean contains(Term term, Predicate<Term> test) {
+        return test.test(term)
+                || (term instanceof Apply apply && apply.arguments.stream().anyMatch(part -> contains(part, test)))
+                || (term instanceof Quantified quantified && contains(quantified.body, test));
+    }
+
+    static boolean hasQuantifier(Term term) {
+        return contains(term, Quantified.class::isInstance);
     }
 
     /** Appends the term in SMT-LIB syntax. */
@@ -252,10 +267,8 @@ public sealed interface Term {
     private static Term junction(String function, Term neutral, Term absorbing, List<Term> terms) {
         Set<Term> flat = new LinkedHashSet<>();
         for (Term term : terms) {
-            if (term instanceof Apply apply && apply.is(function)) {
-                flat.addAll(apply.arguments);
-            } else if (!term.equals(neutral)) {
-                flat.add(term);
+            if (!term.equals(neutral)) {
+                flat.addAll(operands(term, function));
             }
         }
         if (flat.contains(absorbing)) {
@@ -268,11 +281,8 @@ public sealed interface Term {
     }
 
     static Term not(Term term) {
-        if (term.equals(TRUE)) {
-            return FALSE;
-        }
-        if (term.equals(FALSE)) {
-            return TRUE;
+        if (term.equals(TRUE) || term.equals(FALSE)) {
+            return bool(term.equals(FALSE));
         }
         return term instanceof Apply apply && apply.is("not") ? apply.argument(0) : apply("not", BOOL, term);
     }
@@ -337,24 +347,24 @@ public sealed interface Term {
 
     /** An existential quantifier. Variables that the body requires to equal a term are replaced by it. */
     static Term exists(List<Variable> variables, Term body) {
-        List<Term> conjuncts = body instanceof Apply apply && apply.is("and") ? apply.arguments : List.of(body);
         for (Variable variable : variables) {
-            for (Term conjunct : conjuncts) {
-                if (conjunct instanceof Apply equation && equation.is("=")) {
-                    for (int side = 0; side < 2; side++) {
-                        Term value = equation.argument(1 - side);
-                        if (equation.argument(side).equals(variable)
-                                && !value.free().contains(variable)) {
-                            List<Variable> others = variables.stream()
-                                    .filter(v -> !v.equals(variable))
-                                    .toList();
-                            return exists(others, substitute(body, Map.of(variable, value)));
-                        }
-                    }
+            for (Term conjunct : operands(body, "and")) {
+                Term value = solved(conjunct, variable);
+                if (value != null) {
+                    return exists(Lists.without(variables, variable), substitute(body, Map.of(variable, value)));
                 }
             }
         }
         return quantified(false, variables, body);
+    }
+
+    /** The term that a formula says a variable is equal to; null if it is no equation, or not one of that form. */
+    static @Nullable Term solved(Term formula, Variable variable) {
+        if (formula instanceof Apply equation && equation.is("=") && equation.arguments.contains(variable)) {
+            Term value = equation.argument(equation.argument(0).equals(variable) ? 1 : 0);
+            return value.free().contains(variable) ? null : value;
+        }
+        return null;
     }
 
     private static Term quantified(boolean forall, List<Variable> variables, Term body) {
@@ -373,6 +383,15 @@ public sealed interface Term {
             return term;
         }
         return map(term, part -> substitute(part, values));
+    }
+
+    /** Replaces each variable by the value at the same index, all at once. */
+    static Term substitute(Term term, List<Variable> variables, List<Term> values) {
+        Map<Variable, Term> byVariable = new HashMap<>();
+        for (int k = 0; k < variables.size(); k++) {
+            byVariable.put(variables.get(k), values.get(k));
+        }
+        return substitute(term, byVariable);
     }
 
     /** Applies a function to each direct subterm, and simplifies the result. */
@@ -396,10 +415,5 @@ public sealed interface Term {
             case "ite" -> ite(parts.get(0), parts.get(1), parts.get(2));
             default -> new Apply(apply.function, parts, apply.sort);
         };
-    }
-
-    static boolean hasQuantifier(Term term) {
-        return term instanceof Quantified
-                || (term instanceof Apply apply && apply.arguments.stream().anyMatch(Term::hasQuantifier));
     }
 }

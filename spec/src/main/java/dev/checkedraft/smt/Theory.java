@@ -9,6 +9,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,15 +25,9 @@ public final class Theory {
     /** The words of SMT-LIB that are no functions. */
     private static final List<String> WORDS = List.of("as", "exists", "forall", "let", "match", "par", "_", "!");
 
-    /** All names with a meaning of their own in an obligation. */
-    private static final Set<String> NAMES = Stream.of(
-                    Query.BUILT_IN.stream(),
-                    WORDS.stream(),
-                    SExpression.read(text()).stream()
-                            .map(command -> (Group) command)
-                            .filter(command -> command.head().equals("declare-fun"))
-                            .map(command -> word(command.part(1))))
-            .flatMap(names -> names)
+    /** The names of SMT-LIB and of the theory, which no name of a spec may get. */
+    static final Set<String> NAMES = Stream.of(Query.BUILT_IN, WORDS, functions(SExpression.read(text())))
+            .flatMap(Collection::stream)
             .collect(Collectors.toUnmodifiableSet());
 
     private final Map<String, Declaration> declarations = new LinkedHashMap<>();
@@ -66,11 +61,6 @@ public final class Theory {
         return theory;
     }
 
-    /** The names of SMT-LIB and of the theory, which no name of a spec may get. */
-    static Set<String> names() {
-        return NAMES;
-    }
-
     /** The servers if their number is fixed; otherwise empty. */
     public List<String> servers() {
         return servers;
@@ -90,32 +80,36 @@ public final class Theory {
     public static Theory read(String text, List<String> elements) {
         Theory theory = new Theory();
         List<SExpression> commands = SExpression.read(text);
-        Set<String> ofSequences = commands.stream()
-                .map(command -> (Group) command)
-                .filter(command -> command.head().equals("declare-fun") && mentions(command, "Seq"))
-                .map(command -> word(command.part(1)))
-                .collect(Collectors.toSet());
+        List<String> ofSequences = functions(
+                commands.stream().filter(command -> mentions(command, "Seq")).toList());
         for (SExpression command : commands) {
-            Group group = (Group) command;
-            if (mentions(group, "Seq") || ofSequences.stream().anyMatch(name -> mentions(group, name))) {
+            if (mentions(command, "Seq") || ofSequences.stream().anyMatch(name -> mentions(command, name))) {
                 for (String element : elements) {
                     Map<String, String> names = new HashMap<>();
                     ofSequences.forEach(name -> names.put(name, name + "." + element));
                     names.put("Seq", "Seq." + element);
                     names.put("Elem", element);
-                    theory.add((Group) renamed(group, names));
+                    theory.add(renamed(command, names));
                 }
             } else {
-                theory.add(group);
+                theory.add(command);
             }
         }
         return theory;
     }
 
+    /** The functions that these commands declare. */
+    private static List<String> functions(List<SExpression> commands) {
+        return commands.stream()
+                .filter(command -> command.head().equals("declare-fun"))
+                .map(command -> command.part(1).word())
+                .toList();
+    }
+
     private static boolean mentions(SExpression expression, String name) {
         return expression instanceof Group group
                 ? group.parts().stream().anyMatch(part -> mentions(part, name))
-                : word(expression).equals(name);
+                : expression.word().equals(name);
     }
 
     private static SExpression renamed(SExpression expression, Map<String, String> names) {
@@ -123,62 +117,57 @@ public final class Theory {
             return new Group(
                     group.parts().stream().map(part -> renamed(part, names)).toList());
         }
-        String word = word(expression);
-        return new Word(names.getOrDefault(word, word));
+        return new Word(names.getOrDefault(expression.word(), expression.word()));
     }
 
-    public static String word(SExpression expression) {
-        if (expression instanceof Word word) {
-            return word.text();
-        }
-        throw new IllegalArgumentException("a word was expected, not " + expression);
-    }
-
-    private void add(Group command) {
+    private void add(SExpression command) {
         if (command.head().equals("declare-fun")) {
             List<String> arguments =
-                    ((Group) command.part(2)).parts().stream().map(Theory::word).toList();
-            String name = word(command.part(1));
-            declarations.put(name, new Declaration(name, arguments, word(command.part(3))));
+                    command.part(2).parts().stream().map(SExpression::word).toList();
+            String name = command.part(1).word();
+            declarations.put(
+                    name, new Declaration(name, arguments, command.part(3).word()));
         } else {
             axioms.add(term(command.part(1), Map.of()));
         }
     }
 
     private Term term(SExpression expression, Map<String, Variable> bound) {
-        if (expression instanceof Word word) {
-            Variable variable = bound.get(word.text());
+        if (expression instanceof Word) {
+            String word = expression.word();
+            Variable variable = bound.get(word);
             if (variable != null) {
                 return variable;
             }
-            if (word.text().chars().allMatch(Character::isDigit)) {
-                return Term.number(Long.parseLong(word.text()));
-            }
-            return Term.apply(word.text(), sort(word.text()));
+            return word.chars().allMatch(Character::isDigit)
+                    ? Term.number(Long.parseLong(word))
+                    : Term.apply(word, sort(word));
         }
-        Group group = (Group) expression;
-        if (group.head().equals("forall")) {
+        String head = expression.head();
+        if (head.equals("forall")) {
             Map<String, Variable> inner = new HashMap<>(bound);
             List<Variable> variables = new ArrayList<>();
-            for (SExpression pair : ((Group) group.part(1)).parts()) {
-                Variable variable = new Variable(word(((Group) pair).part(0)), word(((Group) pair).part(1)));
+            for (SExpression pair : expression.part(1).parts()) {
+                Variable variable =
+                        new Variable(pair.part(0).word(), pair.part(1).word());
                 inner.put(variable.name(), variable);
                 variables.add(variable);
             }
-            Group marked = (Group) group.part(2);
+            SExpression marked = expression.part(2);
             List<List<Term>> triggers = new ArrayList<>();
             for (int k = 3; k < marked.parts().size(); k += 2) {
-                triggers.add(((Group) marked.part(k))
-                        .parts().stream().map(part -> term(part, inner)).toList());
+                triggers.add(terms(marked.part(k).parts(), inner));
             }
             return new Term.Quantified(true, variables, term(marked.part(1), inner), triggers);
         }
-        List<Term> arguments = group.parts().subList(1, group.parts().size()).stream()
-                .map(part -> term(part, bound))
-                .toList();
-        String head = group.head();
-        String sort = head.equals("ite") ? arguments.get(1).sort() : sort(head);
-        return new Term.Apply(head, arguments, sort);
+        List<Term> arguments =
+                terms(expression.parts().subList(1, expression.parts().size()), bound);
+        return new Term.Apply(
+                head, arguments, head.equals("ite") ? arguments.get(1).sort() : sort(head));
+    }
+
+    private List<Term> terms(List<SExpression> expressions, Map<String, Variable> bound) {
+        return expressions.stream().map(expression -> term(expression, bound)).toList();
     }
 
     private String sort(String function) {

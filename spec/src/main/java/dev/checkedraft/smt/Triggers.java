@@ -4,6 +4,7 @@ import dev.checkedraft.smt.Term.Apply;
 import dev.checkedraft.smt.Term.Quantified;
 import dev.checkedraft.smt.Term.Variable;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -22,29 +23,27 @@ public final class Triggers {
         if (!(inner instanceof Quantified quantified) || !quantified.triggers().isEmpty() || !quantified.forall()) {
             return inner;
         }
-        return new Quantified(true, quantified.variables(), quantified.body(), triggers(quantified));
+        return quantified.with(triggers(quantified));
     }
 
     /** Chooses triggers that contain these functions. */
     public static Term by(Quantified quantified, Set<String> functions) {
         Set<Variable> bound = Set.copyOf(quantified.variables());
-        Set<Term> candidates = new LinkedHashSet<>();
-        collect(quantified.body(), bound, candidates);
-        List<Term> all =
-                candidates.stream().filter(term -> mentions(term, functions)).toList();
+        Set<Term> candidates = candidates(quantified.body(), bound);
+        List<Term> all = candidates.stream()
+                .filter(term -> Term.contains(
+                        term, part -> part instanceof Apply apply && functions.contains(apply.function())))
+                .toList();
         if (all.isEmpty()) {
             return quantified;
         }
-        List<Term> whole =
-                smallest(all.stream().filter(term -> covers(term, bound)).toList());
-        Set<List<Term>> triggers = new LinkedHashSet<>(
-                whole.isEmpty()
-                        ? several(quantified, candidates, all.get(0))
-                        : whole.stream().map(List::of).toList());
+        List<List<Term>> whole = single(all, bound);
+        Set<List<Term>> triggers =
+                new LinkedHashSet<>(whole.isEmpty() ? several(quantified, candidates, all.get(0)) : whole);
         guards(quantified.body()).stream()
                 .filter(term -> candidates.contains(term) && covers(term, bound))
                 .forEach(term -> triggers.add(List.of(term)));
-        return new Quantified(quantified.forall(), quantified.variables(), quantified.body(), List.copyOf(triggers));
+        return quantified.with(List.copyOf(triggers));
     }
 
     /** Duplicates the triggers of a clause with one function replaced by another. */
@@ -67,20 +66,14 @@ public final class Triggers {
                 : inner;
     }
 
-    private static boolean mentions(Term term, Set<String> functions) {
-        return term instanceof Apply apply
-                && (functions.contains(apply.function())
-                        || apply.arguments().stream().anyMatch(part -> mentions(part, functions)));
-    }
-
     private static List<List<Term>> triggers(Quantified quantified) {
         Set<Variable> bound = Set.copyOf(quantified.variables());
-        Set<Term> candidates = new LinkedHashSet<>();
-        collect(quantified.body(), bound, candidates);
+        Set<Term> candidates = candidates(quantified.body(), bound);
         // No other formula may speak of a set that has a symbol of its own.
-        List<Term> others =
-                candidates.stream().filter(term -> !mentionsSet(term)).toList();
-        if (others.stream().flatMap(term -> term.free().stream()).toList().containsAll(bound)) {
+        List<Term> others = candidates.stream()
+                .filter(term -> !Term.contains(term, Triggers::isDefinedSet))
+                .toList();
+        if (coverTogether(others, bound)) {
             candidates.retainAll(others);
         }
         // Prefer atoms of the clause's antecedent if they contain all variables.
@@ -90,36 +83,38 @@ public final class Triggers {
         if (!whole.isEmpty()) {
             return whole.stream().map(List::of).toList();
         }
-        if (guards.stream().flatMap(term -> term.free().stream()).toList().containsAll(bound)) {
+        if (coverTogether(guards, bound)) {
             return several(quantified, new LinkedHashSet<>(guards), null);
         }
-        List<Term> any =
-                smallest(candidates.stream().filter(term -> covers(term, bound)).toList());
-        return any.isEmpty()
-                ? several(quantified, candidates, null)
-                : any.stream().map(List::of).toList();
+        List<List<Term>> any = single(candidates, bound);
+        return any.isEmpty() ? several(quantified, candidates, null) : any;
     }
 
-    /** Whether a term has a set that is defined by its elements, see Values. */
-    private static boolean mentionsSet(Term term) {
+    /** A trigger for each of the smallest terms that contain all variables. */
+    private static List<List<Term>> single(Collection<Term> terms, Set<Variable> bound) {
+        List<Term> whole = terms.stream().filter(term -> covers(term, bound)).toList();
+        return smallest(whole).stream().map(List::of).toList();
+    }
+
+    /** Whether a term is a set that is defined by its elements, see TypedValues. */
+    private static boolean isDefinedSet(Term term) {
         return term instanceof Apply apply
-                && ((apply.sort().equals("Servers") && !apply.arguments().isEmpty())
-                        || apply.arguments().stream().anyMatch(Triggers::mentionsSet));
+                && apply.sort().equals("Servers")
+                && !apply.arguments().isEmpty();
     }
 
     /** The atoms in a clause's antecedent, that is, its negated literals. */
     private static List<Term> guards(Term body) {
-        List<Term> literals = body instanceof Apply or && or.is("or") ? or.arguments() : List.of(body);
-        return literals.stream()
-                .filter(literal -> literal instanceof Apply not && not.is("not"))
-                .map(literal -> ((Apply) literal).argument(0))
+        return Term.operands(body, "or").stream()
+                .filter(literal -> Term.applies(literal, "not"))
+                .map(Term::not)
                 .toList();
     }
 
     /** The terms that contain no other of the terms. Smaller triggers match more often. */
     private static List<Term> smallest(List<Term> terms) {
         return terms.stream()
-                .filter(term -> terms.stream().noneMatch(other -> other != term && contains(term, other)))
+                .filter(term -> terms.stream().noneMatch(other -> other != term && Term.contains(term, other::equals)))
                 .toList();
     }
 
@@ -142,7 +137,7 @@ public final class Triggers {
             if (!last.isEmpty()) {
                 List<Term> preferred = last.stream().filter(guards::contains).toList();
                 return smallest(preferred.isEmpty() ? last : preferred).stream()
-                        .map(term -> NormalForm.join(several, List.of(term)))
+                        .map(term -> Lists.join(several, List.of(term)))
                         .toList();
             }
             Term best = null;
@@ -151,7 +146,7 @@ public final class Triggers {
                 long covered =
                         2 * candidate.free().stream().filter(missing::contains).count();
                 covered += covered > 0 && guards.contains(candidate) ? 1 : 0;
-                if (covered > most || (covered == most && best != null && contains(best, candidate))) {
+                if (covered > most || (covered == most && best != null && Term.contains(best, candidate::equals))) {
                     best = candidate;
                     most = covered;
                 }
@@ -169,16 +164,20 @@ public final class Triggers {
         return term.free().containsAll(bound);
     }
 
-    private static boolean contains(Term term, Term part) {
-        return term instanceof Apply apply
-                && apply.arguments().stream().anyMatch(inner -> inner.equals(part) || contains(inner, part));
+    private static boolean coverTogether(List<Term> terms, Set<Variable> bound) {
+        return terms.stream().flatMap(term -> term.free().stream()).toList().containsAll(bound);
+    }
+
+    private static Set<Term> candidates(Term body, Set<Variable> bound) {
+        Set<Term> candidates = new LinkedHashSet<>();
+        collect(body, bound, candidates);
+        return candidates;
     }
 
     /** Collects terms with bound variables that consist of uninterpreted functions only. */
     private static boolean collect(Term term, Set<Variable> bound, Set<Term> candidates) {
         if (term instanceof Quantified quantified) {
-            Set<Term> inner = new LinkedHashSet<>();
-            collect(quantified.body(), bound, inner);
+            Set<Term> inner = candidates(quantified.body(), bound);
             inner.removeIf(part -> quantified.variables().stream().anyMatch(part.free()::contains));
             candidates.addAll(inner);
             return false;

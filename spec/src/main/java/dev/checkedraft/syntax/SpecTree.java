@@ -12,14 +12,15 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.drivers.FrontEndException;
 import tla2sany.drivers.SANY;
@@ -27,13 +28,9 @@ import tla2sany.modanalyzer.SpecObj;
 import tla2sany.semantic.AssumeNode;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.ModuleNode;
-import tla2sany.semantic.OpApplNode;
-import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SubstInNode;
-import tla2sany.semantic.TheoremNode;
 import tla2sany.semantic.ThmOrAssumpDefNode;
 import tla2sany.st.Location;
 import util.SimpleFilenameToStream;
@@ -166,12 +163,7 @@ public final class SpecTree {
     }
 
     public List<String> variables() {
-        List<String> names = new ArrayList<>();
-        for (OpDeclNode variable : module.getVariableDecls()) {
-            names.add(variable.getName().toString());
-        }
-        Collections.sort(names);
-        return names;
+        return variables(module).sorted().toList();
     }
 
     /** The variables of this module or of one that it extends. */
@@ -181,48 +173,41 @@ public final class SpecTree {
 
     /** The variables of a module that this one extends; none if it does not. */
     public List<String> variables(String extended) {
-        List<String> names = new ArrayList<>();
+        return extended(extended).stream().flatMap(SpecTree::variables).toList();
+    }
+
+    private static Stream<String> variables(ModuleNode of) {
+        return Stream.of(of.getVariableDecls())
+                .map(variable -> variable.getName().toString());
+    }
+
+    /** The module with this name, if this one extends it. */
+    private List<ModuleNode> extended(String name) {
+        List<ModuleNode> found = new ArrayList<>();
         for (Object other : module.getExtendedModuleSet()) {
-            if (other instanceof ModuleNode node && node.getName().equals(extended)) {
-                for (OpDeclNode variable : node.getVariableDecls()) {
-                    names.add(variable.getName().toString());
-                }
+            if (other instanceof ModuleNode node && node.getName().equals(name)) {
+                found.add(node);
             }
         }
-        return names;
+        return found;
     }
 
-    /** The names of record types by their fields, taken from the definitions of sets of records. */
+    /** The names of record types by their fields, from the sets of records that this module and its instances define. */
     public Map<Set<String>, String> recordNames() {
         Map<Set<String>, String> names = new HashMap<>();
-        recordSets().forEach((name, body) -> {
-            Set<String> fields = new TreeSet<>();
-            for (SemanticNode pair : body.getArgs()) {
-                fields.add(
-                        ((StringNode) ((OpApplNode) pair).getArgs()[0]).getRep().toString());
-            }
-            if (!names.containsValue(name)) {
-                names.putIfAbsent(fields, name);
-            }
-        });
-        return names;
-    }
-
-    /** The named sets of records, in this module and in those it instantiates. */
-    private Map<String, OpApplNode> recordSets() {
-        Map<String, OpApplNode> sets = new LinkedHashMap<>();
+        Set<String> seen = new HashSet<>();
         for (OpDefNode definition : module.getOpDefs()) {
             SemanticNode body = definition.getBody();
             while (body instanceof SubstInNode instance) {
                 body = instance.getBody();
             }
-            if (body instanceof OpApplNode application
-                    && application.getOperator().getName().equals("$SetOfRcds")) {
-                String name = definition.getName().toString();
-                sets.putIfAbsent(name.substring(name.lastIndexOf('!') + 1), application);
+            String qualified = definition.getName().toString();
+            String name = qualified.substring(qualified.lastIndexOf('!') + 1);
+            if (Nodes.operator(body).equals("$SetOfRcds") && seen.add(name)) {
+                names.putIfAbsent(new TreeSet<>(Nodes.fields(body).keySet()), name);
             }
         }
-        return sets;
+        return names;
     }
 
     /**
@@ -256,35 +241,17 @@ public final class SpecTree {
     public Set<String> assumed() {
         Set<String> conjuncts = new LinkedHashSet<>();
         for (AssumeNode assumption : module.getAssumptions()) {
-            conjuncts(assumption.getAssume(), conjuncts);
+            Nodes.conjuncts(assumption.getAssume()).forEach(part -> conjuncts.add(text(part)));
         }
         return conjuncts;
-    }
-
-    private void conjuncts(SemanticNode node, Set<String> texts) {
-        if (node instanceof OpApplNode application
-                && Set.of("$ConjList", "\\land")
-                        .contains(application.getOperator().getName().toString())) {
-            for (SemanticNode part : application.getArgs()) {
-                conjuncts(part, texts);
-            }
-        } else {
-            texts.add(text(node));
-        }
     }
 
     /** The theorems of the module and of those that it extends, except those of one of them. */
     public List<LevelNode> theorems(String except) {
         Set<LevelNode> theorems = new LinkedHashSet<>();
-        for (TheoremNode theorem : module.getTheorems()) {
-            theorems.add(theorem.getTheorem());
-        }
-        for (Object other : module.getExtendedModuleSet()) {
-            if (other instanceof ModuleNode node && node.getName().equals(except)) {
-                for (TheoremNode theorem : node.getTheorems()) {
-                    theorems.remove(theorem.getTheorem());
-                }
-            }
+        Stream.of(module.getTheorems()).forEach(theorem -> theorems.add(theorem.getTheorem()));
+        for (ModuleNode other : extended(except)) {
+            Stream.of(other.getTheorems()).forEach(theorem -> theorems.remove(theorem.getTheorem()));
         }
         return List.copyOf(theorems);
     }

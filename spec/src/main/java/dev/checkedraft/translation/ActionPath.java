@@ -3,6 +3,7 @@ package dev.checkedraft.translation;
 import dev.checkedraft.smt.Kind;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.UntranslatableException;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.syntax.SpecTree;
 import dev.checkedraft.translation.Environment.Lazy;
 import dev.checkedraft.translation.Environment.Moment;
@@ -14,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.LetInNode;
@@ -65,7 +65,8 @@ public final class ActionPath {
 
     private record Equation(String variable, SemanticNode value, Environment env, boolean known) {}
 
-    private record Later(Supplier<Term> guard, boolean known) {}
+    /** A guard about the state after the step, which can be translated only after the walk. */
+    private record Later(SemanticNode guard, Environment env, boolean known) {}
 
     /**
      * A part of the step that excludes other steps.
@@ -103,15 +104,17 @@ public final class ActionPath {
     private final List<Later> laterGuards = new ArrayList<>();
     private final Set<String> unchanged = new LinkedHashSet<>();
     private final List<Equation> equations = new ArrayList<>();
-    private String action = "";
+    private String action;
     /** Whether no arm of a CASE applies, so that the spec leaves the step unspecified. */
     private boolean undefined;
-    /** Whether the walk is, or was, within the known relation, and within how many instances of modules it is. */
+    /** Whether the walk is within the known relation. */
     private boolean within;
 
+    /** Whether it has been there. */
     private boolean isKnown;
 
     private final Set<String> passed = new LinkedHashSet<>();
+    /** Within how many instances of modules the walk is. */
     private int instances;
 
     private final List<Constraint> constraints = new ArrayList<>();
@@ -121,52 +124,25 @@ public final class ActionPath {
     /** Whether this is a path through the initial predicate, which gives variables a value without a prime. */
     private final boolean isInitial;
 
-    private ActionPath(
-            Translator translator, SpecTree tree, Relation relation, boolean isInitial, List<Integer> choices) {
-        this.translator = translator;
+    private ActionPath(TranslatedSpec spec, Relation relation, boolean isInitial, List<Integer> choices) {
+        this.translator = isInitial ? spec.translator() : spec.state();
         this.isInitial = isInitial;
-        this.tree = tree;
+        this.tree = spec.tree;
         this.relation = relation;
         this.choices = new Choices(choices);
+        this.action = isInitial ? relation.whole : "";
     }
 
-    /**
-     * All paths through a next-state relation. Each is named after the action that it takes.
-     *
-     * @param translators creates translators in which the state before the step is defined
-     */
-    public static List<ActionPath> all(
-            SpecTree tree, Relation relation, Map<String, Kind> kinds, Supplier<Translator> translators) {
-        return all(tree, relation, false, kinds, translators);
-    }
-
-    /**
-     * All paths through an initial predicate: it is walked like an action that gives each variable its first value.
-     *
-     * @param translators creates translators in which no state is defined
-     */
-    public static List<ActionPath> initial(
-            SpecTree tree, String init, Map<String, Kind> kinds, Supplier<Translator> translators) {
-        return all(tree, new Relation(init, Set.of(), ""), true, kinds, translators);
-    }
-
-    private static List<ActionPath> all(
-            SpecTree tree,
-            Relation relation,
-            boolean isInitial,
-            Map<String, Kind> kinds,
-            Supplier<Translator> translators) {
+    /** All paths through a next-state relation or an initial predicate. */
+    static List<ActionPath> all(TranslatedSpec spec, Relation relation, boolean isInitial) {
         List<ActionPath> steps = new ArrayList<>();
         List<Integer> choices = List.of();
         do {
-            ActionPath step = new ActionPath(translators.get(), tree, relation, isInitial, choices);
-            if (isInitial) {
-                step.action = relation.whole;
-            }
+            ActionPath step = new ActionPath(spec, relation, isInitial, choices);
             try {
                 Moment moment = isInitial ? Moment.AFTER : Moment.BEFORE;
-                step.walk(tree.definition(relation.whole).getBody(), Environment.of(moment), false);
-                step.finish(kinds);
+                step.walk(spec.tree.definition(relation.whole).getBody(), Environment.of(moment), false);
+                step.finish(spec.variables());
             } catch (UntranslatableException e) {
                 throw e.in(step.action);
             }
@@ -295,34 +271,33 @@ public final class ActionPath {
     }
 
     private void guard(Term guard) {
+        guard(guard, within);
+    }
+
+    private void guard(Term guard, boolean known) {
         guards.add(guard);
-        if (!within) {
+        if (!known) {
             ownGuards.add(guard);
         }
     }
 
     private void walk(OpApplNode node, Environment env, boolean choosing) {
-        SymbolNode operator = node.getOperator();
         SemanticNode[] args = node.getArgs();
-        String name = operator.getName().toString();
-        Object bound = env.find(operator);
-        if (bound instanceof Lazy lazy) {
+        String name = Nodes.operator(node);
+        if (env.find(node.getOperator()) instanceof Lazy lazy) {
             walk(lazy.node, Environment.parameters(lazy.parameters, args, lazy.env, env), choosing);
             return;
         }
-        if (operator.getKind() != ASTConstants.BuiltInKind
-                && operator instanceof OpDefNode definition
-                && !SpecTree.isStandard(definition)) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
             if (choosing) {
                 action = name;
                 for (int k = 0; k < args.length; k++) {
-                    translator
-                            .constantNames()
-                            .put(definition.getParams()[k].getName().toString(), translator.eval(args[k], env));
+                    names().put(definition.getParams()[k].getName().toString(), translator.eval(args[k], env));
                 }
             }
             if (definition.getInRecursive()) {
-                throw Translator.unknown(node, "the recursive operator " + name);
+                throw Nodes.unknown(node, "the recursive operator " + name);
             }
             Set<String> outer = definitions;
             if (args.length == 0 && instances == 0) {
@@ -351,10 +326,8 @@ public final class ActionPath {
             }
             case "$DisjList", "\\lor" -> walk(args[choices.of(args.length)], env, choosing);
             case "$BoundedExists" -> {
-                List<Term> inSets = new ArrayList<>();
-                Environment inner = translator.instance(node, env, inSets);
+                Environment inner = new SetTranslator(translator).instance(node, env, this::guard);
                 constrain(null, node);
-                inSets.forEach(this::guard);
                 walk(args[0], inner, choosing);
             }
             case "$IfThenElse" -> {
@@ -366,18 +339,14 @@ public final class ActionPath {
             }
             case "$Case" -> walkCase(args, env, choosing);
             case "UNCHANGED" -> unchanged(args[0], env);
-            case "=" -> {
-                String variable = assigned(args[0], env);
+            default -> {
+                String variable = name.equals("=") ? assigned(args[0], env) : null;
                 constrain(variable, node);
                 if (variable != null) {
                     equations.add(new Equation(variable, args[1], env, within));
                 } else {
-                    laterGuards.add(new Later(() -> translator.formula(node, env), within));
+                    laterGuards.add(new Later(node, env, within));
                 }
-            }
-            default -> {
-                constrain(null, node);
-                laterGuards.add(new Later(() -> translator.formula(node, env), within));
             }
         }
     }
@@ -387,11 +356,11 @@ public final class ActionPath {
     }
 
     private void walkCase(SemanticNode[] arms, Environment env, boolean choosing) {
-        boolean hasOther = Translator.isOther(((OpApplNode) arms[arms.length - 1]).getArgs()[0]);
+        boolean hasOther = Nodes.isOther(Nodes.arguments(arms[arms.length - 1])[0]);
         int guarded = hasOther ? arms.length - 1 : arms.length;
         int chosen = choices.of(guarded + 1);
         if (chosen < guarded) {
-            SemanticNode[] arm = ((OpApplNode) arms[chosen]).getArgs();
+            SemanticNode[] arm = Nodes.arguments(arms[chosen]);
             guard(translator.formula(arm[0], env));
             if (!choosing) {
                 conditions.add(tree.text(arm[0]));
@@ -400,11 +369,11 @@ public final class ActionPath {
             return;
         }
         for (int k = 0; k < guarded; k++) {
-            guard(Term.not(translator.formula(((OpApplNode) arms[k]).getArgs()[0], env)));
+            guard(Term.not(translator.formula(Nodes.arguments(arms[k])[0], env)));
         }
         if (hasOther) {
             conditions.add("OTHER");
-            walk(((OpApplNode) arms[guarded]).getArgs()[1], env, choosing);
+            walk(Nodes.arguments(arms[guarded])[1], env, choosing);
         } else {
             undefined = true;
             conditions.add("no arm of CASE");
@@ -430,9 +399,7 @@ public final class ActionPath {
         if (isInitial) {
             return variable(node, env);
         }
-        return node instanceof OpApplNode left && left.getOperator().getName().equals("'")
-                ? variable(left.getArgs()[0], env)
-                : null;
+        return Nodes.operator(node).equals("'") ? variable(Nodes.arguments(node)[0], env) : null;
     }
 
     private void unchanged(SemanticNode node, Environment env) {
@@ -451,22 +418,18 @@ public final class ActionPath {
         if (node instanceof SubstInNode instance) {
             return variables(instance.getBody(), Environment.substituted(instance, env));
         }
-        if (node instanceof OpApplNode application) {
-            SymbolNode operator = application.getOperator();
-            if (operator.getName().equals("$Tuple")) {
-                Set<String> variables = new LinkedHashSet<>();
-                for (SemanticNode part : application.getArgs()) {
-                    variables.addAll(variables(part, env));
-                }
-                return variables;
+        if (Nodes.operator(node).equals("$Tuple")) {
+            Set<String> variables = new LinkedHashSet<>();
+            for (SemanticNode part : Nodes.arguments(node)) {
+                variables.addAll(variables(part, env));
             }
-            if (operator instanceof OpDefNode definition
-                    && application.getArgs().length == 0
-                    && operator.getKind() != ASTConstants.BuiltInKind) {
-                return variables(definition.getBody(), env);
-            }
+            return variables;
         }
-        throw Translator.unknown(node, "UNCHANGED of what is no tuple of variables");
+        OpDefNode definition = Nodes.definition(node);
+        if (definition != null && Nodes.arguments(node).length == 0) {
+            return variables(definition.getBody(), env);
+        }
+        throw Nodes.unknown(node, "UNCHANGED of what is no tuple of variables");
     }
 
     /** Defines the variables after the step. */
@@ -517,18 +480,14 @@ public final class ActionPath {
             }
         }
         checkAssigned(new LinkedHashSet<>(kinds.keySet()), read);
-        laterGuards.forEach(later -> {
-            within = later.known;
-            guard(later.guard.get());
-        });
-        within = false;
+        laterGuards.forEach(later -> guard(translator.formula(later.guard, later.env), later.known));
     }
 
     private Term equal(Translation after, Translation value, SemanticNode node) {
         try {
             return translator.values.equal(after, value);
         } catch (UntranslatableException e) {
-            throw e.at(Translator.place(node));
+            throw e.at(Nodes.place(node));
         }
     }
 

@@ -1,11 +1,12 @@
 package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.NormalForm;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.Term.Variable;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.translation.Translation.Scalar;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
@@ -30,16 +31,13 @@ final class ChooseExpression {
         Translation.Set set = translator.set(node.getBdedQuantBounds()[0], env);
         Kind kind = set.element();
         if (kind == null || !kind.isTerm()) {
-            throw Translator.unknown(node, "a choice from " + kind);
+            throw Nodes.unknown(node, "a choice from " + kind);
         }
         BiFunction<SemanticNode, Term, Term> body =
                 (formula, value) -> translator.formula(formula, SetTranslator.with(node, new Scalar(value, kind), env));
         Variable x = translator.symbols.variable("x", kind);
         Term satisfied = Term.and(set.has(new Scalar(x, kind)), body.apply(node.getArgs()[0], x));
-        List<Variable> free = new ArrayList<>(satisfied.free());
-        free.remove(x);
-        Function<Term, Term> isOne = value -> Term.substitute(satisfied, Map.of(x, value));
-        boolean greatest = set.finite() && ExtremumAxioms.is(translator, node, env, set);
+        boolean greatest = set.finite() && ExtremumAxioms.isGreatest(translator, node, env, set);
         Term key = Term.forall(List.of(x), satisfied);
         boolean least = ExtremumAxioms.isLeast(translator, node, env, set);
         Term inSet = set.has(new Scalar(x, kind));
@@ -47,18 +45,13 @@ final class ChooseExpression {
         Term candidates = least
                 ? Term.and(some, Term.forall(List.of(x), Term.implies(inSet, Term.atMost(Term.number(0), x))))
                 : some;
-        Term name = translator.symbols.named(
-                "CHOOSE",
-                free,
-                kind.sort(),
-                key,
-                symbol -> greatest
-                        ? Term.and(
-                                Term.implies(some, set.has(new Scalar(symbol, kind))),
-                                body.apply(node.getArgs()[0], symbol))
-                        : Term.implies(least ? candidates : Term.exists(List.of(x), satisfied), isOne.apply(symbol)));
         Term exists = greatest || least ? candidates : Term.exists(List.of(x), satisfied);
-        translator.symbols.choice(((Term.Apply) name).function(), valued(exists));
+        Function<Term, Term> definition = symbol -> greatest
+                ? Term.and(Term.implies(some, set.has(new Scalar(symbol, kind))), body.apply(node.getArgs()[0], symbol))
+                : Term.implies(exists, Term.substitute(satisfied, Map.of(x, symbol)));
+        List<Variable> free = Lists.without(satisfied.free(), x);
+        Term.Apply name = translator.symbols.named("CHOOSE", free, kind.sort(), key, definition);
+        translator.symbols.choice(name.function(), valued(exists));
         return new Scalar(name, kind);
     }
 

@@ -1,6 +1,7 @@
 package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.translation.Translation.Mapping;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -20,8 +21,8 @@ final class ExceptExpression {
         SemanticNode[] args = node.getArgs();
         Translation function = translator.eval(args[0], env);
         for (int k = 1; k < args.length; k++) {
-            SemanticNode[] pair = ((OpApplNode) args[k]).getArgs();
-            function = changed(function, ((OpApplNode) pair[0]).getArgs(), 0, pair[1], env);
+            SemanticNode[] pair = Nodes.arguments(args[k]);
+            function = changed(function, Nodes.arguments(pair[0]), 0, pair[1], env);
         }
         return function;
     }
@@ -34,11 +35,9 @@ final class ExceptExpression {
                 && old instanceof Translation.Scalar whole
                 && whole.kind() instanceof Kind.Rec kind
                 && !kind.isUnion()) {
-            Map<String, Translation> fields = new LinkedHashMap<>();
-            for (String name : kind.fields().keySet()) {
-                fields.put(name, translator.values.field(whole, name));
-            }
-            return changed(new Translation.Rec(fields), path, from, value, env);
+            Translation fields =
+                    Translation.Rec.of(kind.fields(), (name, type) -> translator.values.field(whole, name));
+            return changed(fields, path, from, value, env);
         }
         if (path[from] instanceof StringNode field && old instanceof Translation.Rec record) {
             Map<String, Translation> fields = new LinkedHashMap<>(record.fields());
@@ -47,7 +46,7 @@ final class ExceptExpression {
             return new Translation.Rec(fields);
         }
         if (!(old instanceof Mapping mapping)) {
-            throw Translator.unknown(value, "EXCEPT of a sequence, or of a record of several types");
+            throw Nodes.unknown(value, "EXCEPT of a sequence, or of a record of several types");
         }
         Translation index = translator.eval(path[from], env);
         Translation changed = changed(mapping.at(index), path, from + 1, value, env);

@@ -4,6 +4,7 @@ import dev.checkedraft.smt.Kind;
 import dev.checkedraft.smt.Kinds;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.Term.Variable;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.translation.Translation.Scalar;
 import java.util.List;
 import java.util.Map;
@@ -14,21 +15,20 @@ import tla2sany.semantic.OpApplNode;
  * numbers has a least element. They quantify over all sets and functions, so they cannot be stated in axioms.smt2, and
  * are instantiated here.
  */
-public final class ExtremumAxioms {
+final class ExtremumAxioms {
     private ExtremumAxioms() {}
 
     /** Whether a choice has the form {@code CHOOSE x \in S : \A y \in S : f(x) >= f(y)}. */
-    public static boolean is(Translator translator, OpApplNode choice, Environment env, Translation.Set set) {
+    static boolean isGreatest(Translator translator, OpApplNode choice, Environment env, Translation.Set set) {
         return is(translator, choice, env, set, List.of(">=", "\\geq"));
     }
 
     /** Whether a choice has the form {@code CHOOSE x \in S : \A y \in S : x <= y}. */
     @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
-    public static boolean isLeast(Translator translator, OpApplNode choice, Environment env, Translation.Set set) {
+    static boolean isLeast(Translator translator, OpApplNode choice, Environment env, Translation.Set set) {
         return Kinds.INT.equals(set.element())
                 && is(translator, choice, env, set, List.of("<=", "\\leq", "=<"))
-                && ((OpApplNode) ((OpApplNode) choice.getArgs()[0]).getArgs()[0]).getArgs()[0]
-                        instanceof OpApplNode first
+                && Nodes.arguments(Nodes.arguments(choice.getArgs()[0])[0])[0] instanceof OpApplNode first
                 && first.getOperator() == choice.getBdedQuantSymbolLists()[0][0];
     }
 
@@ -41,7 +41,7 @@ public final class ExtremumAxioms {
                 || all.getBdedQuantSymbolLists().length != 1
                 || all.getBdedQuantSymbolLists()[0].length != 1
                 || !(all.getArgs()[0] instanceof OpApplNode comparison)
-                || !comparisons.contains(comparison.getOperator().getName().toString())) {
+                || !comparisons.contains(Nodes.operator(comparison))) {
             return false;
         }
         Variable x = translator.symbols.variable("x", kind);

@@ -2,9 +2,11 @@ package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
 import dev.checkedraft.smt.Kinds;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.Term.Variable;
 import dev.checkedraft.smt.UntranslatableException;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.syntax.Notation;
 import dev.checkedraft.translation.Translation.Interval;
 import dev.checkedraft.translation.Translation.Mapping;
@@ -15,25 +17,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.semantic.StringNode;
 
 /** Translates sets, bounded quantifiers and other constructs that bind variables to the elements of a set. */
-public final class SetTranslator {
-    private static final Translation.Set EMPTY = new Translation.Set(null, true, value -> Term.FALSE);
-
+final class SetTranslator {
     private final Translator translator;
-    private final Kinds kinds;
+    private final TypedValues values;
 
-    public SetTranslator(Translator translator, Kinds kinds) {
+    SetTranslator(Translator translator) {
         this.translator = translator;
-        this.kinds = kinds;
+        this.values = translator.values;
     }
 
-    public Translation builtIn(String name, OpApplNode node, Environment env) {
+    Translation builtIn(String name, OpApplNode node, Environment env) {
         SemanticNode[] args = node.getArgs();
         return switch (name) {
             case "$BoundedForall", "$BoundedExists" ->
@@ -43,14 +43,14 @@ public final class SetTranslator {
             case "$SetOfAll" -> mapped(node, env);
             case "$FcnConstructor" -> function(node, env);
             case "$SetEnumerate" -> enumerated(args, env);
-            case "$SetOfRcds" -> records(args, env);
+            case "$SetOfRcds" -> records(node, env);
             case "$SetOfFcns" -> functions(set(args[0], env), set(args[1], env));
             case "$CartesianProd" -> product(args, env);
             case "\\in" -> Translation.bool(in(args, true, env));
             case "\\notin" -> Translation.bool(in(args, false, env));
             case "\\subseteq" -> {
                 Translation part = translator.eval(args[0], env);
-                yield Translation.bool(kept(part, subset(values().set(part), set(args[1], env))));
+                yield Translation.bool(kept(part, subset(values.set(part), set(args[1], env))));
             }
             case "\\union", "\\cup", "\\intersect", "\\cap", "\\" ->
                 combined(name, set(args[0], env), set(args[1], env));
@@ -59,38 +59,40 @@ public final class SetTranslator {
                 yield new Translation.Set(
                         new Kind.SetOf(element(all, "the subsets of a set")),
                         all.finite(),
-                        value -> subset(values().set(value), all));
+                        value -> subset(values.set(value), all));
             }
             case "DOMAIN" -> {
                 if (!translator.isAssumption && translator.isConstant(args[0], env)) {
-                    throw Translator.unknown(node, "DOMAIN of a constant outside of an ASSUME");
+                    throw Nodes.unknown(node, "DOMAIN of a constant outside of an ASSUME");
                 }
                 yield domain(translator.eval(args[0], env));
             }
             case "BOOLEAN" ->
                 new Translation.Set(Kinds.BOOL, true, value -> {
-                    values().term(value, Kinds.BOOL);
+                    values.term(value, Kinds.BOOL);
                     return Term.TRUE;
                 });
-            default -> throw Translator.unknown(node, Notation.of(name));
+            default -> throw Nodes.unknown(node, Notation.of(name));
         };
     }
 
-    public Translation standard(String name, OpApplNode node, Environment env) {
+    Translation standard(String name, OpApplNode node, Environment env) {
         SemanticNode[] args = node.getArgs();
         return switch (name) {
-            case "Nat" -> new Translation.Set(Kinds.INT, false, value -> Term.atMost(Term.number(0), integer(value)));
+            case "Nat" ->
+                new Translation.Set(
+                        Kinds.INT, false, value -> Term.atMost(Term.number(0), values.term(value, Kinds.INT)));
             case ".." -> interval(translator.integer(args[0], env), translator.integer(args[1], env));
             case "Seq" -> sequences(set(args[0], env));
             case "Cardinality" ->
-                Translation.integer(Term.apply("card", Term.INT, values().term(set(args[0], env), Kinds.SERVERS)));
+                Translation.integer(Term.apply("card", Term.INT, values.term(set(args[0], env), Kinds.SERVERS)));
             case "IsFiniteSet" -> {
                 if (!set(args[0], env).finite()) {
-                    throw Translator.unknown(node, "IsFiniteSet of a set that may be infinite");
+                    throw Nodes.unknown(node, "IsFiniteSet of a set that may be infinite");
                 }
                 yield Translation.bool(Term.TRUE);
             }
-            default -> throw Translator.unknown(node, Notation.of(name));
+            default -> throw Nodes.unknown(node, Notation.of(name));
         };
     }
 
@@ -116,19 +118,11 @@ public final class SetTranslator {
         }
         return value instanceof Scalar scalar
                         && scalar.term() instanceof Term.Apply term
-                        && !Term.mentions(formula, term)
+                        && !Term.contains(formula, term::equals)
                         && !(term.arguments().isEmpty()
                                 && translator.constantNames().containsValue(value))
                 ? Term.and(translator.symbols.kept(term), formula)
                 : formula;
-    }
-
-    private TypedValues values() {
-        return translator.values;
-    }
-
-    private Term integer(Translation value) {
-        return values().term(value, Kinds.INT);
     }
 
     // ---------------------------------------------------------------------------------------------------------- sets
@@ -146,7 +140,7 @@ public final class SetTranslator {
         return new Translation.Set(
                 Kinds.INT,
                 true,
-                value -> Term.between(low, values().term(value, Kinds.INT), high),
+                value -> Term.between(low, values.term(value, Kinds.INT), high),
                 new Interval(low, high));
     }
 
@@ -163,13 +157,11 @@ public final class SetTranslator {
     private Translation.Set sequences(Translation.Set elements) {
         Kind.Seq kind = new Kind.Seq(element(elements, "sequences"));
         return new Translation.Set(kind, false, value -> {
-            Term sequence = values().term(value, kind);
-            return values().all(
-                            "k",
-                            Kinds.INT,
-                            index -> Term.implies(
-                                    domain(new Scalar(sequence, kind)).has(index),
-                                    elements.has(translator.at(new Scalar(sequence, kind), index))));
+            Scalar sequence = new Scalar(values.term(value, kind), kind);
+            return values.all(
+                    "k",
+                    Kinds.INT,
+                    k -> Term.implies(domain(sequence).has(k), elements.has(translator.at(sequence, k))));
         });
     }
 
@@ -179,16 +171,16 @@ public final class SetTranslator {
         for (SemanticNode arg : args) {
             Translation element = translator.eval(arg, env);
             elements.add(element);
-            kind = Kinds.join(kind, values().kind(element));
+            kind = Kinds.join(kind, values.kind(element));
         }
         if (elements.isEmpty()) {
-            return EMPTY;
+            return Translation.Set.EMPTY;
         }
         return new Translation.Set(
                 kind,
                 true,
                 value -> Term.or(
-                        elements.stream().map(e -> values().equal(value, e)).toList()));
+                        elements.stream().map(e -> values.equal(value, e)).toList()));
     }
 
     private static Translation.Set combined(String name, Translation.Set a, Translation.Set b) {
@@ -206,26 +198,24 @@ public final class SetTranslator {
 
     private Term subset(Translation.Set a, Translation.Set b) {
         Kind kind = a.element();
-        return kind == null ? Term.TRUE : values().all("x", kind, value -> Term.implies(a.has(value), b.has(value)));
+        return kind == null ? Term.TRUE : values.all("x", kind, value -> Term.implies(a.has(value), b.has(value)));
     }
 
-    private Translation.Set records(SemanticNode[] args, Environment env) {
+    private Translation.Set records(OpApplNode node, Environment env) {
         Map<String, Translation.Set> sets = new LinkedHashMap<>();
         Map<String, Kind> fields = new LinkedHashMap<>();
-        for (SemanticNode arg : args) {
-            SemanticNode[] pair = ((OpApplNode) arg).getArgs();
-            String name = ((StringNode) pair[0]).getRep().toString();
-            Translation.Set set = set(pair[1], env);
+        Nodes.fields(node).forEach((name, field) -> {
+            Translation.Set set = set(field, env);
             sets.put(name, set);
             fields.put(name, element(set, "records with a field"));
-        }
-        return new Translation.Set(kinds.record(fields), false, value -> {
+        });
+        return new Translation.Set(values.kinds.record(fields), false, value -> {
             Term same = hasFields(value, Set.copyOf(sets.keySet()));
             if (same.equals(Term.FALSE)) {
                 return same;
             }
             List<Term> terms = new ArrayList<>(List.of(same));
-            sets.forEach((name, set) -> terms.add(set.has(values().field(value, name))));
+            sets.forEach((name, set) -> terms.add(set.has(values.field(value, name))));
             return Term.and(terms);
         });
     }
@@ -246,14 +236,14 @@ public final class SetTranslator {
     private Translation.Set functions(Translation.Set from, Translation.Set to) {
         Kind argument = element(from, "functions of a set");
         Kind result = element(to, "functions to a set");
-        boolean isTotal = values().all("x", argument, from::has).equals(Term.TRUE);
+        boolean isTotal = values.all("x", argument, from::has).equals(Term.TRUE);
         return new Translation.Set(new Kind.Fun(argument, result, !isTotal), false, value -> {
             if (!(value instanceof Mapping mapping)) {
                 throw new UntranslatableException("a set of functions, and a value that is none,");
             }
             return Term.and(
-                    values().equal(mapping.domain(), from),
-                    values().all("x", argument, x -> Term.implies(from.has(x), to.has(mapping.at(x)))));
+                    values.equal(mapping.domain(), from),
+                    values.all("x", argument, x -> Term.implies(from.has(x), to.has(mapping.at(x)))));
         });
     }
 
@@ -264,7 +254,7 @@ public final class SetTranslator {
             Translation.Set set = set(arg, env);
             Kind kind = set.element();
             if (kind == null) {
-                return EMPTY;
+                return Translation.Set.EMPTY;
             }
             sets.add(set);
             parts.add(kind);
@@ -273,11 +263,7 @@ public final class SetTranslator {
             if (!(value instanceof Translation.Tuple tuple) || tuple.parts().size() != sets.size()) {
                 throw new UntranslatableException("a set of tuples, and a value that is no tuple of this length,");
             }
-            List<Term> terms = new ArrayList<>();
-            for (int k = 0; k < sets.size(); k++) {
-                terms.add(sets.get(k).has(tuple.parts().get(k)));
-            }
-            return Term.and(terms);
+            return Term.and(Lists.zip(sets, tuple.parts(), (set, part) -> set.has(part)));
         });
     }
 
@@ -286,20 +272,25 @@ public final class SetTranslator {
     /** Bound identifiers, with the variables that represent them and the formula that they are in their sets. */
     private record Binding(Environment env, List<Variable> variables, Term guard) {}
 
-    public Environment instance(OpApplNode node, Environment env, List<Term> guards) {
+    /**
+     * The environment in which the identifiers bound by an existential quantifier are constants.
+     *
+     * @param guard receives the formula that they are in their sets
+     */
+    Environment instance(OpApplNode node, Environment env, Consumer<Term> guard) {
         Binding bound = bind(node, env, (name, kind) -> {
             Term constant = translator.symbols.constant(name, kind.sort());
             translator.constantNames().put(name, new Scalar(constant, kind));
             return List.of(constant);
         });
-        guards.add(bound.guard);
+        guard.accept(bound.guard);
         return bound.env;
     }
 
     private Binding bind(OpApplNode node, Environment env) {
         List<Variable> variables = new ArrayList<>();
         Binding bound = bind(node, env, (name, kind) -> {
-            List<Variable> own = values().variables(name, kind);
+            List<Variable> own = values.variables(name, kind);
             variables.addAll(own);
             return own;
         });
@@ -321,7 +312,7 @@ public final class SetTranslator {
                     kind = Kinds.INT;
                 }
                 if (kind.equals(Kinds.UNKNOWN)) {
-                    throw Translator.unknown(node, "a set whose elements have no known type");
+                    throw Nodes.unknown(node, "a set whose elements have no known type");
                 }
                 String name = groups[group][k].getName().toString();
                 Translation value =
@@ -331,7 +322,7 @@ public final class SetTranslator {
                     inner = inner.with(groups[group][k], value);
                 } else if (!(value instanceof Translation.Tuple parts)
                         || parts.parts().size() != groups[group].length) {
-                    throw Translator.unknown(node, "a bound tuple of another length than the elements of its set");
+                    throw Nodes.unknown(node, "a bound tuple of another length than the elements of its set");
                 } else {
                     for (int part = 0; part < groups[group].length; part++) {
                         inner = inner.with(groups[group][part], parts.parts().get(part));
@@ -361,13 +352,14 @@ public final class SetTranslator {
         Kind element = set.element();
         return new Translation.Set(element, set.finite(), value -> {
             Term inside = has.apply(value);
-            return element == null || !Term.hasQuantifier(inside)
-                    ? inside
-                    : values().of(
-                                    value,
-                                    element,
-                                    variables -> translator.named(
-                                            "such", has.apply(TypedValues.unflat(element, variables.iterator()))));
+            if (element == null || !Term.hasQuantifier(inside)) {
+                return inside;
+            }
+            return values.of(
+                    value,
+                    element,
+                    variables ->
+                            translator.named("such", has.apply(TypedValues.unflat(element, variables.iterator()))));
         });
     }
 
@@ -375,10 +367,7 @@ public final class SetTranslator {
     static Environment with(OpApplNode node, Translation value, Environment env) {
         FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
         if (groups.length != 1 || groups[0].length != 1 || node.isBdedQuantATuple()[0]) {
-            throw Translator.unknown(
-                    node,
-                    "more than one bound identifier in "
-                            + Notation.of(node.getOperator().getName().toString()));
+            throw Nodes.unknown(node, "more than one bound identifier in " + Notation.of(Nodes.operator(node)));
         }
         return env.with(groups[0][0], value);
     }
@@ -386,7 +375,7 @@ public final class SetTranslator {
     /** Translates {@code {e : x \in S}}. */
     private Translation.Set mapped(OpApplNode node, Environment env) {
         Binding sample = bind(node, env);
-        Kind kind = values().kind(translator.eval(node.getArgs()[0], sample.env));
+        Kind kind = values.kind(translator.eval(node.getArgs()[0], sample.env));
         boolean finite = true;
         for (SemanticNode from : node.getBdedQuantBounds()) {
             finite &= set(from, env).finite();
@@ -395,7 +384,7 @@ public final class SetTranslator {
             Binding bound = bind(node, env);
             return Term.exists(
                     bound.variables,
-                    Term.and(values().equal(translator.eval(node.getArgs()[0], bound.env), value), bound.guard));
+                    Term.and(values.equal(translator.eval(node.getArgs()[0], bound.env), value), bound.guard));
         });
     }
 

@@ -1,6 +1,11 @@
 package dev.checkedraft.translation;
 
-import dev.checkedraft.smt.*;
+import dev.checkedraft.smt.Kind;
+import dev.checkedraft.smt.Kinds;
+import dev.checkedraft.smt.Term;
+import dev.checkedraft.smt.Theory;
+import dev.checkedraft.smt.UntranslatableException;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.syntax.SpecTree;
 import dev.checkedraft.translation.Environment.Moment;
 import dev.checkedraft.translation.Translation.Scalar;
@@ -10,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.OpApplNode;
@@ -70,13 +76,14 @@ public final class TranslatedSpec {
         return variables;
     }
 
+    /** The paths through a next-state relation. Each is named after the action that it takes. */
     public List<ActionPath> steps(ActionPath.Relation relation) {
-        return ActionPath.all(tree, relation, variables, this::state);
+        return ActionPath.all(this, relation, false);
     }
 
-    /** The paths through an initial predicate, see {@link ActionPath#initial}. */
+    /** The paths through an initial predicate: it is walked like an action that gives each variable its first value. */
     public List<ActionPath> initial(String init) {
-        return ActionPath.initial(tree, init, variables, this::translator);
+        return ActionPath.all(this, new ActionPath.Relation(init, Set.of(), ""), true);
     }
 
     /** A translator for formulas about a single state. */
@@ -161,12 +168,10 @@ public final class TranslatedSpec {
         }
     }
 
-    private static final Term NIL = Term.apply("nil", "Vote");
-
     /** The meanings of the constants. A value is anything that an entry can contain, including the no-op. */
     private static final Map<String, Translation> CONSTANTS = Map.of(
             "Server", new Translation.Set(Kinds.SERVER, true, TranslatedSpec::isServer),
-            "Nil", new Scalar(NIL, Kinds.VOTE),
+            "Nil", new Scalar(TypedValues.NIL, Kinds.VOTE),
             "Value", values("isValue"),
             "NoOp", new Scalar(Term.apply("noOp", "Value"), Kinds.VALUE),
             "ElectionQuorum", bySize("ElectionQuorum"),
@@ -197,7 +202,7 @@ public final class TranslatedSpec {
 
     private static Term isServer(Translation value) {
         if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.VOTE)) {
-            return Term.not(Term.equal(scalar.term(), NIL));
+            return Term.not(Term.equal(scalar.term(), TypedValues.NIL));
         }
         if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.SERVER)) {
             return Term.TRUE;
@@ -221,46 +226,33 @@ public final class TranslatedSpec {
         if (node instanceof SubstInNode instance) {
             kinds(instance.getBody(), Environment.substituted(instance, env), translator, found);
         }
-        if (!(node instanceof OpApplNode application)) {
-            return;
-        }
-        if (application.getOperator() instanceof OpDefNode definition
-                && definition.getKind() != ASTConstants.BuiltInKind
-                && !SpecTree.isStandard(definition)
-                && application.getArgs().length == 0) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && Nodes.arguments(node).length == 0) {
             kinds(definition.getBody(), env, translator, found);
         }
-        SemanticNode[] args = application.getArgs();
-        String name = application.getOperator().getName().toString();
-        switch (name) {
-            case "$ConjList", "\\land" -> {
-                for (SemanticNode arg : args) {
-                    kinds(arg, env, translator, found);
-                }
+        if (Nodes.isConjunction(node)) {
+            Stream.of(Nodes.arguments(node)).forEach(part -> kinds(part, env, translator, found));
+            return;
+        }
+        String name = Nodes.operator(node);
+        if (name.equals("\\in") || name.equals("\\subseteq")) {
+            SemanticNode[] args = Nodes.arguments(node);
+            String variable = variable(args[0]);
+            Kind kind = variable == null ? null : translator.set(args[1], env).element();
+            if (variable != null && kind != null) {
+                found.put(variable, name.equals("\\in") ? kind : new Kind.SetOf(kind));
             }
-            case "\\in", "\\subseteq" -> {
-                String variable = variable(args[0]);
-                Kind kind =
-                        variable == null ? null : translator.set(args[1], env).element();
-                if (variable != null && kind != null) {
-                    found.put(variable, name.equals("\\in") ? kind : new Kind.SetOf(kind));
-                }
+        } else if (name.equals("$BoundedForall")
+                && Nodes.arguments(node)[0] instanceof OpApplNode in
+                && Nodes.operator(in).equals("\\in")
+                && Nodes.operator(in.getArgs()[0]).equals("$FcnApply")) {
+            String variable = variable(Nodes.arguments(in.getArgs()[0])[0]);
+            Kind kind = variable == null
+                    ? null
+                    : translator.set(in.getArgs()[1], env).element();
+            if (variable != null && kind != null) {
+                found.put(variable, new Kind.Fun(Kinds.INT, kind, true));
             }
-            case "$BoundedForall" -> {
-                if (args[0] instanceof OpApplNode in
-                        && in.getOperator().getName().equals("\\in")
-                        && in.getArgs()[0] instanceof OpApplNode at
-                        && at.getOperator().getName().equals("$FcnApply")) {
-                    String variable = variable(at.getArgs()[0]);
-                    Kind kind = variable == null
-                            ? null
-                            : translator.set(in.getArgs()[1], env).element();
-                    if (variable != null && kind != null) {
-                        found.put(variable, new Kind.Fun(Kinds.INT, kind, true));
-                    }
-                }
-            }
-            default -> {}
         }
     }
 

@@ -3,8 +3,10 @@ package dev.checkedraft.translation;
 import dev.checkedraft.smt.Kind;
 import dev.checkedraft.smt.Kinds;
 import dev.checkedraft.smt.Term;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -35,6 +37,8 @@ public sealed interface Translation {
             boolean finite,
             Function<Translation, Term> has,
             @Nullable Interval interval) implements Translation {
+        static final Set EMPTY = new Set(null, true, value -> Term.FALSE);
+
         Set(@Nullable Kind element, boolean finite, Function<Translation, Term> has) {
             this(element, finite, has, null);
         }
@@ -47,7 +51,14 @@ public sealed interface Translation {
     /** The bounds of a set of consecutive integers. */
     record Interval(Term low, Term high) {}
 
-    record Rec(Map<String, Translation> fields) implements Translation {}
+    record Rec(Map<String, Translation> fields) implements Translation {
+        /** The record with these fields, whose values are computed in this order. */
+        static <T> Rec of(Map<String, T> fields, BiFunction<String, T, Translation> value) {
+            Map<String, Translation> values = new LinkedHashMap<>();
+            fields.forEach((name, field) -> values.put(name, value.apply(name, field)));
+            return new Rec(values);
+        }
+    }
 
     record Tuple(List<Translation> parts) implements Translation {}
 

@@ -2,24 +2,24 @@ package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
 import dev.checkedraft.smt.Kinds;
-import dev.checkedraft.smt.NormalForm;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.Symbols;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.Term.Variable;
 import dev.checkedraft.smt.UntranslatableException;
+import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.syntax.SpecTree;
 import dev.checkedraft.translation.Environment.Lazy;
 import dev.checkedraft.translation.Environment.Moment;
 import dev.checkedraft.translation.Translation.Mapping;
 import dev.checkedraft.translation.Translation.Scalar;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import tla2sany.semantic.APSubstInNode;
 import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.AtNode;
@@ -31,7 +31,6 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
-import tla2sany.st.Location;
 
 /** Translates expressions of the spec to SMT-LIB. Each variable has one value before a step and another after it. */
 public class Translator {
@@ -51,11 +50,11 @@ public class Translator {
     /** The prepared clauses of claims used in proofs, by name. */
     public final Map<String, List<Term>> prepared = new HashMap<>();
 
-    private final Kinds kinds;
     /** Operators that get a symbol of their own, instead of being expanded where they are used. */
     private final Set<String> named;
 
-    private final Map<Moment, Map<String, Translation>> variables = new EnumMap<>(Moment.class);
+    private final Map<String, Translation> before = new HashMap<>();
+    private final Map<String, Translation> after = new HashMap<>();
     private final Map<String, Translation> constants;
     private final Map<String, Translation> constantNames = new HashMap<>();
     /** Whether an assumption on constants is translated. */
@@ -66,15 +65,8 @@ public class Translator {
 
     public Translator(Kinds kinds, Map<String, Translation> constants, Set<String> named) {
         this.values = new TypedValues(symbols, kinds);
-        this.kinds = kinds;
         this.constants = constants;
         this.named = named;
-        variables.put(Moment.BEFORE, new HashMap<>());
-        variables.put(Moment.AFTER, new HashMap<>());
-    }
-
-    private SetTranslator sets() {
-        return new SetTranslator(this, kinds);
     }
 
     /** Defines a variable in the state before or after the step. */
@@ -96,27 +88,15 @@ public class Translator {
 
     /** The value of a variable after the step. */
     public Translation variable(String name) {
-        Translation value = of(Moment.AFTER).get(name);
+        Translation value = after.get(name);
         if (value == null) {
             throw new UntranslatableException(name + " is no variable");
         }
         return value;
     }
 
-    /**
-     * The environment in which the identifiers bound by an existential quantifier are constants. The formulas that they
-     * are in their sets are added to the guards.
-     */
-    public Environment instance(OpApplNode node, Environment env, List<Term> guards) {
-        return sets().instance(node, env, guards);
-    }
-
     private Map<String, Translation> of(Moment moment) {
-        Map<String, Translation> all = variables.get(moment);
-        if (all == null) {
-            throw new IllegalStateException();
-        }
-        return all;
+        return moment == Moment.BEFORE ? before : after;
     }
 
     // ------------------------------------------------------------------------------------------------------ by kinds
@@ -133,24 +113,13 @@ public class Translator {
         return values.set(eval(node, env));
     }
 
-    /** The error that the translator does not support what is said, at this place in the spec. */
-    public static UntranslatableException unknown(SemanticNode node, String what) {
-        return new UntranslatableException(what).at(place(node));
-    }
-
-    /** The file and line of a node, such as {@code Raft.tla:67}. */
-    public static String place(SemanticNode node) {
-        Location at = node.getLocation();
-        return at.source() + ".tla:" + at.beginLine();
-    }
-
     // --------------------------------------------------------------------------------------------------- expressions
 
     public Translation eval(SemanticNode node, Environment env) {
         try {
             return plain(node, env);
         } catch (UntranslatableException e) {
-            throw e.at(place(node));
+            throw e.at(Nodes.place(node));
         }
     }
 
@@ -161,10 +130,9 @@ public class Translator {
         if (node instanceof StringNode string) {
             String name = "\"" + string.getRep() + "\"";
             if (name.chars().anyMatch(c -> c == '|' || c == '\\') || name.indexOf('"', 1) != name.length() - 1) {
-                throw unknown(node, "a string with a quotation mark, bar or backslash");
+                throw Nodes.unknown(node, "a string with a quotation mark, bar or backslash");
             }
-            symbols.declare(name, List.of(), Kinds.TEXT.sort());
-            return new Scalar(Term.apply(name, Kinds.TEXT.sort()), Kinds.TEXT);
+            return new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
         }
         Translation old = env.at();
         if (node instanceof AtNode && old != null) {
@@ -182,7 +150,7 @@ public class Translator {
         if (node instanceof OpApplNode application) {
             return application(application, env);
         }
-        throw unknown(
+        throw Nodes.unknown(
                 node,
                 "an expression of the kind " + node.getClass().getSimpleName().replace("Node", ""));
     }
@@ -213,7 +181,7 @@ public class Translator {
         if (operator.getKind() == ASTConstants.VariableDeclKind) {
             Translation value = of(env.moment()).get(name);
             if (value == null) {
-                throw unknown(node, "the variable " + name + ", of which no type is known,");
+                throw Nodes.unknown(node, "the variable " + name + ", of which no type is known,");
             }
             if (env.moment() == Moment.AFTER) {
                 read.add(name);
@@ -223,7 +191,7 @@ public class Translator {
         if (operator.getKind() == ASTConstants.ConstantDeclKind) {
             Translation value = constants.get(name);
             if (value == null) {
-                throw unknown(node, "the constant " + name);
+                throw Nodes.unknown(node, "the constant " + name);
             }
             return value;
         }
@@ -232,7 +200,7 @@ public class Translator {
         }
         if (operator instanceof OpDefNode definition) {
             if (definition.getInRecursive()) {
-                throw unknown(node, "the recursive operator " + name);
+                throw Nodes.unknown(node, "the recursive operator " + name);
             }
             if (SpecTree.isStandard(definition)) {
                 return standard(name, node, env);
@@ -240,18 +208,18 @@ public class Translator {
             Environment inner = Environment.parameters(definition.getParams(), arguments, env, env);
             return named.contains(name) ? named(name, definition, inner) : eval(definition.getBody(), inner);
         }
-        throw unknown(node, "the operator " + name);
+        throw Nodes.unknown(node, "the operator " + name);
     }
 
     /** Translates a definition. A LET definition without free variables becomes a constant with its name. */
     private Translation force(Lazy lazy, Moment moment) {
         Translation known = lazy.known.get(moment);
         if (known == null) {
-            Set<String> before = takeRead();
+            Set<String> earlier = takeRead();
             known = forced(lazy, moment);
             lazy.known.put(moment, known);
             lazy.read.addAll(takeRead());
-            read = before;
+            read = earlier;
         }
         read.addAll(lazy.read);
         return known;
@@ -282,7 +250,7 @@ public class Translator {
      */
     private Translation named(String name, OpDefNode definition, Environment env) {
         List<Variable> parameters = new ArrayList<>();
-        Map<Variable, Term> arguments = new LinkedHashMap<>();
+        List<Term> arguments = new ArrayList<>();
         Environment inner = env;
         for (SymbolNode parameter : definition.getParams()) {
             Object argument = env.find(parameter);
@@ -295,22 +263,22 @@ public class Translator {
             }
             Variable variable = symbols.variable(parameter.getName().toString(), scalar.kind());
             parameters.add(variable);
-            arguments.put(variable, scalar.term());
+            arguments.add(scalar.term());
             inner = inner.with(parameter, new Scalar(variable, scalar.kind()));
         }
         Translation body = eval(definition.getBody(), inner);
         if (body instanceof Scalar scalar) {
             Term symbol = symbols.operator(name, parameters, scalar.kind().sort(), scalar.term());
-            return new Scalar(Term.substitute(symbol, arguments), scalar.kind());
+            return new Scalar(Term.substitute(symbol, parameters, arguments), scalar.kind());
         }
         if (body instanceof Translation.Set set && set.element() != null) {
             Kind element = set.element();
             return new Translation.Set(element, set.finite(), value -> {
                 Term symbol = values.of(value, element, variables -> {
                     Term inside = set.has(TypedValues.unflat(element, variables.iterator()));
-                    return symbols.operator(name, NormalForm.join(parameters, variables), Term.BOOL, inside);
+                    return symbols.operator(name, Lists.join(parameters, variables), Term.BOOL, inside);
                 });
-                return Term.substitute(symbol, arguments);
+                return Term.substitute(symbol, parameters, arguments);
             });
         }
         throw new UntranslatableException("a function or record as the value of " + name);
@@ -330,45 +298,31 @@ public class Translator {
             case "=" -> Translation.bool(values.equal(eval(args[0], env), eval(args[1], env)));
             case "/=", "#" -> Translation.bool(Term.not(values.equal(eval(args[0], env), eval(args[1], env))));
             case "'" -> eval(args[0], env.at(Moment.AFTER));
-            case "UNCHANGED" ->
-                Translation.bool(
-                        values.equal(eval(args[0], env.at(Moment.AFTER)), eval(args[0], env.at(Moment.BEFORE))));
+            case "UNCHANGED" -> Translation.bool(unchanged(args[0], env));
             case "[]" -> eval(args[0], env);
             case "$SquareAct" -> {
-                Term stutters = values.equal(eval(args[1], env.at(Moment.AFTER)), eval(args[1], env.at(Moment.BEFORE)));
+                Term stutters = unchanged(args[1], env);
                 yield Translation.bool(Term.or(formula(args[0], env), stutters));
             }
             case "$IfThenElse" -> choose(formula(args[0], env), eval(args[1], env), eval(args[2], env));
             case "$Case" -> cases(node, env);
-            case "$Tuple" -> {
-                List<Translation> parts = new ArrayList<>();
-                for (SemanticNode arg : args) {
-                    parts.add(eval(arg, env));
-                }
-                yield new Translation.Tuple(parts);
-            }
-            case "$RcdConstructor" -> {
-                Map<String, Translation> fields = new LinkedHashMap<>();
-                for (SemanticNode arg : args) {
-                    SemanticNode[] pair = ((OpApplNode) arg).getArgs();
-                    fields.put(((StringNode) pair[0]).getRep().toString(), eval(pair[1], env));
-                }
-                yield new Translation.Rec(fields);
-            }
+            case "$Tuple" ->
+                new Translation.Tuple(Stream.of(args).map(arg -> eval(arg, env)).toList());
+            case "$RcdConstructor" -> Translation.Rec.of(Nodes.fields(node), (field, value) -> eval(value, env));
             case "$RcdSelect" ->
                 values.field(eval(args[0], env), ((StringNode) args[1]).getRep().toString());
             case "$FcnApply" -> at(eval(args[0], env), eval(args[1], env));
             case "$Except" -> new ExceptExpression(this).of(node, env);
-            default -> sets().builtIn(name, node, env);
+            default -> new SetTranslator(this).builtIn(name, node, env);
         };
     }
 
     private List<Term> formulas(SemanticNode[] nodes, Environment env) {
-        List<Term> terms = new ArrayList<>();
-        for (SemanticNode node : nodes) {
-            terms.add(formula(node, env));
-        }
-        return terms;
+        return Stream.of(nodes).map(node -> formula(node, env)).toList();
+    }
+
+    private Term unchanged(SemanticNode node, Environment env) {
+        return values.equal(eval(node, env.at(Moment.AFTER)), eval(node, env.at(Moment.BEFORE)));
     }
 
     /**
@@ -384,15 +338,15 @@ public class Translator {
     /** Translates CASE. Its value is open if the conditions of two arms hold, or of none and there is no OTHER. */
     private Translation cases(OpApplNode node, Environment env) {
         SemanticNode[] arms = node.getArgs();
-        SemanticNode[] last = ((OpApplNode) arms[arms.length - 1]).getArgs();
+        SemanticNode[] last = Nodes.arguments(arms[arms.length - 1]);
         Translation result = eval(last[1], env);
         List<Term> later = new ArrayList<>();
-        if (!isOther(last[0])) {
+        if (!Nodes.isOther(last[0])) {
             later.add(formula(last[0], env));
             result = given(later.get(0), result);
         }
         for (int k = arms.length - 2; k >= 0; k--) {
-            SemanticNode[] arm = ((OpApplNode) arms[k]).getArgs();
+            SemanticNode[] arm = Nodes.arguments(arms[k]);
             Term condition = formula(arm[0], env);
             Translation value = given(Term.not(Term.or(later)), eval(arm[1], env));
             result = choose(condition, value, result);
@@ -403,11 +357,6 @@ public class Translator {
 
     private Translation given(Term condition, Translation value) {
         return values.given(Term.hasQuantifier(condition) ? named("IF", condition) : condition, value);
-    }
-
-    @SuppressWarnings("nullness:redundantNullnessComparison") // SANY represents OTHER as null
-    public static boolean isOther(SemanticNode guard) {
-        return guard == null;
     }
 
     /** Applies a function, sequence or tuple to an argument. */
@@ -436,16 +385,34 @@ public class Translator {
         return switch (name) {
             case "+", "-", "*" ->
                 Translation.integer(Term.apply(name, Term.INT, integer(args[0], env), integer(args[1], env)));
-            case "<", ">" -> Translation.bool(Term.apply("<", Term.BOOL, ordered(name.equals(">"), args, env)));
-            case "<=", "\\leq", "=<", ">=", "\\geq" ->
-                Translation.bool(
-                        Term.apply("<=", Term.BOOL, ordered(name.startsWith(">") || name.equals("\\geq"), args, env)));
-            case "Len", "Append", "SubSeq", "\\o" -> new Sequences(this).of(name, node, env);
-            default -> sets().standard(name, node, env);
+            case "<" -> compared("<", args[0], args[1], env);
+            case ">" -> compared("<", args[1], args[0], env);
+            case "<=", "\\leq", "=<" -> compared("<=", args[0], args[1], env);
+            case ">=", "\\geq" -> compared("<=", args[1], args[0], env);
+            case "Len", "Append", "SubSeq", "\\o" -> ofSequence(name, node, env);
+            default -> new SetTranslator(this).standard(name, node, env);
         };
     }
 
-    private Term[] ordered(boolean reversed, SemanticNode[] args, Environment env) {
-        return new Term[] {integer(args[reversed ? 1 : 0], env), integer(args[reversed ? 0 : 1], env)};
+    private Translation compared(String relation, SemanticNode lower, SemanticNode higher, Environment env) {
+        return Translation.bool(Term.apply(relation, Term.BOOL, integer(lower, env), integer(higher, env)));
+    }
+
+    private Translation ofSequence(String name, OpApplNode node, Environment env) {
+        SemanticNode[] args = node.getArgs();
+        Scalar first = values.sequence(eval(args[0], env));
+        if (first == null || !(first.kind() instanceof Kind.Seq kind)) {
+            throw Nodes.unknown(node, name + " of what is no sequence");
+        }
+        if (name.equals("Len")) {
+            return Translation.integer(TypedValues.length(first.term(), kind));
+        }
+        List<Term> terms = new ArrayList<>(List.of(first.term()));
+        for (int k = 1; k < args.length; k++) {
+            Kind expected = name.equals("\\o") ? kind : name.equals("Append") ? kind.element() : Kinds.INT;
+            terms.add(values.term(eval(args[k], env), expected));
+        }
+        String function = name.equals("\\o") ? "concat" : name.equals("Append") ? "append" : "subSeq";
+        return new Scalar(new Term.Apply(function + "." + kind.element().sort(), terms, kind.sort()), kind);
     }
 }

@@ -2,7 +2,7 @@ package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
 import dev.checkedraft.smt.Kinds;
-import dev.checkedraft.smt.NormalForm;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.Symbols;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.Term.Variable;
@@ -11,22 +11,23 @@ import dev.checkedraft.translation.Translation.Interval;
 import dev.checkedraft.translation.Translation.Mapping;
 import dev.checkedraft.translation.Translation.Scalar;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Creates, compares and converts values according to their types. */
 public final class TypedValues {
+    static final Term NIL = Term.apply("nil", "Vote");
+
+    final Kinds kinds;
     private final Symbols symbols;
-    private final Kinds kinds;
 
     public TypedValues(Symbols symbols, Kinds kinds) {
         this.symbols = symbols;
@@ -37,29 +38,22 @@ public final class TypedValues {
 
     /** A value of this type, represented by new functions of these arguments whose names start with {@code name}. */
     public Translation reified(Kind kind, String name, List<Term> arguments) {
+        BiFunction<Translation, Kind, List<Term>> with = (value, type) -> Lists.join(arguments, flat(value, type));
         if (kind instanceof Kind.SetOf set) {
+            Kind element = set.element();
             return new Translation.Set(
-                    set.element(),
-                    set.element().equals(Kinds.SERVER),
-                    value -> declared(name, NormalForm.join(arguments, flat(value, set.element())), Term.BOOL));
+                    element,
+                    element.equals(Kinds.SERVER),
+                    value -> symbols.declared(name, with.apply(value, element), Term.BOOL));
         }
         if (kind instanceof Kind.Fun function) {
-            Translation.Set domain = new Translation.Set(
-                    function.argument(),
-                    function.argument().equals(Kinds.SERVER),
-                    value -> function.partial()
-                            ? declared(
-                                    name + ".domain",
-                                    NormalForm.join(arguments, flat(value, function.argument())),
-                                    Term.BOOL)
-                            : isOf(value, function.argument()));
-            return new Mapping(
-                    domain,
-                    value -> reified(
-                            function.result(), name, NormalForm.join(arguments, flat(value, function.argument()))),
-                    true);
+            Kind argument = function.argument();
+            Translation.Set domain = function.partial()
+                    ? set(reified(new Kind.SetOf(argument), name + ".domain", arguments))
+                    : new Translation.Set(argument, argument.equals(Kinds.SERVER), value -> isOf(value, argument));
+            return new Mapping(domain, value -> reified(function.result(), name, with.apply(value, argument)), true);
         }
-        return new Scalar(declared(name, arguments, kind.sort()), kind);
+        return new Scalar(symbols.declared(name, arguments, kind.sort()), kind);
     }
 
     /**
@@ -82,15 +76,10 @@ public final class TypedValues {
         if (kind.equals(Kinds.SERVER)
                 && value instanceof Scalar vote
                 && vote.kind().equals(Kinds.VOTE)) {
-            return Term.not(Term.equal(vote.term(), Term.apply("nil", "Vote")));
+            return Term.not(Term.equal(vote.term(), NIL));
         }
         flat(value, kind);
         return Term.TRUE;
-    }
-
-    private Term declared(String name, List<Term> arguments, String sort) {
-        symbols.declare(name, arguments.stream().map(Term::sort).toList(), sort);
-        return new Term.Apply(name, arguments, sort);
     }
 
     /** The terms that represent a value of this type. */
@@ -100,11 +89,9 @@ public final class TypedValues {
                     || parts.parts().size() != tuple.parts().size()) {
                 throw new UntranslatableException("no tuple of " + tuple.parts().size());
             }
-            List<Term> terms = new ArrayList<>();
-            for (int k = 0; k < tuple.parts().size(); k++) {
-                terms.addAll(flat(parts.parts().get(k), tuple.parts().get(k)));
-            }
-            return terms;
+            return Lists.zip(parts.parts(), tuple.parts(), this::flat).stream()
+                    .flatMap(List::stream)
+                    .toList();
         }
         return List.of(term(value, kind));
     }
@@ -131,11 +118,7 @@ public final class TypedValues {
     Term of(Translation value, Kind kind, Function<List<Variable>, Term> formula) {
         List<Variable> variables = variables("e", kind);
         List<Term> terms = flat(value, kind);
-        Map<Variable, Term> arguments = new HashMap<>();
-        for (int k = 0; k < terms.size(); k++) {
-            arguments.put(variables.get(k), terms.get(k));
-        }
-        return Term.substitute(formula.apply(variables), arguments);
+        return Term.substitute(formula.apply(variables), variables, terms);
     }
 
     // ---------------------------------------------------------------------------------------------------- conversions
@@ -204,8 +187,7 @@ public final class TypedValues {
                 && !member.argument(1).free().contains(server)) {
             return member.argument(1);
         }
-        List<Variable> free = new ArrayList<>(inside.free());
-        free.remove(server);
+        List<Variable> free = Lists.without(inside.free(), server);
         Term key = Term.forall(List.of(server), Term.apply("in", Term.BOOL, server, inside));
         return symbols.named(Symbols.SET, free, Kinds.SERVERS.sort(), key, name -> {
             Term member = Term.apply("member", Term.BOOL, server, name);
@@ -283,18 +265,13 @@ public final class TypedValues {
         }
         Variable index = symbols.variable("index", Kinds.INT);
         Term entry = term(mapping.at(Translation.integer(index)), kind.element());
-        List<Variable> free = new ArrayList<>(
-                Term.apply("both", kind.sort(), interval.high(), entry).free());
-        free.remove(index);
-        Term key = Term.apply(
-                "given", kind.sort(), interval.high(), Term.forall(List.of(index), Term.equal(entry, entry)), entry);
-        return symbols.named(Symbols.SEQUENCE, free, kind.sort(), key, name -> {
-            Term length = length(name, kind);
-            Term here = Term.between(Term.number(1), index, interval.high());
+        Term high = interval.high();
+        Term key = Term.apply("given", kind.sort(), high, entry);
+        return symbols.named(Symbols.SEQUENCE, Lists.without(key.free(), index), kind.sort(), key, name -> {
+            Term length = Term.ite(Term.atMost(Term.number(0), high), high, Term.number(0));
+            Term here = Term.between(Term.number(1), index, high);
             return Term.and(
-                    Term.equal(
-                            length,
-                            Term.ite(Term.atMost(Term.number(0), interval.high()), interval.high(), Term.number(0))),
+                    Term.equal(length(name, kind), length),
                     Term.forall(List.of(index), Term.implies(here, Term.equal(at(name, index, kind), entry))));
         });
     }
@@ -307,18 +284,14 @@ public final class TypedValues {
         return Term.apply("at." + kind.element().sort(), kind.element().sort(), sequence, index);
     }
 
-    private static Translation part(Translation.Rec record, String name) {
-        Translation field = record.fields().get(name);
-        if (field == null) {
-            throw new UntranslatableException("the field " + name + " of a record without it");
-        }
-        return field;
-    }
-
     /** A field of a record, in any representation. */
     public Translation field(Translation value, String name) {
         if (value instanceof Translation.Rec record) {
-            return part(record, name);
+            Translation field = record.fields().get(name);
+            if (field == null) {
+                throw new UntranslatableException("the field " + name + " of a record without it");
+            }
+            return field;
         }
         if (value instanceof Scalar scalar && scalar.kind() instanceof Kind.Rec kind) {
             Kind field = kind.fields().get(name);
@@ -336,14 +309,11 @@ public final class TypedValues {
 
     public Term equal(Translation a, Translation b) {
         if (a instanceof Scalar x && b instanceof Scalar y) {
-            Kind kind = Kinds.join(x.kind(), y.kind());
+            Kind kind = Kinds.common(x.kind(), y.kind());
             if (kind instanceof Kind.Seq sequence) {
                 return x.term().equals(y.term())
                         ? Term.TRUE
                         : Term.apply("same." + sequence.element().sort(), Term.BOOL, x.term(), y.term());
-            }
-            if (kind == null) {
-                throw new IllegalStateException();
             }
             return Term.equal(term(x, kind), term(y, kind));
         }
@@ -354,12 +324,11 @@ public final class TypedValues {
         if (a instanceof Translation.Set || b instanceof Translation.Set) {
             return equalSets(set(a), set(b));
         }
-        if (b instanceof Scalar && !(a instanceof Scalar)) {
+        if (b instanceof Scalar) {
             return equal(b, a);
         }
         if (a instanceof Scalar x) {
-            Scalar y = new Scalar(term(b, x.kind()), x.kind());
-            return equal(a, y);
+            return equal(a, new Scalar(term(b, x.kind()), x.kind()));
         }
         if (a instanceof Mapping x && b instanceof Mapping y) {
             Scalar first = sequence(x);
@@ -378,7 +347,7 @@ public final class TypedValues {
         if (a instanceof Mapping x
                 && b instanceof Translation.Tuple tuple
                 && tuple.parts().isEmpty()) {
-            return equal(x.domain(), new Translation.Set(null, true, value -> Term.FALSE));
+            return equal(x.domain(), Translation.Set.EMPTY);
         }
         if (a instanceof Translation.Rec x
                 && b instanceof Translation.Rec y
@@ -390,11 +359,7 @@ public final class TypedValues {
         if (a instanceof Translation.Tuple x
                 && b instanceof Translation.Tuple y
                 && x.parts().size() == y.parts().size()) {
-            List<Term> parts = new ArrayList<>();
-            for (int k = 0; k < x.parts().size(); k++) {
-                parts.add(equal(x.parts().get(k), y.parts().get(k)));
-            }
-            return Term.and(parts);
+            return Term.and(Lists.zip(x.parts(), y.parts(), this::equal));
         }
         throw new UntranslatableException("a comparison of " + describe(a) + " and " + describe(b));
     }
@@ -441,12 +406,10 @@ public final class TypedValues {
         if (a instanceof Translation.Rec x
                 && b instanceof Translation.Rec y
                 && x.fields().keySet().equals(y.fields().keySet())) {
-            Map<String, Translation> fields = new LinkedHashMap<>();
-            x.fields().forEach((name, value) -> fields.put(name, ite(condition, value, field(y, name))));
-            return new Translation.Rec(fields);
+            return Translation.Rec.of(x.fields(), (name, value) -> ite(condition, value, field(y, name)));
         }
-        Kind kind = Kinds.join(kind(a), kind(b));
-        if (kind == null || kind.equals(Kinds.UNKNOWN)) {
+        Kind kind = Kinds.common(kind(a), kind(b));
+        if (kind.equals(Kinds.UNKNOWN)) {
             throw new UntranslatableException("IF between values of no known type");
         }
         return new Scalar(Term.ite(condition, term(a, kind), term(b, kind)), kind);
@@ -468,9 +431,7 @@ public final class TypedValues {
             return new Mapping(domain, x -> given(condition, mapping.at(x)));
         }
         if (value instanceof Translation.Rec record) {
-            Map<String, Translation> fields = new LinkedHashMap<>();
-            record.fields().forEach((name, field) -> fields.put(name, given(condition, field)));
-            return new Translation.Rec(fields);
+            return Translation.Rec.of(record.fields(), (name, field) -> given(condition, field));
         }
         return new Translation.Tuple(((Translation.Tuple) value)
                 .parts().stream().map(part -> given(condition, part)).toList());

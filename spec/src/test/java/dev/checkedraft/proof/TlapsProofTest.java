@@ -152,7 +152,7 @@ class TlapsProofTest {
 
     /** What the plan says that the proof of a claim uses, but for TypeOK, whose part for votes is VoteTypes. */
     private static List<String> facts(Plan plan, String claim) {
-        return plan.find(claim).uses().stream()
+        return plan.claims().stream().filter(one -> one.name().equals(claim)).findFirst().orElseThrow().uses().stream()
                 .filter(use -> !use.equals("TypeOK"))
                 .toList();
     }

@@ -285,10 +285,10 @@ class FiniteModel {
     private Kleene.Code sequence(Apply key, List<Variable> variables, Map<Variable, Integer> slots) {
         Kleene.Code length = code(key.argument(0), slots);
         int slot = slots.size();
-        key.argument(2).free().stream()
+        key.argument(1).free().stream()
                 .filter(variable -> !variables.contains(variable))
                 .forEach(variable -> slots.put(variable, slot));
-        Kleene.Code entry = code(key.argument(2), slots);
+        Kleene.Code entry = code(key.argument(1), slots);
         return frame -> {
             Object end = length.in(frame);
             if (end == Kleene.UNDEFINED) {
