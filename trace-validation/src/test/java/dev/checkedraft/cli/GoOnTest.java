@@ -90,6 +90,18 @@ class GoOnTest {
         assertTrue(found.get(0).contains(": 1 time, at "), found::toString);
     }
 
+    /** The request was on its way when the trace began, so that the second vote is the cause. */
+    @Test
+    void namesDivergenceAtMessageFromBeforeTrace() throws IOException {
+        String events = """
+            {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['votedFor'],'initial':{'a':{'currentTerm':3,'votedFor':'a'},'b':{'currentTerm':3,'votedFor':'c'},'c':{'currentTerm':3,'votedFor':'c'}}}
+            {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':3},'state':{'votedFor':'a'}}
+            """;
+        Path excerpt = Files.writeString(dir.resolve("excerpt.ndjson"), events.replace('\'', '"'));
+        List<String> found = found(validate("--go-on", excerpt.toString()));
+        assertTrue(found.get(0).contains("HandleRequestVote: votedFor: 1 time"), found::toString);
+    }
+
     @Test
     void reportsFirstDivergenceAsVerdictAndListsAll() {
         CommandRun before = validate(trace);

@@ -329,10 +329,25 @@ public final class Replay {
                 header.observes(),
                 spec,
                 frontier,
-                messages.newestFirst(),
+                sentBefore(values, where),
                 !options.strict(),
                 startingRoles.silent());
         return new Verdict.Diverged(divergence, counts.soFar());
+    }
+
+    /** The messages sent before an event, most recent first. Its own may have been sent before the trace began. */
+    private List<PackedMessage> sentBefore(EventValues values, TraceLocation where) {
+        List<PackedMessage> sent = new ArrayList<>(messages.newestFirst());
+        PackedMessage handled = values.handled;
+        MessagesBefore before = inputs.messagesBefore();
+        if (before != null && handled != null && sent.stream().noneMatch(message -> message.agreesWith(handled))) {
+            PackedMessage inFlight = before.matching(handled);
+            if (inFlight != null) {
+                inFlight.sentAt = new TraceLocation(where.file(), 1); // the header, with the initial state
+                sent.add(inFlight);
+            }
+        }
+        return sent;
     }
 
     /** Ends the replay with an undecided verdict, because a limit was reached. */
