@@ -80,7 +80,8 @@ record Theorem(
             return;
         }
         if (own.isEmpty() || !conjuncts(tree.definition(whole)).containsAll(own)) {
-            throw error("the proof is about " + whole + ", which does not contain " + String.join(" and ", own));
+            throw error("the proof is about " + whole + ", which "
+                    + (own.isEmpty() ? "the theorem lacks" : "does not contain " + String.join(" and ", own)));
         }
         for (ActionPath path : paths) {
             List<String> more = path.demandsBeyond(core.isEmpty() ? own : core);
