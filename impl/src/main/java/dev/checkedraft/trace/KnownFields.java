@@ -32,6 +32,15 @@ public final class KnownFields extends AbstractMap<String, Object> {
     }
 
     @Override
+    public int size() {
+        int size = 0;
+        for (Object value : values) {
+            size += value == null ? 0 : 1;
+        }
+        return size;
+    }
+
+    @Override
     public @Nullable Object get(@Nullable Object name) {
         int position = name instanceof String field ? format.position(field) : -1;
         return position < 0 ? null : values[position];
