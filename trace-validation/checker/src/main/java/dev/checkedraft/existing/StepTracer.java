@@ -96,8 +96,13 @@ final class StepTracer {
                     && number(fields, "matchIndex") <= number(request, "prevLogIndex") + count;
         }
 
+        /** Whether it sends a response of its own term. Those of older terms belong to earlier steps. */
         boolean hasResponse() {
-            return deeds.stream().anyMatch(deed -> deed instanceof Sent sent && isResponse(sent.is));
+            return deeds.stream()
+                    .anyMatch(deed -> deed instanceof Sent sent
+                            && sent.is != null
+                            && isResponse(sent.is)
+                            && isOfTerm(sent.is, after));
         }
     }
 
@@ -396,10 +401,11 @@ final class StepTracer {
      */
     private void traceSend(Step step, MessageFields message, Runnable transmit) {
         Map<String, Object> fields = message.map();
-        if (isResponse(message)
-                && responses.add(fields)
-                && number(fields, "term") < tracedTerm
-                && !step.isAnsweredBy(message)) {
+        boolean isNew = !isResponse(message) || responses.add(fields);
+        if (!isNew && !isOfTerm(message, step.after) && !specChecker.isStrict()) {
+            // It is not the response to this step's input, even if it goes to the same server.
+            transmit.run();
+        } else if (isResponse(message) && isNew && number(fields, "term") < tracedTerm && !step.isAnsweredBy(message)) {
             TraceAction handler = isVote(message) ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
             Map<String, Object> request = Map.of("from", String.valueOf(fields.get("to")));
             specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));

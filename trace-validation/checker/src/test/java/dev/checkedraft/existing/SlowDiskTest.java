@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.core.Config;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.schedule.Schedule;
+import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -62,6 +64,37 @@ class SlowDiskTest {
             }
         };
         Conformance.drive(servers, OPTIONS).mustConform();
+    }
+
+    /** While it waits for its disk in a new term, a follower repeats its last acknowledgement of an older one. */
+    @Test
+    void acceptsRepeatedResponseOfOlderTerm() {
+        Supplier<RaftServer> servers = () -> new SlowServer(5, false) {
+            private Deeds actions = new Deeds();
+            private @Nullable Message last = null;
+
+            @Override
+            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+                actions = deeds;
+                super.start(config, with, disk, deeds);
+            }
+
+            @Override
+            boolean sends(Message message, List<Message> all) {
+                last = message instanceof AppendEntriesResponse ? message : last;
+                return true;
+            }
+
+            @Override
+            public void receive(Object message) {
+                super.receive(message);
+                if (last != null && message instanceof Message.AppendEntries request && request.term() > last.term()) {
+                    actions.sent(last, describe(last));
+                }
+            }
+        };
+        Conformance.drive(servers, OPTIONS.withPatience(OPTIONS.patience(), Duration.ZERO))
+                .mustConform();
     }
 
     /**
