@@ -12,7 +12,6 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.HangDetector;
 import dev.checkedraft.safety.InvalidInputs;
 import dev.checkedraft.schedule.DeepCopies;
-import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -92,10 +91,23 @@ final class LocalSteps {
 
     /** The initial state of a server. */
     int initial(String server) {
-        Config config = bounds.setup().config(NodeIds.number(server));
+        Config config = config(server);
         return state(TermShift.ALL.stream()
                 .map(shift -> RaftNode.restart(config, shift.initial()))
                 .toList());
+    }
+
+    private Config config(String server) {
+        Config usual = Config.of(server, bounds.servers(), 0);
+        return new Config(
+                server,
+                usual.servers(),
+                usual.minElectionTimeout(),
+                usual.maxElectionTimeout(),
+                usual.heartbeatInterval(),
+                usual.maxEntries(),
+                usual.seed(),
+                bounds.setup().firstVoters());
     }
 
     /** The input in which a message arrives. */
