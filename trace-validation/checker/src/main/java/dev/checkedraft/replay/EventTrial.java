@@ -1,5 +1,6 @@
 package dev.checkedraft.replay;
 
+import dev.checkedraft.core.Action;
 import dev.checkedraft.judge.Ambiguity;
 import dev.checkedraft.judge.AnySteps.AnyStep;
 import dev.checkedraft.judge.ChoiceText;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.RecordValue;
@@ -221,6 +223,9 @@ final class EventTrial {
     private boolean addStepsFrom(SpecState from, List<? extends @Nullable PackedMessage> candidates, boolean raft) {
         boolean any = false;
         for (int k = 0; k < candidates.size() && found.exceeded() == null; k++) {
+            if (any && onlyAcknowledges()) {
+                break;
+            }
             if (k >= likely() && any) {
                 inputs.untried.messages = true;
                 break;
@@ -228,6 +233,22 @@ final class EventTrial {
             any |= addStepsFrom(from, candidates.get(k), raft);
         }
         return any;
+    }
+
+    /**
+     * Whether the event reports an acknowledgement of entries and the state after it, with an unchanged log. All requests that
+     * explain it then lead to the same state and to the same response, since a term has only one leader.
+     */
+    private boolean onlyAcknowledges() {
+        Map<String, Object> sent = reported.event.sent();
+        return reported.event.action().is(Action.HANDLE_APPEND_ENTRIES)
+                && sent != null
+                && Boolean.TRUE.equals(sent.get("success"))
+                && sent.get("matchIndex") instanceof Long index
+                && index > 0
+                && !reported.event.state().containsKey("log")
+                && Stream.of("currentTerm", "commitIndex", "log")
+                        .allMatch(field -> inputs.agreement.determines(reported, field));
     }
 
     /** Adds the steps from a state that handle this message and explain the event. Returns whether there are any. */

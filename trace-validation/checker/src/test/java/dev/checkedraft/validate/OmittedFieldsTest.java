@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -169,6 +170,34 @@ class OmittedFieldsTest {
                 assertInstanceOf(Verdict.Undecided.class, validate(header(3, Set.of(), Set.of()), events));
         String expected = field + (field.equals("entries") ? " (or how many they are)" : "") + " of SendAppendEntries";
         assertTrue(verdict.limit().endsWith("; to decide, the trace must report " + expected), verdict.limit());
+    }
+
+    /** A follower with a slow disk acknowledges later, and does not say which of many requests it responds to. */
+    @Test
+    void checksSafetyAfterAcknowledgementsWithoutRequest() {
+        String proposal = """
+            {'event':'Propose','node':'n1','state':{'log':{'length':%d}}}
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':%<d,'entries':[],'leaderCommit':0}}
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':0,'entries':{'length':%<d},'leaderCommit':0}}
+            """;
+        StringBuilder trace = new StringBuilder("""
+            {'event':'StartElection','node':'n1','state':{'currentTerm':1,'votedFor':'n1','role':'Candidate','votesGranted':['n1']}}
+            {'event':'HandleRequestVote','node':'n2','msg':{'from':'n1'},'sent':{'voteGranted':true},'state':{'currentTerm':1,'votedFor':'n1'}}
+            {'event':'HandleRequestVoteResponse','node':'n1','msg':{'from':'n2'},'state':{'role':'Leader','votesGranted':[],'log':{'length':1}}}
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':0,'entries':{'length':1},'leaderCommit':0}}
+            {'event':'HandleAppendEntries','node':'n2','msg':{'from':'n1'},'sent':{'success':true,'matchIndex':0},'state':{'log':{'length':1}}}
+            """);
+        for (int length = 2; length < Replay.LIKELY; length++) {
+            trace.append(proposal.formatted(length));
+        }
+        trace.append("""
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':1,'entries':[],'leaderCommit':0}}
+            {'event':'HandleAppendEntries','node':'n2','sent':{'success':true,'matchIndex':1}}
+            """);
+        List<TraceEvent> events = AnyRaftTest.events(trace.toString());
+        Verdict verdict = validate(header(3, Set.of(), Set.of()), events);
+        assertInstanceOf(Verdict.Accepted.class, verdict, verdict::toString);
+        assertEquals(events.size(), verdict.evidence().safe());
     }
 
     /** A leader may commit later than it could. Only its later commit indexes show this. */
