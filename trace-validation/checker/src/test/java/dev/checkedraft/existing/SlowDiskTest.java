@@ -13,8 +13,10 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.TraceEvent;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,29 @@ class SlowDiskTest {
             }
         };
         Conformance.drive(servers, OPTIONS).mustConform();
+    }
+
+    /** The event says that nothing was acknowledged. Otherwise the validator would try every possible response. */
+    @Test
+    void tracesWriteWithoutResponse() {
+        Supplier<RaftServer> servers = () -> new SlowServer(0, true) {
+            @Override
+            boolean sends(Message message, List<Message> all) {
+                return !(message instanceof AppendEntriesResponse);
+            }
+        };
+        Schedule schedule = Schedule.parse("""
+            nodes 2
+            timeout n1
+            deliver n1 n2 RequestVote 1
+            deliver n2 n1 RequestVoteResponse 1
+            deliver n1 n2 AppendEntries 1
+            """);
+        List<TraceEvent> events =
+                Conformance.redrive(servers, OPTIONS, schedule).mustConform().events();
+        assertEquals(
+                Map.of("term", 1L, "success", true, "matchIndex", 0L),
+                events.get(events.size() - 1).sent());
     }
 
     /** While it waits for its disk in a new term, a follower repeats its last acknowledgement of an older one. */
