@@ -129,6 +129,7 @@ written([{I, T} | Rest], Done) -> written(Rest, [{written, T, [I]} | Done]).
 %% What Ra's process does around ra_server: events, effects, and changes of its state
 
 step([], S) -> S;
+step(_, #{stopped := true} = S) -> S;
 step([{From, Event} | Rest], #{ra := Ra0, fsm := Fsm} = S0) ->
     Handler = list_to_existing_atom("handle_" ++ atom_to_list(Fsm)),
     {Next, Ra1, Effects} = ra_server:Handler(Event, Ra0),
@@ -138,7 +139,7 @@ step([{From, Event} | Rest], #{ra := Ra0, fsm := Fsm} = S0) ->
     S = case Next of
             Fsm when Fsm =:= candidate; Fsm =:= pre_vote -> timer(S2);
             Fsm -> S2;
-            stop -> enter(follower, S2); % a removed leader ends; it may be started again
+            stop -> did(#{stop => true}), S2#{stopped => true}; % a removed leader ends
             _ -> enter(Next, S2)
         end,
     Queue = lists:reverse(Events, Rest),

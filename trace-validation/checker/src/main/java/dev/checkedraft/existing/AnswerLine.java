@@ -211,9 +211,13 @@ final class AnswerLine {
             actions.add(new Deeds.Told(event, read.string("value")));
         } else if (deed.has("state")) {
             actions.stepped(state(deed.only(List.of("state")).object("state")));
+        } else if (deed.has("stop")) {
+            if (deed.only(List.of("stop")).flag("stop")) {
+                actions.ended();
+            }
         } else {
             throw new ProtocolException(
-                    path + " must have one of the fields write, sync, send, apply, read, state, handles");
+                    path + " must have one of the fields write, sync, send, apply, read, state, handles, stop");
         }
     }
 

@@ -57,6 +57,12 @@ class AnswerLineTest {
         assertEquals(List.of(new Deeds.Synced("wal"), new Deeds.Synced(null)), did.subList(1, 3));
     }
 
+    @Test
+    void readsThatServerStopped() throws ProtocolException {
+        assertEquals(List.of(new Deeds.Ended()), read("{\"did\":[{\"stop\":false},{\"stop\":true}]," + STATE + "}"));
+        refused("{\"did\":[{\"stop\":1}]," + STATE + "}", "did[0].stop must be");
+    }
+
     private static String unquoted(Sent sent) {
         String text = String.valueOf(sent.message);
         return text.substring(1, text.length() - 1);

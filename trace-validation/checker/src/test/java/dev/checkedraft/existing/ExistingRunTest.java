@@ -125,6 +125,18 @@ class ExistingRunTest {
     }
 
     @Test
+    void serverThatStopsGetsNoInputUntilItRestarts() {
+        List<Object> inputs = new ArrayList<>();
+        run("recover 3\n", (input, did) -> {
+            inputs.add(input);
+            if (input.equals("n1")) {
+                did.ended();
+            }
+        });
+        assertEquals(List.of("n1", "n2", "n2", "n2"), inputs);
+    }
+
+    @Test
     void explainsWhyThereIsNoLeader() {
         ConformReport report = run("recover 30\n", (input, did) -> {});
         assertTrue(report.details().get(0).startsWith("likely: no node started an election"), report::toString);
