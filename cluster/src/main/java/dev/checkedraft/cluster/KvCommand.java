@@ -1,16 +1,11 @@
 package dev.checkedraft.cluster;
 
-import dev.checkedraft.cli.StrippedText;
-import dev.checkedraft.cli.Subcommand;
 import dev.checkedraft.cluster.KvClient.KvResponse;
 import dev.checkedraft.report.ExitCode;
-import java.nio.file.Path;
-import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.ScopeType;
 
 /** {@code raft kv}: reads and writes keys of a running cluster. */
 @Command(
@@ -22,37 +17,12 @@ import picocli.CommandLine.ScopeType;
         },
         mixinStandardHelpOptions = true,
         synopsisSubcommandLabel = "(get | put | delete | cas)")
-public final class KvCommand implements Subcommand {
-    @Option(
-            names = "--nodes",
-            paramLabel = "HOST:PORT",
-            split = ",",
-            converter = StrippedText.class,
-            scope = ScopeType.INHERIT,
-            defaultValue = "127.0.0.1:8101,127.0.0.1:8102,127.0.0.1:8103",
-            description = "the nodes' addresses; one is enough to find the leader; default: ${DEFAULT-VALUE}")
-    private List<String> nodes = List.of();
-
-    @Option(
-            names = "--tls",
-            paramLabel = "DIR",
-            scope = ScopeType.INHERIT,
-            description = "use TLS, with ca.pem, client.pem and client.key in DIR")
-    private @Nullable Path tls;
-
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            scope = ScopeType.INHERIT,
-            defaultValue = "10",
-            description = "how long to try; default: ${DEFAULT-VALUE}")
-    private int timeout = 10;
-
+public final class KvCommand extends ClientCommand {
     private static final String NO_KEY = "no such key";
     private static final String OTHER_VALUE = "has another value than expected; nothing was changed";
 
-    private interface Request {
-        KvResponse send(KvClient client) throws KvClient.NoAnswerException, InterruptedException;
+    public KvCommand() {
+        super(10);
     }
 
     @Override
@@ -87,12 +57,8 @@ public final class KvCommand implements Subcommand {
                     @Nullable
                     String expect)
             throws InterruptedException {
-        return run(
-                client -> client.compareAndSet(key, expect, value),
-                OTHER_VALUE,
-                key,
-                value,
-                expect == null ? "" : expect);
+        Request request = client -> client.compareAndSet(key, expect, value);
+        return run(request, OTHER_VALUE, key, value, expect == null ? "" : expect);
     }
 
     /**
@@ -108,28 +74,21 @@ public final class KvCommand implements Subcommand {
                         + System.getProperty("sun.jnu.encoding") + "; set LC_ALL=C.UTF-8 for all of UTF-8");
             }
         }
-        KvResponse answer;
-        try {
-            answer = request.send(KvClient.of(nodes, tls, timeout));
-        } catch (KvClient.NoAnswerException e) {
-            System.err.println("raft: " + e.getMessage());
-            return ExitCode.UNDECIDED;
+        return execute(request, answer -> print(answer, texts[0], unchanged));
+    }
+
+    private static int print(KvResponse answer, String key, String unchanged) {
+        if (answer.status() != 200 && answer.status() != 404) {
+            throw refusal(answer);
         }
-        if (answer.status() == 200 && answer.body().has("changed")) {
-            if (answer.changed()) {
-                return ExitCode.OK;
-            }
-            System.err.println("raft: " + texts[0] + ": " + unchanged);
+        boolean isWrite = answer.body().has("changed");
+        if (answer.status() == 404 || (isWrite && !answer.changed())) {
+            System.err.println("raft: " + key + ": " + (isWrite ? unchanged : NO_KEY));
             return ExitCode.FAILED;
         }
-        if (answer.status() == 200) {
+        if (!isWrite) {
             System.out.println(answer.value());
-            return ExitCode.OK;
         }
-        if (answer.status() == 404) {
-            System.err.println("raft: " + texts[0] + ": " + NO_KEY);
-            return ExitCode.FAILED;
-        }
-        throw new IllegalArgumentException(answer.body().path("error").asText());
+        return ExitCode.OK;
     }
 }

@@ -3,7 +3,7 @@ package dev.checkedraft.cluster;
 import dev.checkedraft.cli.Main;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,9 +19,11 @@ public final class NodeProcess {
     private final Process process;
     private final Thread reader;
 
-    private NodeProcess(Process process, Thread reader) {
+    private NodeProcess(Process process, Consumer<String> lines) {
         this.process = process;
-        this.reader = reader;
+        reader = new Thread(() -> read(process, lines), "node output");
+        reader.setDaemon(true);
+        reader.start();
     }
 
     /**
@@ -52,11 +54,8 @@ public final class NodeProcess {
         command.addAll(List.of(jvm));
         command.add(main);
         command.addAll(arguments);
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        Thread reader = new Thread(() -> read(process, lines), "node output");
-        reader.setDaemon(true);
-        reader.start();
-        return new NodeProcess(process, reader);
+        return new NodeProcess(
+                new ProcessBuilder(command).redirectErrorStream(true).start(), lines);
     }
 
     /** Starts {@code raft node} with these arguments and more options for its JVM. */
@@ -67,12 +66,9 @@ public final class NodeProcess {
     }
 
     private static void read(Process process, Consumer<String> lines) {
-        try (BufferedReader out =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            for (String line = out.readLine(); line != null; line = out.readLine()) {
-                lines.accept(line);
-            }
-        } catch (IOException e) {
+        try (BufferedReader out = process.inputReader(StandardCharsets.UTF_8)) {
+            out.lines().forEach(lines);
+        } catch (IOException | UncheckedIOException e) {
             // The process has ended.
         }
     }

@@ -15,56 +15,31 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * would be safe.
  */
 public final class OnlineValidation {
-    private static final ValidatorOptions STRICT = new ValidatorOptions(
-            ValidatorOptions.DEFAULT.frontier(),
-            ValidatorOptions.DEFAULT.messages(),
-            ValidatorOptions.DEFAULT.bytes(),
-            true);
-
-    private final LiveValidation validation;
-    private final AtomicBoolean isComplete;
-    private final CompletableFuture<TraceReport> verdict;
-
-    private OnlineValidation(
-            LiveValidation validation, AtomicBoolean isComplete, CompletableFuture<TraceReport> verdict) {
-        this.validation = validation;
-        this.isComplete = isComplete;
-        this.verdict = verdict;
-    }
+    private final AtomicBoolean isComplete = new AtomicBoolean();
+    private final CompletableFuture<TraceReport> verdict = new CompletableFuture<>();
 
     /** Starts to validate the traces of these nodes. */
-    public static OnlineValidation start(List<Path> directories) {
+    public OnlineValidation(List<Path> directories) {
         List<String> names = directories.stream().map(Path::toString).toList();
-        AtomicBoolean isComplete = new AtomicBoolean();
-        CompletableFuture<TraceReport> verdict = new CompletableFuture<>();
-        LiveValidation validation = LiveValidation.of(
-                names,
-                true,
-                (directory, isStopped) -> new TraceParts(Path.of(directory), isComplete::get),
-                STRICT,
-                verdict::complete);
-        Thread thread = new Thread(
-                () -> {
-                    try {
-                        validation.run();
-                    } catch (InterruptedException | IllegalStateException e) { // reported by finish()
-                        verdict.completeExceptionally(e);
-                    }
-                },
-                "online validation");
+        LiveValidation.Source files = (directory, isStopped) -> new TraceParts(Path.of(directory), isComplete::get);
+        LiveValidation validation =
+                LiveValidation.of(names, true, files, ValidatorOptions.DEFAULT.raftOnly(), verdict::complete);
+        Thread thread = new Thread(() -> run(validation, verdict), "online validation");
         thread.setDaemon(true);
         thread.start();
-        return new OnlineValidation(validation, isComplete, verdict);
+    }
+
+    private static void run(LiveValidation validation, CompletableFuture<TraceReport> verdict) {
+        try {
+            validation.run();
+        } catch (InterruptedException | IllegalStateException e) { // reported by finish()
+            verdict.completeExceptionally(e);
+        }
     }
 
     /** Whether there is already a verdict: a divergence, or a limit was reached. */
     public boolean isOver() {
         return verdict.isDone();
-    }
-
-    /** The number of events validated so far. */
-    public long events() {
-        return validation.events();
     }
 
     /** Validates the rest of the traces, once the nodes have stopped, and returns the report. */

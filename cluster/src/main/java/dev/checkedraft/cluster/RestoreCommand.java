@@ -35,7 +35,6 @@ final class RestoreCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            defaultValue = "raft-data",
             description = "where to create a directory for each node; default: ${DEFAULT-VALUE}")
     private Path data = Path.of("raft-data");
 

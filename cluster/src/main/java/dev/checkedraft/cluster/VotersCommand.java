@@ -1,56 +1,31 @@
 package dev.checkedraft.cluster;
 
-import dev.checkedraft.cli.StrippedText;
 import dev.checkedraft.cluster.KvClient.KvResponse;
 import dev.checkedraft.report.ExitCode;
-import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
  * The subcommands that change the voters or the leader of a running cluster: {@code raft cluster add}, {@code remove},
  * {@code replace} and {@code lead}.
  */
-abstract class VotersCommand implements Callable<Integer> {
-    @Option(
-            names = "--nodes",
-            paramLabel = "HOST:PORT",
-            split = ",",
-            converter = StrippedText.class,
-            defaultValue = "127.0.0.1:8101,127.0.0.1:8102,127.0.0.1:8103",
-            description = "the nodes' addresses; one is enough to find the leader; default: ${DEFAULT-VALUE}")
-    private List<String> nodes = List.of();
-
-    @Option(names = "--tls", paramLabel = "DIR", description = "use TLS, with ca.pem, client.pem and client.key in DIR")
-    private @Nullable Path tls;
-
-    @Option(
-            names = "--timeout",
-            paramLabel = "SECONDS",
-            defaultValue = "60",
-            description = "how long to try; default: ${DEFAULT-VALUE}")
-    private int timeout = 60;
+abstract class VotersCommand extends ClientCommand {
+    VotersCommand() {
+        super(60);
+    }
 
     abstract KvResponse send(KvClient client) throws KvClient.NoAnswerException, InterruptedException;
 
     @Override
     public Integer call() throws InterruptedException {
-        KvResponse answer;
-        try {
-            answer = send(KvClient.of(nodes, tls, timeout));
-        } catch (KvClient.NoAnswerException e) {
-            System.err.println("raft: " + e.getMessage());
-            return ExitCode.UNDECIDED;
-        }
-        if (answer.status() != 200) {
-            throw new IllegalArgumentException(answer.body().path("error").asText());
-        }
-        System.out.println(answer.body());
-        return ExitCode.OK;
+        return execute(this::send, answer -> {
+            if (answer.status() != 200) {
+                throw refusal(answer);
+            }
+            System.out.println(answer.body());
+            return ExitCode.OK;
+        });
     }
 
     @Command(

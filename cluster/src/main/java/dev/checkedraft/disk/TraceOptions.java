@@ -7,9 +7,4 @@ package dev.checkedraft.disk;
  * @param maxBytes the size after which the trace ends
  * @param isShort whether heartbeats that repeat earlier ones are omitted, see {@link ShortTrace}
  */
-public record TraceOptions(long partBytes, long maxBytes, boolean isShort) {
-    /** A complete trace that never ends. */
-    public TraceOptions(long partBytes) {
-        this(partBytes, Long.MAX_VALUE, false);
-    }
-}
+public record TraceOptions(long partBytes, long maxBytes, boolean isShort) {}

@@ -14,7 +14,6 @@ public final class RowComparison {
     private final TreeMap<Long, NodeDigest> digests = new TreeMap<>();
 
     private final Map<String, KvStore> stores = new HashMap<>();
-    private long compared = 0;
 
     private record NodeDigest(String node, long digest) {}
 
@@ -28,31 +27,22 @@ public final class RowComparison {
         if (digests.size() > MAX_DIGESTS) {
             digests.pollFirstEntry();
         }
-        if (first == null || (first.node.equals(node) && first.digest == store.digest())) {
+        if (first == null || first.digest == store.digest()) {
             return "";
         }
         if (first.node.equals(node)) {
             return node + " has other keys or sessions after " + store.applied() + " entries than it had before:"
                     + " it has applied entries twice, skipped some, or loaded another state";
         }
-        compared++;
-        return first.digest == store.digest()
-                ? ""
-                : node + " and " + first.node + " have applied " + store.applied() + " entries, and differ: "
-                        + difference(
-                                store.rows(),
-                                stores.getOrDefault(first.node, store).rows());
+        KvStore other = stores.getOrDefault(first.node, store);
+        return node + " and " + first.node + " have applied " + store.applied() + " entries, and differ: "
+                + difference(store.rows(), other.rows());
     }
 
     /** Whether a store is known to be equal to that of the first node that had applied the same entries. */
     public boolean isEqual(KvStore store) {
         NodeDigest first = digests.get(store.applied());
         return first != null && first.digest == store.digest();
-    }
-
-    /** The number of comparisons between two nodes. */
-    public long compared() {
-        return compared;
     }
 
     /** Describes the first row that differs now. The other node may have applied more entries since. */

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The temporary directory of a simulated node that stores files, as in production. Reports the events of its trace. */
-final class NodeFiles implements AutoCloseable {
+final class NodeFiles {
     private static final int MAX_HEADER_BYTES = 4096;
 
     private Path directory = newDirectory();
@@ -51,12 +52,12 @@ final class NodeFiles implements AutoCloseable {
             if (file.size() == bytesRead) {
                 return;
             }
-            byte[] first = read(file, 0, Math.min(file.size(), MAX_HEADER_BYTES));
+            byte[] first = DiskFiles.read(file, 0, MAX_HEADER_BYTES).array();
             int header = 1 + new String(first, StandardCharsets.ISO_8859_1).indexOf('\n');
-            byte[] lines = read(file, Math.max(bytesRead, header), file.size());
+            long from = Math.max(bytesRead, header);
             bytesRead = file.size();
             InputStream in = new SequenceInputStream(
-                    new ByteArrayInputStream(first, 0, header), new ByteArrayInputStream(lines));
+                    new ByteArrayInputStream(first, 0, header), Channels.newInputStream(file.position(from)));
             try (TraceReader reader = TraceReader.open(in, directory.toString(), TraceLimits.DEFAULT)) {
                 for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                     sink.accept(event);
@@ -67,53 +68,30 @@ final class NodeFiles implements AutoCloseable {
         }
     }
 
-    private static byte[] read(FileChannel file, long from, long to) throws IOException {
-        byte[] bytes = new byte[Math.toIntExact(to - from)];
-        DiskFiles.read(file, from, bytes.length).get(bytes);
-        return bytes;
-    }
-
     /**
      * Copies the database as a killed process leaves it, with one wrong byte in the write-ahead log. Returns the copy's
      * directory; null if there is no such log.
      */
     @Nullable
-    Path copyWithDamagedLog(long seed) {
+    Path copyWithDamagedLog(long seed) throws IOException {
         Path log = directory.resolve("raft.db-wal");
-        try {
-            if (!Files.exists(log) || Files.size(log) == 0) {
-                return null;
-            }
-            Path copy = newDirectory();
-            for (String name : List.of("raft.db", "raft.db-wal", "raft.db-saves")) {
-                Files.copy(directory.resolve(name), copy.resolve(name));
-            }
-            byte[] bytes = Files.readAllBytes(log);
-            bytes[(int) Math.floorMod(SplitMix64.mix(seed), (long) bytes.length)] ^= 1;
-            Files.write(copy.resolve("raft.db-wal"), bytes);
-            return copy;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        if (!Files.exists(log) || Files.size(log) == 0) {
+            return null;
         }
+        Path copy = newDirectory();
+        for (String name : List.of("raft.db", "raft.db-saves")) {
+            Files.copy(directory.resolve(name), copy.resolve(name));
+        }
+        byte[] bytes = Files.readAllBytes(log);
+        bytes[Math.floorMod(SplitMix64.mix(seed), bytes.length)] ^= 1;
+        Files.write(copy.resolve("raft.db-wal"), bytes);
+        return copy;
     }
 
     /** Deletes all files, as if the disk was replaced. The events of the next trace follow those of the old one. */
-    void clear() {
-        delete(directory);
+    void clear() throws IOException {
+        DiskFiles.delete(directory);
         directory = newDirectory();
         bytesRead = 0;
-    }
-
-    static void delete(Path directory) {
-        try {
-            DiskFiles.delete(directory);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    @Override
-    public void close() {
-        delete(directory);
     }
 }

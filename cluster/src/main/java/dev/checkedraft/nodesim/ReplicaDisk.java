@@ -4,23 +4,30 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.disk.DiskFiles;
 import dev.checkedraft.disk.MemoryStore;
 import dev.checkedraft.disk.NodeIdentity;
 import dev.checkedraft.disk.NodeTrace;
 import dev.checkedraft.disk.SqliteStore;
 import dev.checkedraft.disk.Store;
+import dev.checkedraft.disk.Store.Changes;
+import dev.checkedraft.disk.Store.TraceTail;
 import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.disk.TraceOptions;
 import dev.checkedraft.kv.KvStore;
 import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.replica.Input;
-import dev.checkedraft.replica.MemoryLimits;
 import dev.checkedraft.replica.Metrics;
 import dev.checkedraft.replica.Replica;
 import dev.checkedraft.replica.Transport;
 import dev.checkedraft.sim.Server;
+import dev.checkedraft.snapshot.MemoryLimits;
 import dev.checkedraft.snapshot.SnapshotMessage;
+import dev.checkedraft.threads.Machine;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A simulated node's disk: in memory, or in files as in production, with a trace. */
@@ -30,7 +37,7 @@ final class ReplicaDisk implements Server.Disk {
 
     private final Config config;
     private final SimulatedClients clients;
-    private final DiskFaults faults;
+    private final DiskReplacements replacements;
     private final @Nullable NodeFiles files;
     private Store store = new MemoryStore();
     private @Nullable NodeTrace trace = null;
@@ -45,10 +52,10 @@ final class ReplicaDisk implements Server.Disk {
     private @Nullable RaftNode lost = null;
 
     /** @param files null for a disk in memory, without a trace */
-    ReplicaDisk(Config config, SimulatedClients clients, DiskFaults faults, @Nullable NodeFiles files) {
+    ReplicaDisk(Config config, SimulatedClients clients, DiskReplacements replacements, @Nullable NodeFiles files) {
         this.config = config;
         this.clients = clients;
-        this.faults = faults;
+        this.replacements = replacements;
         this.files = files;
     }
 
@@ -76,64 +83,28 @@ final class ReplicaDisk implements Server.Disk {
     @Override
     public Server start(long step) {
         try {
-            Path damaged = files == null ? null : files.copyWithDamagedLog(config.seed() + step);
             if (files != null) {
-                closeStore();
-                store = open(files.directory());
+                reopen(files, step);
             }
-            if (files != null && damaged != null) {
-                checkFindsDamage(damaged);
-                NodeFiles.delete(damaged);
+            if (replacements.replaces(this, step)) {
+                replace();
             }
-            if (faults.replaces(this, step)) {
-                lost = RaftNode.restart(config, store.state());
-                store.close();
-                if (files != null) {
-                    files.clear();
-                }
-                store = files == null ? new MemoryStore() : open(files.directory());
-            }
-            trace = files == null
-                    ? null
-                    : NodeTrace.open(
-                            files.directory(),
-                            config,
-                            true,
-                            store,
-                            new TraceOptions(Long.MAX_VALUE, Long.MAX_VALUE, (config.seed() & 1) == 0));
-            KvStore machine = new KvStore(MAX_SESSIONS);
-            // Between two and nine entries are kept, so that many followers need a snapshot.
-            int kept = 2 + (int) (config.seed() & 7);
-            // In half of the runs, a snapshot has several parts, although the state machine is small.
-            int partRows = (config.seed() >> 5 & 1) == 0 ? SnapshotMessage.MAX_ROWS : 2;
-            Replica.Parts parts = new Replica.Parts(
-                    machine,
-                    new ReadRounds<>(),
-                    new MemoryLimits(kept, (config.seed() >> 3 & 3) * 1_000, Long.MAX_VALUE, partRows));
-            ServerIo io = new ServerIo();
-            Replica replica = new Replica(config, io, trace, parts, io, new Metrics());
-            if (lost != null) {
-                replica.awaitState(step);
-            }
-            ReplicaServer server = new ReplicaServer(
-                    replica, lost, machine, clients, kept, files == null ? () -> {} : files::reportNewEvents);
-            io.server = server;
-            return server;
+            return startReplica(step);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (StoreException e) {
             throw new IllegalStateException(e.getMessage(), e);
         }
     }
 
-    private SqliteStore open(Path directory) throws StoreException {
-        return SqliteStore.open(
-                directory,
-                new NodeIdentity(
-                        "simulation", config.id(), config.voters().sets().get(0)),
-                false);
-    }
-
-    /** Checks that a store refuses a damaged copy of its files, unless no saved data was damaged. */
-    private void checkFindsDamage(Path damaged) {
+    /** Opens the store again. Checks that a damaged copy of its files is refused, unless no saved data was damaged. */
+    private void reopen(NodeFiles files, long step) throws StoreException, IOException {
+        Path damaged = files.copyWithDamagedLog(config.seed() + step);
+        closeStore();
+        store = open(files.directory());
+        if (damaged == null) {
+            return;
+        }
         try (Store opened = open(damaged)) {
             if (!opened.state().equals(store.state())) {
                 throw new IllegalStateException(
@@ -142,6 +113,39 @@ final class ReplicaDisk implements Server.Disk {
         } catch (StoreException e) {
             // It refuses the copy.
         }
+        DiskFiles.delete(damaged);
+    }
+
+    private void replace() throws StoreException, IOException {
+        lost = RaftNode.restart(config, store.state());
+        store.close();
+        if (files != null) {
+            files.clear();
+        }
+        store = files == null ? new MemoryStore() : open(files.directory());
+    }
+
+    private Server startReplica(long step) throws StoreException {
+        TraceOptions options = new TraceOptions(Long.MAX_VALUE, Long.MAX_VALUE, (config.seed() & 1) == 0);
+        trace = files == null ? null : NodeTrace.open(files.directory(), config, true, store, options);
+        // Between two and nine entries are kept, so that many followers need a snapshot.
+        int kept = 2 + (int) (config.seed() & 7);
+        // In half of the runs, a snapshot has several parts, although the state machine is small.
+        int partRows = (config.seed() >> 5 & 1) == 0 ? SnapshotMessage.MAX_ROWS : 2;
+        MemoryLimits limits = new MemoryLimits(kept, (config.seed() >> 3 & 3) * 1_000, Long.MAX_VALUE, partRows);
+        Replica.Parts parts = new Replica.Parts(new KvStore(MAX_SESSIONS), new ReadRounds<>(), limits);
+        ServerIo io = new ServerIo();
+        Replica replica = new Replica(config, io, trace, parts, io, new Metrics());
+        if (lost != null) {
+            replica.awaitState(step);
+        }
+        io.server = new ReplicaServer(replica, parts, lost, clients, files == null ? () -> {} : files::reportNewEvents);
+        return io.server;
+    }
+
+    private SqliteStore open(Path directory) throws StoreException {
+        List<String> voters = config.voters().sets().get(0);
+        return SqliteStore.open(directory, new NodeIdentity("simulation", config.id(), voters), false);
     }
 
     long term() {
@@ -158,11 +162,10 @@ final class ReplicaDisk implements Server.Disk {
         private @Nullable ReplicaServer server = null;
 
         private ReplicaServer server() {
-            ReplicaServer started = server;
-            if (started == null) {
+            if (server == null) {
                 throw new IllegalStateException(config.id() + " saves or sends before its first turn");
             }
-            return started;
+            return server;
         }
 
         @Override
@@ -207,11 +210,13 @@ final class ReplicaDisk implements Server.Disk {
     public void close() {
         try {
             closeStore();
+            if (files != null) {
+                DiskFiles.delete(files.directory());
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         } catch (StoreException e) {
             throw new IllegalStateException(e.getMessage(), e);
-        }
-        if (files != null) {
-            files.close();
         }
     }
 }

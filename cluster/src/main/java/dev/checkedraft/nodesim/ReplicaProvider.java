@@ -27,9 +27,9 @@ public final class ReplicaProvider implements ServerProvider {
     @Override
     public IntFunction<Server.Disk> disks(Setup setup, TraceSink sink) {
         SimulatedClients clients = new SimulatedClients(setup.options().contains(LOST_KEYS));
-        DiskFaults faults = new DiskFaults(setup);
+        DiskReplacements replacements = new DiskReplacements(setup);
         boolean hasFiles = setup.options().contains(FILES);
-        return node ->
-                faults.add(new ReplicaDisk(setup.config(node), clients, faults, hasFiles ? new NodeFiles(sink) : null));
+        return node -> replacements.add(
+                new ReplicaDisk(setup.config(node), clients, replacements, hasFiles ? new NodeFiles(sink) : null));
     }
 }

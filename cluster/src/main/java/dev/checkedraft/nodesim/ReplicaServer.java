@@ -2,6 +2,7 @@ package dev.checkedraft.nodesim;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
@@ -51,8 +52,10 @@ final class ReplicaServer implements Server {
     private final Replica replica;
     private final KvStore machine;
     private final SimulatedClients clients;
-    private final int kept;
     private final Runnable traceUpdated;
+
+    /** How many applied entries the node keeps; it compacts its log once there are twice as many. */
+    private final int kept;
 
     /** The core whose state is reported; the replica may already have replaced it. */
     private RaftNode core;
@@ -69,7 +72,7 @@ final class ReplicaServer implements Server {
     private final List<Input> pendingInputs = new ArrayList<>();
 
     // The state of the current turn.
-    private @Nullable Effects did;
+    private @Nullable Effects effects;
     private @Nullable Message handled;
     private long oldTerm = 0;
     private boolean hasSaved = false;
@@ -80,24 +83,22 @@ final class ReplicaServer implements Server {
     /**
      * @param lost the core with the state of the disk that was replaced, until the node has received another; null if
      *     the disk was not replaced
-     * @param kept how many applied entries the node keeps; it compacts its log once there are twice as many
      * @param traceUpdated called when there may be new events in the node's trace
      */
     ReplicaServer(
             Replica replica,
+            Replica.Parts parts,
             @Nullable RaftNode lost,
-            KvStore machine,
             SimulatedClients clients,
-            int kept,
             Runnable traceUpdated) {
-        this.kept = kept;
-        traceUpdated.run();
-        this.traceUpdated = traceUpdated;
         this.replica = replica;
-        this.machine = machine;
         this.clients = clients;
+        this.traceUpdated = traceUpdated;
+        machine = parts.machine();
+        kept = parts.limits().kept();
         core = lost == null ? replica.core() : lost;
         isWaiting = lost != null;
+        traceUpdated.run();
     }
 
     @Override
@@ -118,7 +119,7 @@ final class ReplicaServer implements Server {
 
     @Override
     public void handle(Decision.Input input, @Nullable Object message, Effects now) {
-        did = now;
+        effects = now;
         hasSaved = false;
         oldTerm = core.currentTerm();
         core.config().peers().forEach(peer -> matched.put(peer, core.matchIndex(peer)));
@@ -206,11 +207,10 @@ final class ReplicaServer implements Server {
     }
 
     private Effects currentStep() {
-        Effects current = did;
-        if (current == null) {
+        if (effects == null) {
             throw new IllegalStateException(core.id() + " acts before its first turn");
         }
-        return current;
+        return effects;
     }
 
     /** Handles a save of the replica. Does not return if the server has crashed. */
@@ -304,15 +304,10 @@ final class ReplicaServer implements Server {
      * Any other only shows that its sender is running.
      */
     private Message toSpecMessage(SnapshotMessage message) {
-        return message instanceof SnapshotPart part && part.isLast()
-                ? new AppendEntries(
-                        part.snapshot().term(),
-                        part.from(),
-                        part.to(),
-                        0,
-                        0,
-                        List.of(),
-                        part.snapshot().leaderCommit())
-                : new AppendEntriesResponse(Math.max(1, core.currentTerm()), message.from(), message.to(), false, 0);
+        if (message instanceof SnapshotPart part && part.isLast()) {
+            InstallSnapshot install = part.snapshot();
+            return new AppendEntries(install.term(), part.from(), part.to(), 0, 0, List.of(), install.leaderCommit());
+        }
+        return new AppendEntriesResponse(Math.max(1, core.currentTerm()), message.from(), message.to(), false, 0);
     }
 }

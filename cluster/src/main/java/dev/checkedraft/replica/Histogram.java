@@ -1,6 +1,7 @@
 package dev.checkedraft.replica;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 
 /** A Prometheus histogram of durations. */
@@ -9,15 +10,9 @@ public final class Histogram {
     private static final int[] BOUNDS = {500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 1_000_000};
 
     /** The last bucket has no upper bound. */
-    private final LongAdder[] counts = new LongAdder[BOUNDS.length + 1];
+    private final AtomicLongArray counts = new AtomicLongArray(BOUNDS.length + 1);
 
     private final LongAdder micros = new LongAdder();
-
-    Histogram() {
-        for (int k = 0; k < counts.length; k++) {
-            counts[k] = new LongAdder();
-        }
-    }
 
     /** Records a duration that started at this time of {@link System#nanoTime} and ends now. */
     public void since(long start) {
@@ -26,7 +21,7 @@ public final class Histogram {
         while (bucket < BOUNDS.length && duration > BOUNDS[bucket]) {
             bucket++;
         }
-        counts[bucket].increment();
+        counts.incrementAndGet(bucket);
         micros.add(duration);
     }
 
@@ -34,8 +29,8 @@ public final class Histogram {
     String text(String name) {
         StringBuilder text = new StringBuilder();
         long count = 0;
-        for (int k = 0; k < counts.length; k++) {
-            count += counts[k].sum();
+        for (int k = 0; k < counts.length(); k++) {
+            count += counts.get(k);
             String bound = k < BOUNDS.length ? String.valueOf(BOUNDS[k] / 1e6) : "+Inf";
             text.append(name + "_bucket{le=\"" + bound + "\"} " + count + "\n");
         }

@@ -4,7 +4,6 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.CommandResult.Reply;
 import dev.checkedraft.options.PreVoting;
-import dev.checkedraft.options.PreVoting.PreVote;
 import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.snapshot.SnapshotMessage;
@@ -33,8 +32,12 @@ public sealed interface Input {
         /** The receiver's name. */
         String to();
 
-        /** The message type. */
-        String type();
+        Object message();
+
+        /** The message type: the name of its record. */
+        default String type() {
+            return message().getClass().getSimpleName();
+        }
     }
 
     /**
@@ -57,11 +60,6 @@ public sealed interface Input {
         public String to() {
             return message.to();
         }
-
-        @Override
-        public String type() {
-            return message.type();
-        }
     }
 
     /** A part of a snapshot, or the response to one. */
@@ -74,11 +72,6 @@ public sealed interface Input {
         @Override
         public String to() {
             return message.to();
-        }
-
-        @Override
-        public String type() {
-            return message.type();
         }
     }
 
@@ -93,11 +86,6 @@ public sealed interface Input {
         public String to() {
             return message.to();
         }
-
-        @Override
-        public String type() {
-            return message instanceof PreVote ? "PreVote" : "PreVoteResponse";
-        }
     }
 
     /** A leader's request to take over: TimeoutNow. */
@@ -110,11 +98,6 @@ public sealed interface Input {
         @Override
         public String to() {
             return message.to();
-        }
-
-        @Override
-        public String type() {
-            return "TimeoutNow";
         }
     }
 

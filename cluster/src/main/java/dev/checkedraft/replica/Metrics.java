@@ -1,5 +1,6 @@
 package dev.checkedraft.replica;
 
+import dev.checkedraft.snapshot.MemoryLimits;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -78,11 +79,8 @@ public final class Metrics {
         gauge(text, "raft_keys", "keys in the state machine", status.keys());
         gauge(text, "raft_sessions", "sessions of clients", status.sessions());
         gauge(text, "raft_keys_bytes", "memory that keys and sessions take", status.bytes());
-        gauge(
-                text,
-                "raft_keys_max_bytes",
-                "from here on, a leader refuses values",
-                MemoryLimits.ofHeap().rowBytes());
+        long maxBytes = MemoryLimits.ofHeap().rowBytes();
+        gauge(text, "raft_keys_max_bytes", "from here on, a leader refuses values", maxBytes);
         long silent = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - lastTurnEnd);
         gauge(text, "raft_seconds_since_turn", "above 1: the node waits for its disk", silent);
         gauge(text, "raft_disk_bytes", "the node's files: its database and its trace", diskBytes);

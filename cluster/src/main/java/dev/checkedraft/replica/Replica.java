@@ -22,6 +22,7 @@ import dev.checkedraft.options.NodeWithOptions;
 import dev.checkedraft.options.PreVoting;
 import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.options.Transfer.TimeoutNow;
+import dev.checkedraft.snapshot.MemoryLimits;
 import dev.checkedraft.snapshot.SnapshotMessage;
 import dev.checkedraft.snapshot.SnapshotMessage.NoState;
 import dev.checkedraft.snapshot.SnapshotMessage.StateRequest;
@@ -95,13 +96,9 @@ public final class Replica implements AutoCloseable {
                             kept, MemoryLimits.ofHeap().keptBytes(), Long.MAX_VALUE, SnapshotMessage.MAX_ROWS));
         }
 
-        public Parts(KvStore machine, ReadRounds<Input.Read> reads) {
-            this(machine, reads, MemoryLimits.ofHeap());
-        }
-
         /** The parts used in production. */
         public static Parts defaults() {
-            return new Parts(new KvStore(), new ReadRounds<>());
+            return new Parts(new KvStore(), new ReadRounds<>(), MemoryLimits.ofHeap());
         }
     }
 
@@ -118,8 +115,7 @@ public final class Replica implements AutoCloseable {
         reads = parts.reads();
         limits = parts.limits();
         nodeWithOptions = NodeWithOptions.of(core);
-        snapshots =
-                new Snapshots(core, machine, trace, limits.kept(), limits.keptBytes(), limits.partRows(), notices::add);
+        snapshots = new Snapshots(core, machine, trace, limits, notices::add);
         operator = new OperatorRequests(nodeWithOptions);
         leases = new Leases(core);
         this.transport = transport;
@@ -348,8 +344,7 @@ public final class Replica implements AutoCloseable {
     private void replaceCore(RaftNode newCore) {
         core = newCore;
         nodeWithOptions = NodeWithOptions.of(core);
-        snapshots =
-                new Snapshots(core, machine, trace, limits.kept(), limits.keptBytes(), limits.partRows(), notices::add);
+        snapshots = new Snapshots(core, machine, trace, limits, notices::add);
         operator.close();
         operator = new OperatorRequests(nodeWithOptions);
         leases.replaceCore(core);

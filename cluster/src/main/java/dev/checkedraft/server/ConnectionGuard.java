@@ -1,11 +1,20 @@
 package dev.checkedraft.server;
 
 import dev.checkedraft.replica.Metrics;
+import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.util.HashSet;
@@ -20,9 +29,10 @@ import java.util.function.LongSupplier;
 import javax.net.ssl.SSLException;
 
 /**
- * Limits the connections to a port. Counts refusals, and logs the first one for each reason; for certificates, the
- * first one for each problem, since each names its certificate. Closes connections that are idle for too long, and the
- * oldest ones if there are too many, so that they do not keep others out. For use by the port's thread only.
+ * Accepts and limits the connections to a port. Counts refusals, and logs the first one for each reason; for
+ * certificates, the first one for each problem, since each names its certificate. Closes connections that are idle for
+ * too long, and the oldest ones if there are too many, so that they do not keep others out. For use by the port's
+ * thread only.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // of closing and sweeping: a connection that fails is closed
 final class ConnectionGuard {
@@ -57,9 +67,53 @@ final class ConnectionGuard {
         this.log = log;
     }
 
-    /** Starts to close connections that are idle for too long. */
-    void watch(EventLoopGroup io) {
+    /**
+     * Starts to accept connections, and to close those that are idle for too long.
+     *
+     * @param handlers adds the handlers of each new connection, of which the last is a {@link Handler}
+     */
+    ChannelFuture listen(EventLoopGroup io, String host, int port, Consumer<ChannelPipeline> handlers) {
         io.scheduleAtFixedRate(this::closeExpired, 500, 500, TimeUnit.MILLISECONDS);
+        return new ServerBootstrap()
+                .group(io)
+                .channel(NioServerSocketChannel.class)
+                .option(ChannelOption.SO_REUSEADDR, true)
+                .childOption(ChannelOption.TCP_NODELAY, true)
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        handlers.accept(channel.pipeline());
+                        markIdle(channel);
+                        channel.closeFuture().addListener(closed -> idle.remove(channel));
+                    }
+                })
+                .bind(host, port);
+    }
+
+    /** Receives a connection's messages. Reports failed handshakes and exceptions to the guard. */
+    abstract static class Handler<T> extends SimpleChannelInboundHandler<T> {
+        private final ConnectionGuard guard;
+
+        Handler(ConnectionGuard guard) {
+            this.guard = guard;
+        }
+
+        /** Called after a successful TLS handshake, with the name in the certificate of the other side. */
+        void authenticated(ChannelHandlerContext context, String name) {}
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) throws SSLException {
+            guard.handshake(context.channel(), event);
+            if (event == SslHandshakeCompletionEvent.SUCCESS) {
+                authenticated(context, Tls.peer(context.pipeline().get(SslHandler.class)));
+            }
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            guard.failed(context.channel(), cause);
+            context.close();
+        }
     }
 
     /**
@@ -111,19 +165,14 @@ final class ConnectionGuard {
         idle.remove(channel);
         idle.put(channel, clock.getAsLong());
         if (idle.size() > maxIdle) {
-            Iterator<Channel> oldest = idle.keySet().iterator();
-            Channel first = oldest.next();
-            oldest.remove();
-            first.close();
+            Channel oldest = idle.keySet().iterator().next();
+            idle.remove(oldest);
+            oldest.close();
         }
     }
 
     /** Marks a connection as active: it has sent valid data. */
     void markActive(Channel channel) {
-        idle.remove(channel);
-    }
-
-    void closed(Channel channel) {
         idle.remove(channel);
     }
 

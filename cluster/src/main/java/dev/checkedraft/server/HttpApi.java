@@ -7,20 +7,13 @@ import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.replica.Input;
 import dev.checkedraft.replica.Metrics;
 import dev.checkedraft.replica.Status;
-import dev.checkedraft.text.JsonWriter;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpRequest;
 import io.netty.handler.codec.http.FullHttpResponse;
@@ -66,11 +59,9 @@ final class HttpApi {
     private final Supplier<Status> status;
     private final Metrics metrics;
     private final ConnectionGuard guard;
-
     private final Consumer<Input> inputs;
-    private final byte[] page;
-
     private final AllowedOrigins allowedOrigins;
+    private final String page = resource("page.html");
 
     HttpApi(
             Node.Options options,
@@ -84,19 +75,14 @@ final class HttpApi {
         this.metrics = metrics;
         allowedOrigins = new AllowedOrigins(options);
         this.inputs = inputs;
-        page = resource("page.html");
     }
 
-    private static byte[] line(String json) {
-        return (json + "\n").getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static byte[] resource(String name) {
+    private static String resource(String name) {
         try (InputStream in = HttpApi.class.getResourceAsStream(name)) {
             if (in == null) {
                 throw new IllegalStateException("the jar lacks " + name);
             }
-            return in.readAllBytes();
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -104,27 +90,16 @@ final class HttpApi {
 
     /** Starts to listen for clients. */
     ChannelFuture listen(EventLoopGroup io) {
-        guard.watch(io);
-        return new ServerBootstrap()
-                .group(io)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        Tls tls = options.tls();
-                        if (tls != null) {
-                            channel.pipeline().addLast(tls.acceptOptional());
-                        }
-                        channel.pipeline()
-                                .addLast(new HttpServerCodec(MAX_LINE, MAX_HEADERS, 8192))
-                                .addLast(new BodyAggregator())
-                                .addLast(new FlowControlHandler())
-                                .addLast(new Handler());
-                    }
-                })
-                .bind(options.self().host(), options.self().httpPort());
+        Tls tls = options.tls();
+        return guard.listen(io, options.self().host(), options.self().httpPort(), pipeline -> {
+            if (tls != null) {
+                pipeline.addLast(tls.acceptOptional());
+            }
+            pipeline.addLast(new HttpServerCodec(MAX_LINE, MAX_HEADERS, 8192))
+                    .addLast(new BodyAggregator())
+                    .addLast(new FlowControlHandler())
+                    .addLast(new Handler());
+        });
     }
 
     /** Assembles requests, and answers those that are too long in the same form as other errors. */
@@ -135,8 +110,8 @@ final class HttpApi {
 
         private FullHttpResponse tooLong(HttpMessage request) {
             metrics.answered(TOO_LONG);
-            byte[] problem = problem("expected a body of at most " + MAX_BODY + " bytes");
-            FullHttpResponse response = response(TOO_LONG, "application/json", problem);
+            FullHttpResponse response =
+                    response(CommandResult.error(TOO_LONG, "expected a body of at most " + MAX_BODY + " bytes"));
             HttpUtil.setKeepAlive(response, HttpUtil.isKeepAlive(request));
             return response;
         }
@@ -160,11 +135,12 @@ final class HttpApi {
         }
     }
 
-    private static byte[] problem(String text) {
-        return line(JsonWriter.text(Map.of("error", text)));
+    private static FullHttpResponse response(CommandResult result) {
+        return response(result.status(), "application/json", result.json() + "\n");
     }
 
-    private static FullHttpResponse response(int code, String type, byte[] body) {
+    private static FullHttpResponse response(int code, String type, String text) {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
         FullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code), Unpooled.wrappedBuffer(body));
         response.headers().set(HttpHeaderNames.CONTENT_TYPE, type);
@@ -172,26 +148,9 @@ final class HttpApi {
         return response;
     }
 
-    private final class Handler extends SimpleChannelInboundHandler<FullHttpRequest> {
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            guard.markIdle(context.channel());
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            guard.closed(context.channel());
-        }
-
-        @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) {
-            guard.handshake(context.channel(), event);
-        }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            guard.failed(context.channel(), cause);
-            context.close();
+    private final class Handler extends ConnectionGuard.Handler<FullHttpRequest> {
+        Handler() {
+            super(guard);
         }
 
         @Override
@@ -210,15 +169,11 @@ final class HttpApi {
 
     private void route(FullHttpRequest request, Exchange exchange) throws ProtocolException {
         if (!request.decoderResult().isSuccess()) {
-            exchange.error(
-                    400,
-                    "expected a request of HTTP/1.1, with a line of at most " + MAX_LINE
-                            + " bytes and headers of at most " + MAX_HEADERS);
-            return;
+            throw new IllegalArgumentException("expected a request of HTTP/1.1, with a line of at most " + MAX_LINE
+                    + " bytes and headers of at most " + MAX_HEADERS);
         }
         if (options.tls() != null && exchange.context.pipeline().get(SslHandler.class) == null) {
-            exchange.error(400, "expected https");
-            return;
+            throw new IllegalArgumentException("expected https");
         }
         if (exchange.origin != null && !allowedOrigins.isOrigin(exchange.origin)) {
             exchange.error(403, "expected a page of the cluster's nodes, found one of " + exchange.origin);
@@ -227,8 +182,8 @@ final class HttpApi {
         List<String> hosts = request.headers().getAll(HttpHeaderNames.HOST);
         boolean isOld = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         if (hosts.size() == 1 ? !allowedOrigins.isHost(hosts.get(0)) : !hosts.isEmpty() || !isOld) {
-            exchange.error(400, "expected one Host: an address, localhost or a node's host, found " + hosts);
-            return;
+            throw new IllegalArgumentException(
+                    "expected one Host: an address, localhost or a node's host, found " + hosts);
         }
         int query = exchange.uri.indexOf('?');
         String path = query < 0 ? exchange.uri : exchange.uri.substring(0, query);
@@ -241,22 +196,36 @@ final class HttpApi {
             exchange.error(404, "expected /kv, /kv/KEY, /voters, /leader, /status, /metrics or /");
         } else if (!methods.contains(request.method().name())) {
             String allowed = String.join(", ", methods);
-            exchange.answer(
-                    405,
-                    "application/json",
-                    problem(path + ": expected " + allowed + ", found " + request.method()),
-                    HttpHeaderNames.ALLOW,
-                    allowed);
-        } else if (path.equals("/kv")) {
-            inputs.accept(new Input.Write(Command.parse(ByteBufUtil.getBytes(request.content())), exchange));
-        } else if (path.equals("/voters")) {
-            changeVoters(request, exchange);
-        } else if (path.equals("/leader")) {
-            inputs.accept(new Input.TransferLeadership(body(request, "leader").string("leader"), exchange));
-        } else if (path.startsWith("/kv/")) {
-            inputs.accept(input(request, key(path.substring(4)), exchange));
+            FullHttpResponse response =
+                    response(CommandResult.error(405, path + ": expected " + allowed + ", found " + request.method()));
+            response.headers().set(HttpHeaderNames.ALLOW, allowed);
+            exchange.send(response);
         } else {
-            answerWithoutNode(path, exchange);
+            serve(path, request, exchange);
+        }
+    }
+
+    /** Handles a valid request. The status, the metrics and the page do not wait for the node's loop. */
+    private void serve(String path, FullHttpRequest request, Exchange exchange) throws ProtocolException {
+        switch (path) {
+            case "/" -> exchange.send(response(200, "text/html; charset=utf-8", page));
+            case "/status" -> {
+                Map<String, Object> fields = status.get().fields();
+                fields.put("sent", metrics.sent());
+                fields.put("nodes", options.urls());
+                exchange.answer(CommandResult.of(200, fields));
+            }
+            case "/metrics" -> {
+                String text = metrics.text(status.get(), bytes(options.data()));
+                exchange.send(response(200, "text/plain; version=0.0.4; charset=utf-8", text));
+            }
+            case "/voters" -> changeVoters(request, exchange);
+            case "/leader" ->
+                inputs.accept(
+                        new Input.TransferLeadership(body(request, "leader").string("leader"), exchange));
+            case "/kv" ->
+                inputs.accept(new Input.Write(Command.parse(ByteBufUtil.getBytes(request.content())), exchange));
+            default -> inputs.accept(input(request, key(path.substring("/kv/".length())), exchange));
         }
     }
 
@@ -306,21 +275,6 @@ final class HttpApi {
         }
     }
 
-    /** Answers requests for the status, the metrics and the page, without waiting for the node's loop. */
-    private void answerWithoutNode(String path, Exchange exchange) {
-        if (path.equals("/status")) {
-            Map<String, Object> fields = status.get().fields();
-            fields.put("sent", metrics.sent());
-            fields.put("nodes", options.urls());
-            exchange.answer(200, "application/json", line(JsonWriter.text(fields)));
-        } else if (path.equals("/metrics")) {
-            byte[] text = metrics.text(status.get(), bytes(options.data())).getBytes(StandardCharsets.UTF_8);
-            exchange.answer(200, "text/plain; version=0.0.4; charset=utf-8", text);
-        } else {
-            exchange.answer(200, "text/html; charset=utf-8", page);
-        }
-    }
-
     /** The total size of the files in a directory. Files that disappear meanwhile count as empty. */
     private static long bytes(Path directory) {
         File[] files = directory.toFile().listFiles();
@@ -348,31 +302,25 @@ final class HttpApi {
 
         @Override
         public void answer(CommandResult outcome) {
+            FullHttpResponse response = response(outcome);
             String leader = outcome.leader();
-            CharSequence[] location = leader == null
-                    ? new CharSequence[0]
-                    : new CharSequence[] {
-                        HttpHeaderNames.LOCATION, options.urls().get(leader) + uri
-                    };
-            answer(outcome.status(), "application/json", line(outcome.json()), location);
+            if (leader != null) {
+                response.headers().set(HttpHeaderNames.LOCATION, options.urls().get(leader) + uri);
+            }
+            send(response);
         }
 
         void error(int code, String text) {
-            answer(code, "application/json", problem(text));
+            answer(CommandResult.error(code, text));
         }
 
-        /** @param header pairs of a name and a value */
-        void answer(int code, String type, byte[] body, CharSequence... header) {
-            metrics.answered(code);
+        void send(FullHttpResponse response) {
+            metrics.answered(response.status().code());
             metrics.requests.since(start);
-            FullHttpResponse response = response(code, type, body);
             if (origin != null && allowedOrigins.isOrigin(origin)) {
                 // One node's page sends requests to the others; with TLS, with the browser's certificate.
                 response.headers().set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origin);
                 response.headers().set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
-            }
-            for (int k = 0; k < header.length; k += 2) {
-                response.headers().set(header[k], header[k + 1]);
             }
             HttpUtil.setKeepAlive(response, keepAlive);
             context.writeAndFlush(response).addListener((ChannelFutureListener) written -> {

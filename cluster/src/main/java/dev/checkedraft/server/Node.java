@@ -109,24 +109,6 @@ public final class Node implements AutoCloseable {
             }
         }
 
-        /**
-         * Options for a new cluster, voters that never change and a trace that never ends.
-         *
-         * @param traceBytes the size of a trace file; 0 for no trace
-         */
-        public Options(String id, String cluster, List<Member> members, Path data, long traceBytes, @Nullable Tls tls) {
-            this(
-                    id,
-                    cluster,
-                    members,
-                    null,
-                    data,
-                    traceBytes == 0 ? null : new TraceOptions(traceBytes),
-                    tls,
-                    false,
-                    true);
-        }
-
         private static List<String> names(List<Member> members) {
             return members.stream().map(Member::id).sorted().toList();
         }
@@ -175,72 +157,51 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    /** Opens a node's store. Tests replace it. */
-    @FunctionalInterface
-    public interface StoreFactory {
-        Store open(Options options) throws StoreException;
-    }
+    /** Provides the parts of a node that tests replace. The defaults are those for production. */
+    public interface Environment {
+        default Store openStore(Options options) throws StoreException {
+            return SqliteStore.open(options.data(), options.owner());
+        }
 
-    /** Creates the parts of a replica that tests replace, once the store is open. */
-    @FunctionalInterface
-    public interface PartsFactory {
-        Replica.Parts make(Store store);
+        /** The parts of the replica, once its store is open. */
+        default Replica.Parts parts(Store store) {
+            return Replica.Parts.defaults();
+        }
+
+        /** The clock of the connections. */
+        default long nanoTime() {
+            return System.nanoTime();
+        }
     }
 
     /**
-     * Starts a node with the store and parts for production.
+     * Starts a node.
      *
      * @param log receives a line for each event, such as a change of role
      * @throws StoreException if the node's state cannot be trusted, or a port is in use
      */
-    public static Node start(Options options, Consumer<String> log) throws StoreException {
-        return start(options, log, Node::store, store -> Replica.Parts.defaults());
-    }
-
-    /** Opens the store for production. */
-    static Store store(Options options) throws StoreException {
-        return SqliteStore.open(options.data(), options.owner());
-    }
-
-    /** Starts a node with another store or other parts. */
-    public static Node start(Options options, Consumer<String> log, StoreFactory stores, PartsFactory parts)
-            throws StoreException {
-        return start(options, log, stores, parts, System::nanoTime);
-    }
-
-    /** Starts a node with another clock for its connections, in nanoseconds. */
-    static Node start(
-            Options options, Consumer<String> log, StoreFactory stores, PartsFactory parts, LongSupplier clock)
-            throws StoreException {
+    public static Node start(Options options, Consumer<String> log, Environment environment) throws StoreException {
         for (Member member : options.members()) {
             if (options.tls() == null && !member.isLoopback()) {
                 throw new IllegalArgumentException(member.host()
                         + ": expected a loopback address, or --tls: without it, anyone could pose as a peer");
             }
         }
+        LongSupplier clock = environment::nanoTime;
         Metrics metrics = new Metrics();
         EventLoopGroup io = new NioEventLoopGroup(1, new DefaultThreadFactory("raft " + options.id()));
         EventLoopGroup clients = new NioEventLoopGroup(1, new DefaultThreadFactory("clients of " + options.id()));
         Replica replica = null;
         try {
-            Peers peers = new Peers(
-                    options,
-                    io,
-                    new ConnectionGuard(256, 5, clock, metrics, log),
-                    metrics,
-                    clock,
-                    new NameLookup(InetAddress::getByName));
-            replica = replica(options, stores, parts, peers, metrics);
+            ConnectionGuard peerGuard = new ConnectionGuard(256, 5, clock, metrics, log);
+            Peers peers = new Peers(options, io, peerGuard, metrics, clock, new NameLookup(InetAddress::getByName));
+            replica = replica(options, environment, peers, metrics);
             Node node = new Node(io, clients, replica, options, metrics, log);
-            awaitListening(
-                    peers.listen(options.self(), node::addInput), options.self().peerPort());
-            HttpApi http = new HttpApi(
-                    options,
-                    node::status,
-                    new ConnectionGuard(2048, 10, clock, metrics, log),
-                    metrics,
-                    input -> io.execute(() -> node.addInput(input)));
-            awaitListening(http.listen(clients), options.self().httpPort());
+            Member self = options.self();
+            awaitListening(peers.listen(self, node::addInput), self.peerPort());
+            ConnectionGuard clientGuard = new ConnectionGuard(2048, 10, clock, metrics, log);
+            HttpApi http = new HttpApi(options, node::status, clientGuard, metrics, node::submit);
+            awaitListening(http.listen(clients), self.httpPort());
             io.execute(node::tick);
             return node;
         } catch (StoreException | RuntimeException e) {
@@ -252,18 +213,17 @@ public final class Node implements AutoCloseable {
         }
     }
 
-    private static Replica replica(
-            Options options, StoreFactory stores, PartsFactory parts, Peers peers, Metrics metrics)
+    private static Replica replica(Options options, Environment environment, Peers peers, Metrics metrics)
             throws StoreException {
         Config config = options.config();
-        Store store = stores.open(options);
+        Store store = environment.openStore(options);
         try {
             KnownMembers.checkVoters(options.data(), store.state(), config.servers());
             TraceOptions traced = options.trace();
             NodeTrace trace = traced == null
                     ? null
                     : NodeTrace.open(options.data(), config, options.voters() != null, store, traced);
-            Replica replica = new Replica(config, store, trace, parts.make(store), peers, metrics);
+            Replica replica = new Replica(config, store, trace, environment.parts(store), peers, metrics);
             if (!options.isNewCluster()) {
                 replica.awaitState(1 + new SecureRandom().nextInt(Integer.MAX_VALUE));
             }
@@ -309,6 +269,11 @@ public final class Node implements AutoCloseable {
         Future<?> unused = io.schedule(this::tick, next, TimeUnit.NANOSECONDS);
     }
 
+    /** Adds an input from another thread. */
+    private void submit(Input input) {
+        io.execute(() -> addInput(input));
+    }
+
     /** Adds an input. The next turn handles it together with all others that have arrived by then. */
     private void addInput(Input input) {
         if (inputs.isEmpty()) {
@@ -339,15 +304,12 @@ public final class Node implements AutoCloseable {
         } catch (StoreException e) {
             fail(e, e.getMessage() + "; the node stops, because it could save nothing more");
         } catch (InvalidInputException e) {
-            fail(
-                    e,
-                    e.getMessage() + "; the node stops, because some node has lost saved data: its data is from another"
-                            + " cluster, or older than what it acknowledged");
+            String why =
+                    "some node has lost saved data: its data is from another cluster, or older than what it acknowledged";
+            fail(e, e.getMessage() + "; the node stops, because " + why);
         } catch (OutOfMemoryError e) {
-            fail(
-                    e,
-                    "out of memory, which has to hold all keys: " + e.getMessage()
-                            + "; increase -Xmx, or --memory of raft cluster");
+            String advice = "increase -Xmx, or --memory of raft cluster";
+            fail(e, "out of memory, which has to hold all keys: " + e.getMessage() + "; " + advice);
         } catch (Throwable e) { // in any case, a node whose loop has ended must not seem alive
             fail(e, "internal error: " + e);
             e.printStackTrace();
@@ -395,7 +357,7 @@ public final class Node implements AutoCloseable {
             return;
         }
         CountDownLatch answered = new CountDownLatch(1);
-        io.execute(() -> addInput(new Input.TransferLeadership(null, outcome -> answered.countDown())));
+        submit(new Input.TransferLeadership(null, outcome -> answered.countDown()));
         try {
             boolean unused = answered.await(TRANSFER_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

@@ -3,29 +3,24 @@ package dev.checkedraft.server;
 import dev.checkedraft.replica.Input;
 import dev.checkedraft.replica.Metrics;
 import dev.checkedraft.replica.Transport;
+import dev.checkedraft.server.WireFrame.RefusedException;
 import io.netty.bootstrap.Bootstrap;
-import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.WriteBufferWaterMark;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.codec.TooLongFrameException;
-import io.netty.handler.ssl.SslHandler;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import javax.net.ssl.SSLException;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -63,36 +58,30 @@ final class Peers implements Transport {
 
     /** The connections to one peer and from it. */
     private static final class PeerLink {
-        final Member peer;
-
-        @Nullable
-        Channel channel;
+        private final Member peer;
+        private @Nullable Channel channel;
 
         /** The current attempt to connect; null if there is none. */
-        @Nullable
-        Outbound connecting;
+        private @Nullable Outbound connecting;
 
         /** The first message for the next connection. */
-        @Nullable
-        WireFrame waiting;
+        private @Nullable WireFrame waiting;
 
-        /** The time of the last attempt to connect; null if there was none. */
-        @Nullable
-        Long lastAttempt;
+        /** The earliest time of the next attempt to connect. */
+        private long nextAttempt;
 
         /** The time of the first message that the peer may still have to answer; null if there is none. */
-        @Nullable
-        Long unansweredSince;
+        private @Nullable Long unansweredSince;
 
         /** The connection on which the peer was last heard. */
-        @Nullable
-        Channel inbound;
+        private @Nullable Channel inbound;
 
         /** The time when the connection to the peer was opened. */
-        long connectedSince;
+        private long connectedSince;
 
-        PeerLink(Member peer) {
+        PeerLink(Member peer, long now) {
             this.peer = peer;
+            nextAttempt = now;
         }
 
         /**
@@ -135,7 +124,7 @@ final class Peers implements Transport {
         tls = options.tls();
         for (Member member : options.members()) {
             if (!member.id().equals(id)) {
-                links.put(member.id(), new PeerLink(member));
+                links.put(member.id(), new PeerLink(member, clock.getAsLong()));
             }
         }
         this.io = io;
@@ -147,23 +136,13 @@ final class Peers implements Transport {
 
     /** Starts to listen for peers. */
     ChannelFuture listen(Member self, Consumer<Input> inputs) {
-        guard.watch(io);
-        return new ServerBootstrap()
-                .group(io)
-                .channel(NioServerSocketChannel.class)
-                .option(ChannelOption.SO_REUSEADDR, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        if (tls != null) {
-                            channel.pipeline().addLast(tls.accept(channel.alloc()));
-                        }
-                        channel.pipeline()
-                                .addLast(new LengthFieldBasedFrameDecoder(WireFrame.MAX_BYTES + 4, 0, 4, 0, 4))
-                                .addLast(new Inbound(inputs));
-                    }
-                })
-                .bind(self.host(), self.peerPort());
+        return guard.listen(io, self.host(), self.peerPort(), pipeline -> {
+            if (tls != null) {
+                pipeline.addLast(tls.accept(pipeline.channel().alloc()));
+            }
+            pipeline.addLast(
+                    new LengthFieldBasedFrameDecoder(WireFrame.MAX_BYTES + 4, 0, 4, 0, 4), new Inbound(inputs));
+        });
     }
 
     @Override
@@ -213,11 +192,10 @@ final class Peers implements Transport {
 
     private void connect(PeerLink link) {
         long now = clock.getAsLong();
-        Long lastAttempt = link.lastAttempt;
-        if (link.connecting != null || (lastAttempt != null && now - lastAttempt < RECONNECT_NANOS)) {
+        if (link.connecting != null || now - link.nextAttempt < 0) {
             return;
         }
-        link.lastAttempt = now;
+        link.nextAttempt = now + RECONNECT_NANOS;
         Outbound connection = new Outbound(link);
         link.connecting = connection;
         new Bootstrap()
@@ -237,10 +215,11 @@ final class Peers implements Transport {
     }
 
     /** The connection to a peer, on which the peer sends nothing. It is used once the peer has authenticated. */
-    private final class Outbound extends SimpleChannelInboundHandler<ByteBuf> {
+    private final class Outbound extends ConnectionGuard.Handler<ByteBuf> {
         private final PeerLink link;
 
         Outbound(PeerLink link) {
+            super(guard);
             this.link = link;
         }
 
@@ -273,19 +252,13 @@ final class Peers implements Transport {
         }
 
         @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) throws SSLException {
-            guard.handshake(context.channel(), event);
-            if (event == SslHandshakeCompletionEvent.SUCCESS) {
-                String name = Tls.peer(context.pipeline().get(SslHandler.class));
-                if (name.equals(link.peer.id())) {
-                    startSending(context);
-                } else {
-                    guard.refuse(
-                            context.channel(),
-                            ConnectionGuard.CERTIFICATE,
-                            "expected the certificate of " + link.peer.id() + ", found that of " + name);
-                    context.close();
-                }
+        void authenticated(ChannelHandlerContext context, String name) {
+            if (name.equals(link.peer.id())) {
+                startSending(context);
+            } else {
+                String problem = "expected the certificate of " + link.peer.id() + ", found that of " + name;
+                guard.refuse(context.channel(), ConnectionGuard.CERTIFICATE, problem);
+                context.close();
             }
         }
 
@@ -298,47 +271,28 @@ final class Peers implements Transport {
         protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
             context.close();
         }
-
-        @Override
-        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            guard.failed(context.channel(), cause);
-            context.close();
-        }
     }
 
-    private final class Inbound extends SimpleChannelInboundHandler<ByteBuf> {
+    /** A connection from a peer. */
+    private final class Inbound extends ConnectionGuard.Handler<ByteBuf> {
         private final Consumer<Input> inputs;
 
         /** The peer's name in its certificate; null without TLS. */
         private @Nullable String name;
 
         Inbound(Consumer<Input> inputs) {
+            super(guard);
             this.inputs = inputs;
         }
 
         @Override
-        public void userEventTriggered(ChannelHandlerContext context, Object event) throws SSLException {
-            guard.handshake(context.channel(), event);
-            if (event == SslHandshakeCompletionEvent.SUCCESS) {
-                name = Tls.peer(context.pipeline().get(SslHandler.class));
-            }
+        void authenticated(ChannelHandlerContext context, String name) {
+            this.name = name;
         }
 
         @Override
-        public void channelActive(ChannelHandlerContext context) {
-            guard.markIdle(context.channel());
-        }
-
-        @Override
-        public void channelInactive(ChannelHandlerContext context) {
-            guard.closed(context.channel());
-        }
-
-        @Override
-        protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws WireFrame.RefusedException {
-            byte[] json = new byte[bytes.readableBytes()];
-            bytes.readBytes(json);
-            WireFrame frame = checked(WireFrame.parse(json), context.channel());
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) throws RefusedException {
+            WireFrame frame = checked(WireFrame.parse(ByteBufUtil.getBytes(bytes)), context.channel());
             guard.markActive(context.channel());
             metrics.received.increment();
             if (traced && !frame.traced()) {
@@ -348,20 +302,19 @@ final class Peers implements Transport {
         }
 
         /** Checks that a frame is for this node and comes from the peer on this connection. */
-        private WireFrame checked(WireFrame frame, Channel channel) throws WireFrame.RefusedException {
+        private WireFrame checked(WireFrame frame, Channel channel) throws RefusedException {
             if (!frame.cluster().equals(cluster)) {
-                throw new WireFrame.RefusedException("cluster", "expected cluster " + cluster);
+                throw new RefusedException("cluster", "expected cluster " + cluster);
             }
             if (!frame.message().to().equals(id)) {
-                throw new WireFrame.RefusedException("receiver", "expected a message to " + id);
+                throw new RefusedException("receiver", "expected a message to " + id);
             }
             PeerLink link = links.get(frame.message().from());
             if (link == null) {
-                throw new WireFrame.RefusedException("sender", "expected a message from one of " + links.keySet());
+                throw new RefusedException("sender", "expected a message from one of " + links.keySet());
             }
             if (name != null && !name.equals(frame.message().from())) {
-                throw new WireFrame.RefusedException(
-                        "sender", "expected a message from " + name + ", as the certificate says");
+                throw new RefusedException("sender", "expected a message from " + name + ", as the certificate says");
             }
             link.heard(channel, clock.getAsLong());
             return frame;
@@ -369,12 +322,12 @@ final class Peers implements Transport {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            Throwable root = cause.getCause() instanceof WireFrame.RefusedException inner ? inner : cause;
-            if (root instanceof WireFrame.RefusedException refused) {
+            Throwable root = cause.getCause() instanceof RefusedException inner ? inner : cause;
+            if (root instanceof RefusedException refused) {
                 guard.refuse(context.channel(), refused.reason(), String.valueOf(refused.getMessage()));
             } else if (root instanceof TooLongFrameException
                     || root instanceof IndexOutOfBoundsException
-                    || root instanceof io.netty.handler.codec.CorruptedFrameException) {
+                    || root instanceof CorruptedFrameException) {
                 guard.refuse(
                         context.channel(), "size", "expected a frame of at most " + WireFrame.MAX_BYTES + " bytes");
             } else {

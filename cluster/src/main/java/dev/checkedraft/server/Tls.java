@@ -50,19 +50,15 @@ public final class Tls {
      */
     private record Contexts(SslContext accepting, JdkSslContext connecting, List<FileTime> written) {}
 
-    private Tls(Path directory, String name) {
-        this.directory = directory;
-        this.name = name;
-        contexts = read(directory, name);
-    }
-
     /**
      * Reads the certificates of a node or client.
      *
      * @throws IllegalArgumentException if a file is missing or unreadable
      */
-    public static Tls load(Path directory, String name) {
-        return new Tls(directory, name);
+    public Tls(Path directory, String name) {
+        this.directory = directory;
+        this.name = name;
+        contexts = read(directory, name);
     }
 
     /** Returns the current certificates. Changed files apply to all connections that are opened from then on. */

@@ -36,17 +36,19 @@ final class OutgoingSnapshots {
     /**
      * The snapshot for one follower.
      *
-     * @param start the request that this answers; 0 for none
      * @param isRepair whether the follower has all entries, and replaces only its state machine
-     * @param since when the last part was sent
+     * @param last the part that was sent last
+     * @param since when it was sent
      */
-    private record OutgoingSnapshot(
-            InstallSnapshot snapshot,
-            long start,
-            List<StateRow> rows,
-            boolean isRepair,
-            SnapshotPart last,
-            long since) {}
+    private record OutgoingSnapshot(List<StateRow> rows, boolean isRepair, SnapshotPart last, long since) {
+        long term() {
+            return last.snapshot().term();
+        }
+
+        long index() {
+            return last.snapshot().snapshot().index();
+        }
+    }
 
     /**
      * Whether a snapshot of this term is being sent to a follower.
@@ -55,21 +57,19 @@ final class OutgoingSnapshots {
      */
     boolean isSending(String peer, long term, long matchIndex) {
         OutgoingSnapshot transfer = transfers.get(peer);
-        return transfer != null
-                && transfer.snapshot.term() == term
-                && (transfer.isRepair || transfer.snapshot.snapshot().index() > matchIndex);
+        return transfer != null && transfer.term() == term && (transfer.isRepair || transfer.index() > matchIndex);
     }
 
     /** The index of the snapshot that is being sent to this follower; 0 if there is none. */
     long index(String peer) {
         OutgoingSnapshot transfer = transfers.get(peer);
-        return transfer == null ? 0 : transfer.snapshot.snapshot().index();
+        return transfer == null ? 0 : transfer.index();
     }
 
     /** Whether a snapshot that answers this request is being sent. */
     boolean isAnswering(String peer, long start) {
         OutgoingSnapshot transfer = transfers.get(peer);
-        return transfer != null && transfer.start == start;
+        return transfer != null && transfer.last.start() == start;
     }
 
     /**
@@ -97,7 +97,7 @@ final class OutgoingSnapshots {
             end++;
         }
         SnapshotPart part = new SnapshotPart(snapshot, start, first, rows.subList(first, end), end == rows.size());
-        transfers.put(snapshot.to(), new OutgoingSnapshot(snapshot, start, rows, isRepair, part, tick));
+        transfers.put(snapshot.to(), new OutgoingSnapshot(rows, isRepair, part, tick));
         return part;
     }
 
@@ -108,10 +108,7 @@ final class OutgoingSnapshots {
         if (transfer == null || tick - transfer.since < TIMEOUT_TICKS) {
             return null;
         }
-        transfers.put(
-                peer,
-                new OutgoingSnapshot(
-                        transfer.snapshot, transfer.start, transfer.rows, transfer.isRepair, transfer.last, tick));
+        transfers.put(peer, new OutgoingSnapshot(transfer.rows, transfer.isRepair, transfer.last, tick));
         return transfer.last;
     }
 
@@ -120,8 +117,8 @@ final class OutgoingSnapshots {
     SnapshotPart next(SnapshotTaken taken, long tick) {
         OutgoingSnapshot transfer = transfers.get(taken.from());
         if (transfer == null
-                || taken.term() != transfer.snapshot.term()
-                || taken.index() != transfer.snapshot.snapshot().index()
+                || taken.term() != transfer.term()
+                || taken.index() != transfer.index()
                 || taken.next() == transfer.last.first()) {
             return null;
         }
@@ -131,7 +128,8 @@ final class OutgoingSnapshots {
             }
             return null;
         }
-        return send(transfer.snapshot, transfer.start, transfer.rows, transfer.isRepair, taken.next(), tick);
+        return send(
+                transfer.last.snapshot(), transfer.last.start(), transfer.rows, transfer.isRepair, taken.next(), tick);
     }
 
     /** Stops sending a snapshot to a follower. */

@@ -30,8 +30,7 @@ public final class Snapshots {
     private final RaftNode core;
     private final KvStore machine;
     private final @Nullable NodeTrace trace;
-    private final int kept;
-    private final long keptBytes;
+    private final MemoryLimits limits;
 
     /** The applied index from which on it is worthwhile to check again whether entries can be compacted. */
     private long nextCheck = 0;
@@ -43,27 +42,15 @@ public final class Snapshots {
 
     private final Consumer<String> notices;
 
-    /**
-     * @param kept how many applied entries are always kept for slow followers
-     * @param keptBytes how much memory further entries may take while a reachable follower needs them
-     * @param partRows how many rows of the state machine are sent together
-     * @param notices receives a line for each event that an operator should know
-     */
+    /** @param notices receives a line for each event that an operator should know */
     public Snapshots(
-            RaftNode core,
-            KvStore machine,
-            @Nullable NodeTrace trace,
-            int kept,
-            long keptBytes,
-            int partRows,
-            Consumer<String> notices) {
+            RaftNode core, KvStore machine, @Nullable NodeTrace trace, MemoryLimits limits, Consumer<String> notices) {
         this.core = core;
         this.machine = machine;
         this.trace = trace;
-        this.kept = kept;
-        this.keptBytes = keptBytes;
+        this.limits = limits;
         this.notices = notices;
-        outgoing = new OutgoingSnapshots(partRows);
+        outgoing = new OutgoingSnapshots(limits.partRows());
         digests = new DigestCheck(core, machine);
         requests = new StateRequests(core);
     }
@@ -75,6 +62,7 @@ public final class Snapshots {
      * @param isHeard whether a peer was heard recently
      */
     public @Nullable Checkpoint compact(Predicate<String> isHeard) {
+        int kept = limits.kept();
         long applied = machine.applied();
         long first = core.snapshot().index();
         // A restarted core does not know yet that all applied entries are committed.
@@ -107,7 +95,7 @@ public final class Snapshots {
                     ? outgoing.index(peer)
                     : isHeard.test(peer) ? core.matchIndex(peer) : index;
             if (core.isLeader() && has >= core.snapshot().index() && has < index) {
-                if (bytesAfter(has) <= keptBytes) {
+                if (bytesAfter(has) <= limits.keptBytes()) {
                     index = has;
                 } else {
                     outgoing.end(peer);

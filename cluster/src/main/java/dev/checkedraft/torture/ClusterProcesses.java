@@ -7,15 +7,17 @@ import dev.checkedraft.server.Member;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -27,7 +29,7 @@ final class ClusterProcesses implements Closeable {
 
     private final Path data;
     private final List<Member> members;
-    private final Map<String, Proxy> proxies = new TreeMap<>();
+    private final Map<Link, Proxy> proxies = new HashMap<>();
     private final Map<String, Path> directories = new TreeMap<>();
     private final Map<String, NodeProcess> running = new TreeMap<>();
     private final PrintWriter output;
@@ -48,20 +50,21 @@ final class ClusterProcesses implements Closeable {
     private volatile String leader = "";
 
     private final @Nullable PlantedFault plant;
-
     private final boolean lease;
+
+    private record Link(String from, String to) {}
 
     ClusterProcesses(int count, Path data, @Nullable PlantedFault plant, boolean lease) throws IOException {
         this.data = data;
         this.lease = lease;
         this.plant = plant;
-        output = new PrintWriter(Files.newBufferedWriter(data.resolve("nodes.out"), StandardCharsets.UTF_8), true);
+        output = new PrintWriter(Files.newBufferedWriter(data.resolve("nodes.out")), true);
         members = FreePorts.members(count);
         members.forEach(member -> directories.put(member.id(), data.resolve(member.id())));
         for (Member from : members) {
             for (Member to : members) {
                 if (!from.equals(to)) {
-                    proxies.put(from.id() + to.id(), Proxy.to(to.peerPort()));
+                    proxies.put(new Link(from.id(), to.id()), Proxy.to(to.peerPort()));
                 }
             }
         }
@@ -124,10 +127,7 @@ final class ClusterProcesses implements Closeable {
         serving.remove(id);
         restored.remove(id);
         leader = leader.equals(id) ? "" : leader;
-        String peers = members.stream()
-                .map(to -> to.id().equals(id) ? to : throughProxy(id, to))
-                .map(Member::text)
-                .collect(Collectors.joining(","));
+        String peers = members.stream().map(to -> seenFrom(id, to).text()).collect(Collectors.joining(","));
         List<String> arguments = new ArrayList<>(List.of(
                 "--with-parent", "--id", id, "--peers", peers, "--data", nodeData.toString(), "--trace-part", "1"));
         arguments.addAll(List.of("--voters", String.join(",", ids())));
@@ -137,22 +137,12 @@ final class ClusterProcesses implements Closeable {
         if (plant != null) {
             arguments.addAll(List.of("--plant", plant.name()));
         }
-        running.put(
-                id,
-                NodeProcess.start(
-                        FaultyNode.class.getName(),
-                        arguments,
-                        line -> {
-                            output.println(line);
-                            handleLine(id, line);
-                        },
-                        // Nodes are killed before the optimizing compiler would pay off.
-                        "-XX:TieredStopAtLevel=1",
-                        "-Xlog:disable",
-                        archive));
+        Consumer<String> lines = line -> handleLine(id, line);
+        running.put(id, NodeProcess.start(FaultyNode.class.getName(), arguments, lines, "-Xlog:disable", archive));
     }
 
     private void handleLine(String id, String line) {
+        output.println(line);
         lastLines.put(id, line);
         if (line.contains(" for clients, ")) {
             serving.add(id);
@@ -189,12 +179,22 @@ final class ClusterProcesses implements Closeable {
         return restored.contains(id);
     }
 
-    private Member throughProxy(String from, Member to) {
-        Proxy proxy = proxies.get(from + to.id());
-        if (proxy == null) {
-            throw new IllegalStateException("no proxy from " + from + " to " + to.id());
+    /** Waits until a node has ended or a condition holds. Returns false after {@link Torture#RECOVERY}. */
+    boolean awaitEndOr(String id, BooleanSupplier condition) throws InterruptedException {
+        long end = System.nanoTime() + Torture.RECOVERY.toNanos();
+        while (process(id).isAlive() && !condition.getAsBoolean()) {
+            if (System.nanoTime() > end) {
+                return false;
+            }
+            Thread.sleep(10);
         }
-        return new Member(to.id(), to.host(), proxy.port(), to.httpPort());
+        return true;
+    }
+
+    /** A member's address as a node has to use it: that of a proxy, unless it is the node itself. */
+    private Member seenFrom(String from, Member to) {
+        Proxy proxy = proxies.get(new Link(from, to.id()));
+        return proxy == null ? to : new Member(to.id(), to.host(), proxy.port(), to.httpPort());
     }
 
     /** The process of a started node. */
@@ -211,17 +211,18 @@ final class ClusterProcesses implements Closeable {
         return lastLines.getOrDefault(id, "it printed nothing");
     }
 
-    /** Cuts the link from one node to another, or restores it. */
-    void cut(String from, String to, boolean isCut) {
-        Proxy proxy = proxies.get(from + to);
-        if (proxy != null) {
-            proxy.cut(isCut);
-        }
+    /** Cuts or restores the links into a node, and those out of it. */
+    void cutOff(String id, boolean in, boolean out) {
+        proxies.forEach((link, proxy) -> {
+            if (link.to.equals(id) || link.from.equals(id)) {
+                proxy.cut(link.to.equals(id) ? in : out);
+            }
+        });
     }
 
     /** Loses all packets from and to these nodes, and none of others. */
     void lose(List<String> ids) {
-        proxies.forEach((link, proxy) -> proxy.lose(ids.stream().anyMatch(link::contains)));
+        proxies.forEach((link, proxy) -> proxy.lose(ids.contains(link.from) || ids.contains(link.to)));
     }
 
     void restoreNetwork() {

@@ -2,6 +2,7 @@ package dev.checkedraft.torture;
 
 import dev.checkedraft.disk.SqliteStore;
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.torture.ProcessFaults.Violation;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
@@ -45,8 +47,8 @@ final class DiskFaults implements Closeable {
         Files.delete(control);
     }
 
-    void failingDisk(String id, String how)
-            throws IOException, InterruptedException, ProcessFaults.Violation, TimeoutException {
+    void failingDisk(String id) throws IOException, InterruptedException, Violation, TimeoutException {
+        String how = random.nextBoolean() ? FaultyStore.FAIL : FaultyStore.FAIL_SYNC;
         counts.add("failing disk", id + ": " + how);
         if (nodes.awaitServing(id)) {
             Path control = Files.createFile(nodes.directory(id).resolve(how));
@@ -56,7 +58,7 @@ final class DiskFaults implements Closeable {
         nodes.start(id);
     }
 
-    void fullDisk(String id) throws IOException, InterruptedException, ProcessFaults.Violation, TimeoutException {
+    void fullDisk(String id) throws IOException, InterruptedException, Violation, TimeoutException {
         SmallDisk nodeDisk = disk != null && disk.isAt(nodes.directory(id)) ? disk : null;
         counts.add("full disk", "the disk of " + id + " is full" + (nodeDisk == null ? ": no file may grow" : ""));
         if (nodes.awaitServing(id)) {
@@ -74,25 +76,24 @@ final class DiskFaults implements Closeable {
     }
 
     /** Checks that a node that cannot write stops, and answers nothing more. */
-    private void checkStops(String id) throws InterruptedException, ProcessFaults.Violation, TimeoutException {
+    private void checkStops(String id) throws InterruptedException, Violation, TimeoutException {
         // The node has to write once there is a leader, which may take long after the previous fault.
-        long end = System.nanoTime() + Torture.RECOVERY.toNanos();
-        while (nodes.process(id).isAlive()) {
-            if (System.nanoTime() > end) {
-                throw new TimeoutException(
-                        id + " still runs " + Torture.RECOVERY.toSeconds() + " s after its disk has failed");
-            }
-            Thread.sleep(10);
+        if (!nodes.awaitEndOr(id, () -> false)) {
+            throw new TimeoutException(
+                    id + " still runs " + Torture.RECOVERY.toSeconds() + " s after its disk has failed");
         }
+        checkExit(id, ExitCode.FAULT, "when it could not write");
+    }
+
+    private void checkExit(String id, int expected, String when) throws InterruptedException, Violation {
         int exit = nodes.process(id).await();
-        if (exit != ExitCode.FAULT) {
-            throw new ProcessFaults.Violation(
-                    id + " ended with exit code " + exit + " when it could not write, expected " + ExitCode.FAULT);
+        if (exit != expected) {
+            throw new Violation(id + " ended with exit code " + exit + " " + when + ", expected " + expected);
         }
     }
 
     /** Truncates or changes a node's database while the node is down, and restores it afterwards. */
-    void corruptData(String id) throws IOException, InterruptedException, ProcessFaults.Violation {
+    void corruptData(String id) throws IOException, InterruptedException, Violation {
         boolean torn = random.nextBoolean();
         counts.add("corrupt data", "the database of " + id + (torn ? " is cut short" : " has another term"));
         Path file = nodes.directory(id).resolve("raft.db");
@@ -126,9 +127,9 @@ final class DiskFaults implements Closeable {
     }
 
     /** Starts a node with the data of another one. */
-    void wrongData(String id) throws IOException, InterruptedException, ProcessFaults.Violation {
-        String other =
-                nodes.ids().get((nodes.ids().indexOf(id) + 1) % nodes.ids().size());
+    void wrongData(String id) throws IOException, InterruptedException, Violation {
+        List<String> ids = nodes.ids();
+        String other = ids.get((ids.indexOf(id) + 1) % ids.size());
         counts.add("wrong data", id + " starts with the data of " + other);
         if (!other.equals(id) && nodes.awaitServing(id) && nodes.awaitServing(other)) {
             nodes.process(id).stop();
@@ -139,16 +140,12 @@ final class DiskFaults implements Closeable {
         }
     }
 
-    private void checkRefuses(String id, Path data) throws IOException, InterruptedException, ProcessFaults.Violation {
+    private void checkRefuses(String id, Path data) throws IOException, InterruptedException, Violation {
         nodes.start(id, data);
         if (nodes.awaitServing(id)) {
-            throw new ProcessFaults.Violation(id + " serves with data that it must refuse: " + data);
+            throw new Violation(id + " serves with data that it must refuse: " + data);
         }
-        int exit = nodes.process(id).await();
-        if (exit != ExitCode.USAGE) {
-            throw new ProcessFaults.Violation(
-                    id + " ended with exit code " + exit + " on data that it must refuse, expected " + ExitCode.USAGE);
-        }
+        checkExit(id, ExitCode.USAGE, "on data that it must refuse");
     }
 
     @Override

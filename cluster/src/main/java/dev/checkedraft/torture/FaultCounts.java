@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Counts the faults of each kind. */
 final class FaultCounts {
@@ -41,26 +42,18 @@ final class FaultCounts {
 
     /** The kinds of faults that have not occurred yet. */
     List<String> missing() {
-        return missing(counts);
-    }
 
-    private static List<String> missing(Map<String, Integer> counts) {
         return KINDS.stream().filter(kind -> !counts.containsKey(kind)).toList();
     }
 
     /** Summarizes the faults, and names the kinds that never occurred, which were therefore not tested. */
     String summary(long seconds) {
-        return summary(counts, seconds);
-    }
 
-    static String summary(Map<String, Integer> counts, long seconds) {
         int all = counts.values().stream().mapToInt(Integer::intValue).sum();
-        String occurred = String.join(
-                ", ",
-                counts.entrySet().stream()
-                        .map(fault -> fault.getValue() + " " + fault.getKey())
-                        .toList());
-        String missing = String.join(", ", missing(counts));
+        String occurred = counts.entrySet().stream()
+                .map(fault -> fault.getValue() + " " + fault.getKey())
+                .collect(Collectors.joining(", "));
+        String missing = String.join(", ", missing());
         return all + " in " + seconds + " s: " + occurred + (missing.isEmpty() ? "" : "; never occurred: " + missing);
     }
 }

@@ -25,20 +25,16 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code raft node} with a {@link FaultyStore}, and perhaps a planted fault, for torture runs. */
 @CommandLine.Command(name = "faulty-node")
-public final class FaultyNode implements java.util.concurrent.Callable<Integer> {
+public final class FaultyNode extends NodeCommand {
     /** How many entries a node keeps for slow followers: so few that a short partition ends with a snapshot. */
     private static final int KEPT = 50;
 
     /** How many sessions a node keeps: fewer than clients open, so that some are dropped. */
     private static final int MAX_SESSIONS = 100;
-
-    @Mixin
-    private NodeCommand.NodeOptions options = new NodeCommand.NodeOptions();
 
     @Option(names = "--plant")
     private @Nullable PlantedFault plant;
@@ -56,28 +52,27 @@ public final class FaultyNode implements java.util.concurrent.Callable<Integer> 
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        return NodeCommand.run(
-                options,
-                (nodeOptions, log) ->
-                        Node.start(nodeOptions, log, opened -> store(plant, opened.data(), opened.owner()), store -> {
-                            Replica.Parts defaults = Replica.Parts.defaults();
-                            return parts(
-                                    plant, new Replica.Parts(new KvStore(MAX_SESSIONS), defaults.reads(), KEPT), store);
-                        }));
+    public Store openStore(Node.Options options) throws StoreException {
+        return store(plant, options.data(), options.owner());
+    }
+
+    @Override
+    public Replica.Parts parts(Store store) {
+        return parts(plant, new Replica.Parts(new KvStore(MAX_SESSIONS), new ReadRounds<>(), KEPT), store);
     }
 
     /** Opens a node's store, with the planted fault if it concerns the store. */
     static Store store(@Nullable PlantedFault plant, Path data, NodeIdentity owner) throws StoreException {
         if (plant == PlantedFault.ANY_DATA) {
-            overwriteOwner(data.resolve("raft.db"), "node", owner.node());
+            overwriteOwner(data, "node", owner.node());
         } else if (plant == PlantedFault.ANY_MEMBERS) {
-            overwriteOwner(data.resolve("raft.db"), "members", String.join(",", owner.members()));
+            overwriteOwner(data, "members", String.join(",", owner.members()));
         }
         return new FaultyStore(SqliteStore.open(data, owner, plant != PlantedFault.NO_SYNC), data, plant);
     }
 
-    private static void overwriteOwner(Path database, String column, String value) throws StoreException {
+    private static void overwriteOwner(Path data, String column, String value) throws StoreException {
+        Path database = data.resolve(SqliteStore.FILE);
         if (Files.exists(database)) {
             try (Connection db = SqliteStore.connect(database)) {
                 SqliteStore.execute(db, "UPDATE owner SET " + column + " = '" + value + "'");

@@ -46,7 +46,6 @@ final class LoadClients {
     private final AtomicLong time = new AtomicLong();
     private final AtomicLong begun = new AtomicLong();
     private final AtomicLong answered = new AtomicLong();
-
     private final Map<String, List<Operation>> histories = new TreeMap<>();
 
     /** The keys with new operations since the last call of {@link #takeChanged}. */

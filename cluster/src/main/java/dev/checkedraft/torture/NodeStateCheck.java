@@ -2,9 +2,11 @@ package dev.checkedraft.torture;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.checkedraft.cluster.KvClient;
+import dev.checkedraft.torture.ProcessFaults.Violation;
 import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +32,7 @@ final class NodeStateCheck {
     }
 
     /** Returns the status of each node that answers, compared with all earlier ones. */
-    List<JsonNode> fetchAndCheck() throws InterruptedException, ProcessFaults.Violation {
+    List<JsonNode> fetchAndCheck() throws InterruptedException, Violation {
         List<JsonNode> states = new ArrayList<>();
         for (String url : urls) {
             KvClient.KvResponse status = KvClient.getFrom(http, url + "/status", PATIENCE);
@@ -43,18 +45,18 @@ final class NodeStateCheck {
         return states;
     }
 
-    private void check(JsonNode state) throws ProcessFaults.Violation {
+    private void check(JsonNode state) throws Violation {
         long applied = state.path("applied").asLong();
         JsonNode other = seen.putIfAbsent(applied, state);
         if (other != null && !other.path("digest").equals(state.path("digest"))) {
-            throw new ProcessFaults.Violation(state.path("id").asText() + " and "
+            throw new Violation(state.path("id").asText() + " and "
                     + other.path("id").asText() + " have applied the same " + applied
                     + " entries, and their keys or sessions differ");
         }
     }
 
     /** Waits until all nodes have applied the same entries, once no client writes. */
-    void awaitEqual(Duration patience) throws InterruptedException, ProcessFaults.Violation, TimeoutException {
+    void awaitEqual(Duration patience) throws InterruptedException, Violation, TimeoutException {
         long end = System.nanoTime() + patience.toNanos();
         while (true) {
             List<JsonNode> states = fetchAndCheck();
@@ -74,26 +76,19 @@ final class NodeStateCheck {
     }
 
     /** Checks that the leader, if there is one, has these voters. */
-    void checkVoters(Set<String> expected) throws InterruptedException, ProcessFaults.Violation {
-        JsonNode leader = null;
-        for (JsonNode state : fetchAndCheck()) {
-            boolean leads = state.path("role").asText().equals("Leader");
-            if (leads && (leader == null || term(state) > term(leader))) {
-                leader = state;
-            }
-        }
+    void checkVoters(Set<String> expected) throws InterruptedException, Violation {
+        JsonNode leader = fetchAndCheck().stream()
+                .filter(state -> state.path("role").asText().equals("Leader"))
+                .max(Comparator.comparingLong(state -> state.path("currentTerm").asLong()))
+                .orElse(null);
         if (leader == null) {
             return;
         }
         Set<String> voters = new TreeSet<>();
         leader.path("voters").forEach(set -> set.forEach(voter -> voters.add(voter.asText())));
         if (!voters.equals(expected)) {
-            throw new ProcessFaults.Violation(leader.path("id").asText() + " has the voters " + voters + ", but "
-                    + expected + " were requested last");
+            throw new Violation(leader.path("id").asText() + " has the voters " + voters + ", but " + expected
+                    + " were requested last");
         }
-    }
-
-    private static long term(JsonNode state) {
-        return state.path("currentTerm").asLong();
     }
 }

@@ -1,6 +1,7 @@
 package dev.checkedraft.torture;
 
 import dev.checkedraft.cluster.KvClient.KvResponse;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -45,10 +46,10 @@ record Operation(
     /** Whether it can take effect, with its result, on a key that has this value. */
     boolean mayFollow(@Nullable String now) {
         return switch (kind) {
-            case GET -> same(now, value);
+            case GET -> Objects.equals(now, value);
             case PUT -> true;
             case DELETE -> isOpen() || changed == (now != null);
-            case CAS -> isOpen() || changed == same(now, expect);
+            case CAS -> isOpen() || changed == Objects.equals(now, expect);
         };
     }
 
@@ -59,12 +60,8 @@ record Operation(
             case GET -> now;
             case PUT -> value;
             case DELETE -> null;
-            case CAS -> same(now, expect) ? value : now;
+            case CAS -> Objects.equals(now, expect) ? value : now;
         };
-    }
-
-    private static boolean same(@Nullable String a, @Nullable String b) {
-        return a == null ? b == null : a.equals(b);
     }
 
     @Override

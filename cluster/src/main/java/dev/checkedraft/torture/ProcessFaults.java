@@ -1,22 +1,21 @@
 package dev.checkedraft.torture;
 
 import dev.checkedraft.cluster.KvClient;
-import java.io.Closeable;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
  * Injects random faults into a cluster of processes. When the method for a fault returns, the fault is over, and every
  * node runs.
  */
-final class ProcessFaults implements Closeable {
+final class ProcessFaults {
     /** How often, every 10 ms, to check whether a fault has taken effect. */
     private static final int MAX_CHECKS = 1000;
 
@@ -35,11 +34,8 @@ final class ProcessFaults implements Closeable {
     private final RandomGenerator random;
     private final ClusterProcesses nodes;
     private final LoadClients clients;
-
     private final KvClient operator;
-
     private final DiskFaults disks;
-
     private final FaultCounts counts;
 
     /** The faults of the current round that are still to come, in any order. */
@@ -67,20 +63,15 @@ final class ProcessFaults implements Closeable {
     }
 
     ProcessFaults(
-            RandomGenerator random,
-            ClusterProcesses nodes,
-            LoadClients clients,
-            FaultCounts counts,
-            Consumer<String> log)
-            throws IOException, InterruptedException {
+            RandomGenerator random, ClusterProcesses nodes, LoadClients clients, FaultCounts counts, DiskFaults disks) {
         this.random = random;
         this.nodes = nodes;
         this.clients = clients;
         this.counts = counts;
+        this.disks = disks;
         states = new NodeStateCheck(nodes.urls());
         voters = new TreeSet<>(nodes.ids());
         operator = new KvClient(KvClient.http(), nodes.urls(), Torture.RECOVERY);
-        disks = new DiskFaults(random, nodes, counts, log);
     }
 
     /** Returns the leader or a non-leader; any node if there is none of that kind. */
@@ -118,13 +109,9 @@ final class ProcessFaults implements Closeable {
             plan(4, "other voters", () -> changeVoters(anyNode()));
             plan(2, "other leader", () -> transferLeadership(anyNode()));
             plan(4, "pause", () -> pause(anyNode()));
-            plan(3, "sleeping leader", this::sleep);
+            plan(3, "sleeping leader", this::suspendLeader);
             plan(1, "slow disk", () -> disks.slowWrites(anyNode()));
-            plan(
-                    1,
-                    "failing disk",
-                    () -> disks.failingDisk(
-                            anyNode(), random.nextBoolean() ? FaultyStore.FAIL : FaultyStore.FAIL_SYNC));
+            plan(1, "failing disk", () -> disks.failingDisk(anyNode()));
             plan(1, "full disk", () -> disks.fullDisk(anyNode()));
             plan(2, "new disk", () -> newDisk(anyNode()));
             plan(1, "corrupt data", () -> disks.corruptData(anyNode()));
@@ -142,9 +129,7 @@ final class ProcessFaults implements Closeable {
     }
 
     private void plan(int times, String kind, Fault fault) {
-        for (int k = 0; k < times; k++) {
-            remaining.add(new PlannedFault(kind, fault));
-        }
+        remaining.addAll(Collections.nCopies(times, new PlannedFault(kind, fault)));
     }
 
     /**
@@ -176,14 +161,14 @@ final class ProcessFaults implements Closeable {
      * Stops the leader until another one has answered writes, and reads from it once it continues. It cannot hear the
      * others yet, so only the time can tell it that its lease has ended.
      */
-    private void sleep() throws IOException, InterruptedException {
+    private void suspendLeader() throws IOException, InterruptedException {
         if (nodes.hasLeases()) {
             Thread.sleep(CALM_MILLIS);
         }
         awaitWrites(FRESH_WRITES);
         String id = node(true);
         counts.add("sleeping leader", "the leader " + id + " sleeps until another leads, and serves reads afterwards");
-        cutOff(id, true, true);
+        nodes.cutOff(id, true, true);
         nodes.process(id).signal("STOP");
         await(() -> !nodes.leader().equals(id));
         awaitWrites(SOME_WRITES);
@@ -211,13 +196,9 @@ final class ProcessFaults implements Closeable {
             }
         }
         nodes.start(id);
-        long end = System.nanoTime() + Torture.RECOVERY.toNanos();
-        while (nodes.process(id).isAlive() && !nodes.isRestored(id)) {
-            if (System.nanoTime() > end) {
-                throw new TimeoutException(id + " has not received the cluster's state in "
-                        + Torture.RECOVERY.toSeconds() + " s after its disk was replaced");
-            }
-            Thread.sleep(10);
+        if (!nodes.awaitEndOr(id, () -> nodes.isRestored(id))) {
+            throw new TimeoutException(id + " has not received the cluster's state in " + Torture.RECOVERY.toSeconds()
+                    + " s after its disk was replaced");
         }
     }
 
@@ -233,11 +214,10 @@ final class ProcessFaults implements Closeable {
             throws IOException, InterruptedException {
         awaitWrites(FRESH_WRITES);
         String id = node(leads);
-        counts.add(
-                "partition",
-                "partition " + id + (in && out ? "" : in ? ", nothing reaches it" : ", nothing leaves it"));
+        String direction = in && out ? "" : in ? ", nothing reaches it" : ", nothing leaves it";
+        counts.add("partition", "partition " + id + direction);
         boolean led = nodes.leader().equals(id);
-        cutOff(id, in, out);
+        nodes.cutOff(id, in, out);
         await(() -> led ? !nodes.leader().equals(id) : nodes.lastLine(id).contains(": candidate of "));
         awaitWrites(FRESH_WRITES);
         if (kills) {
@@ -253,7 +233,7 @@ final class ProcessFaults implements Closeable {
     }
 
     /** Waits for a condition, for a limited time. */
-    static void await(BooleanSupplier effect) throws InterruptedException {
+    private static void await(BooleanSupplier effect) throws InterruptedException {
         for (int checks = 0; !effect.getAsBoolean() && checks < MAX_CHECKS; checks++) {
             Thread.sleep(10);
         }
@@ -262,7 +242,7 @@ final class ProcessFaults implements Closeable {
     private void flap(String id) throws InterruptedException {
         counts.add("partition", "partition " + id + ", on and off");
         for (int k = 0; k < 5; k++) {
-            cutOff(id, true, true);
+            nodes.cutOff(id, true, true);
             Thread.sleep(random.nextInt(300));
             nodes.restoreNetwork();
             Thread.sleep(random.nextInt(300));
@@ -327,17 +307,5 @@ final class ProcessFaults implements Closeable {
         if (answer.status() != 200) {
             throw new Violation("a request of an operator failed: " + answer);
         }
-    }
-
-    private void cutOff(String id, boolean in, boolean out) {
-        for (String other : nodes.ids()) {
-            nodes.cut(id, other, out);
-            nodes.cut(other, id, in);
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        disks.close();
     }
 }

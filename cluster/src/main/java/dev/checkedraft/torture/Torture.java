@@ -6,7 +6,8 @@ import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.torture.ProcessFaults.Violation;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Runs a cluster of processes under successive faults, while clients read and write. The seed determines the faults,
@@ -36,9 +36,12 @@ final class Torture {
     /** How many operations are printed before the one that is not linearizable. */
     private static final int SHOWN = 12;
 
+    /** If a thread gets less of a processor, a cluster may need minutes to elect a leader. */
+    private static final double MIN_PROCESSOR_SHARE = 0.05;
+
     private final RandomGenerator random;
     private final ClusterProcesses nodes;
-    private final ProcessFaults faults;
+
     private final FaultCounts counts;
     private final LoadClients clients;
     private final OnlineValidation validation;
@@ -51,47 +54,24 @@ final class Torture {
     private boolean isLinearizable = true;
     private final Set<String> undecided = new TreeSet<>();
 
-    private Torture(
-            RandomGenerator random,
-            ClusterProcesses nodes,
-            ProcessFaults faults,
-            FaultCounts counts,
-            LoadClients clients,
-            OnlineValidation validation,
-            Consumer<String> log) {
-        this.random = random;
+    Torture(long seed, ClusterProcesses nodes, Consumer<String> log) {
         this.nodes = nodes;
-        this.faults = faults;
-        this.counts = counts;
-        this.clients = clients;
-        this.validation = validation;
         this.log = log;
+        random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
+        counts = new FaultCounts(log);
+        clients = new LoadClients(nodes.urls(), seed);
+        validation =
+                new OnlineValidation(nodes.ids().stream().map(nodes::directory).toList());
     }
 
     /** Runs the test. Returns the exit code. */
-    static int run(
-            long seed,
-            Duration time,
-            int count,
-            Path data,
-            @Nullable PlantedFault plant,
-            boolean lease,
-            Consumer<String> log)
-            throws IOException, InterruptedException {
-        RandomGenerator random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
-        try (ClusterProcesses nodes = new ClusterProcesses(count, data, plant, lease)) {
-            LoadClients clients = new LoadClients(nodes.urls(), seed);
-            FaultCounts counts = new FaultCounts(log);
-            try (ProcessFaults faults = new ProcessFaults(random, nodes, clients, counts, log)) {
-                List<Path> directories =
-                        nodes.ids().stream().map(nodes::directory).toList();
-                return new Torture(random, nodes, faults, counts, clients, OnlineValidation.start(directories), log)
-                        .run(time);
-            }
+    int run(Duration time) throws IOException, InterruptedException {
+        try (DiskFaults disks = new DiskFaults(random, nodes, counts, log)) {
+            return run(time, new ProcessFaults(random, nodes, clients, counts, disks));
         }
     }
 
-    private int run(Duration time) throws IOException, InterruptedException {
+    private int run(Duration time, ProcessFaults faults) throws IOException, InterruptedException {
         nodes.archiveClasses();
         for (String id : nodes.ids()) {
             nodes.start(id);
@@ -135,16 +115,23 @@ final class Torture {
 
     /** Records that something took too long, which is no failure of the cluster on a starved machine. */
     private void addTimeout(String problem) {
-        double share = ProcessorShare.measure();
-        if (ProcessorShare.isEnough(share)) {
+        double share = processorShare();
+        if (share >= MIN_PROCESSOR_SHARE) {
             failures.add(problem);
         } else {
-            limits.add(String.format(
-                    Locale.ROOT,
-                    "%s; the machine is too busy: a thread gets %.1f%% of a processor",
-                    problem,
-                    100 * share));
+            String percent = String.format(Locale.ROOT, "%.1f%%", 100 * share);
+            limits.add(problem + "; the machine is too busy: a thread gets " + percent + " of a processor");
         }
+    }
+
+    /** Measures the part of a processor that a thread gets now, from 0 to 1. */
+    private static double processorShare() {
+        long workNanos = 100_000_000;
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+        long start = System.nanoTime();
+        long used = threads.getCurrentThreadCpuTime();
+        while (threads.getCurrentThreadCpuTime() - used < workNanos) {}
+        return Math.min(1, workNanos / (double) (System.nanoTime() - start));
     }
 
     private boolean continues(long nanos, Duration time) {
@@ -225,14 +212,12 @@ final class Torture {
 
     private int report(TraceReport traces, long seconds) {
         log.accept("faults   " + counts.summary(seconds));
-        log.accept(String.format(
-                Locale.ROOT,
-                "clients  %,d answers on %,d keys: %s",
-                clients.answered(),
-                clients.keys().size(),
-                !isLinearizable
-                        ? "not linearizable"
-                        : undecided.isEmpty() ? "linearizable" : "undecided for " + undecided));
+        String verdict = !isLinearizable
+                ? "not linearizable"
+                : undecided.isEmpty() ? "linearizable" : "undecided for " + undecided;
+        int keys = clients.keys().size();
+        log.accept(
+                String.format(Locale.ROOT, "clients  %,d answers on %,d keys: %s", clients.answered(), keys, verdict));
         log.accept("traces   " + traces.explained(false));
         failures.forEach(line -> log.accept("FAILED   " + line));
         limits.forEach(line -> log.accept("NOTE     no verdict: " + line));

@@ -4,11 +4,11 @@ import dev.checkedraft.cli.Subcommand;
 import dev.checkedraft.report.ExitCode;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -28,21 +28,13 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 public final class TortureCommand implements Subcommand {
-    @Option(
-            names = "--minutes",
-            paramLabel = "M",
-            defaultValue = "1",
-            description = "how long to inject faults; default: ${DEFAULT-VALUE}")
+    @Option(names = "--minutes", paramLabel = "M", description = "how long to inject faults; default: 1")
     private double minutes = 1;
 
-    @Option(
-            names = "--seed",
-            paramLabel = "S",
-            defaultValue = "1",
-            description = "the random seed of the faults; default: 1")
+    @Option(names = "--seed", paramLabel = "S", description = "the random seed of the faults; default: 1")
     private long seed = 1;
 
-    @Option(names = "--nodes", paramLabel = "N", defaultValue = "3", description = "how many nodes, 1 to 9; default: 3")
+    @Option(names = "--nodes", paramLabel = "N", description = "how many nodes, 1 to 9; default: 3")
     private int nodes = 3;
 
     @Option(
@@ -66,8 +58,7 @@ public final class TortureCommand implements Subcommand {
         if (nodes < 1 || nodes > 9 || !(minutes > 0)) {
             throw new IllegalArgumentException("expected --nodes from 1 to 9 and --minutes above 0");
         }
-        Path given = data;
-        Path directory = given == null ? Files.createTempDirectory("raft-torture") : given;
+        Path directory = data == null ? Files.createTempDirectory("raft-torture") : data;
         Files.createDirectories(directory);
         try (var files = Files.list(directory)) {
             if (files.findAny().isPresent()) {
@@ -76,20 +67,19 @@ public final class TortureCommand implements Subcommand {
         }
         System.out.println("torture  seed " + seed + ", " + nodes + " nodes, data and report in " + directory);
         long start = System.nanoTime();
-        try (PrintWriter report = new PrintWriter(
-                Files.newBufferedWriter(directory.resolve("report.txt"), StandardCharsets.UTF_8), true)) {
-            int exit = Torture.run(
-                    seed, Duration.ofMillis((long) (minutes * 60_000)), nodes, directory, plant, lease, line -> {
-                        report.printf(Locale.ROOT, "%7.2f s  %s%n", (System.nanoTime() - start) / 1e9, line);
-                        if (line.matches("(?s)(NOTE|FAILED|faults|clients|traces) .*")) {
-                            System.out.println(line);
-                        }
-                    });
-            System.out.println(
-                    exit == ExitCode.OK
-                            ? "all holds"
-                            : (exit == ExitCode.UNDECIDED ? "undecided" : "something failed") + ", see " + directory);
-            return exit;
+        int exit;
+        try (PrintWriter report = new PrintWriter(Files.newBufferedWriter(directory.resolve("report.txt")), true);
+                ClusterProcesses cluster = new ClusterProcesses(nodes, directory, plant, lease)) {
+            Consumer<String> log = line -> {
+                report.printf(Locale.ROOT, "%7.2f s  %s%n", (System.nanoTime() - start) / 1e9, line);
+                if (line.matches("(?s)(NOTE|FAILED|faults|clients|traces) .*")) {
+                    System.out.println(line);
+                }
+            };
+            exit = new Torture(seed, cluster, log).run(Duration.ofMillis((long) (minutes * 60_000)));
         }
+        String problem = exit == ExitCode.UNDECIDED ? "undecided" : "something failed";
+        System.out.println(exit == ExitCode.OK ? "all holds" : problem + ", see " + directory);
+        return exit;
     }
 }

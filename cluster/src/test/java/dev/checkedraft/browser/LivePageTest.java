@@ -8,6 +8,7 @@ import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.server.Member;
 import dev.checkedraft.server.Node;
+import dev.checkedraft.server.TestNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ class LivePageTest {
     void start() throws IOException, StoreException {
         members = FreePorts.members(3);
         for (Member member : members) {
-            nodes.add(Node.start(
+            nodes.add(TestNodes.start(
                     new Node.Options(
                             member.id(),
                             "c",

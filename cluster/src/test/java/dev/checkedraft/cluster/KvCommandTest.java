@@ -6,6 +6,7 @@ import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.server.Member;
 import dev.checkedraft.server.Node;
+import dev.checkedraft.server.TestNodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -38,11 +39,16 @@ class KvCommandTest {
         return output.toString(StandardCharsets.UTF_8).strip();
     }
 
+    /** Keeps a request that should have been refused away from a cluster that runs on the default ports. */
+    private static String unusedNode() {
+        return "--nodes=127.0.0.1:" + FreePorts.members(1).get(0).httpPort();
+    }
+
     @Test
     void explainsWriteWithoutEffect() throws StoreException, IOException {
         Member alone = FreePorts.members(1).get(0);
-        Node.Options options = new Node.Options("n1", "c", List.of(alone), directory, 0, null);
-        try (Node node = Node.start(options, line -> {})) {
+        Node.Options options = TestNodes.options("n1", "c", List.of(alone), directory, 0, null);
+        try (Node node = TestNodes.start(options, line -> {})) {
             String at = "--nodes=127.0.0.1:" + alone.httpPort();
             assertEquals("", errorOutput(ExitCode.OK, "put", "a", "1", at, "--timeout=60"));
             assertEquals("raft: b: no such key", errorOutput(ExitCode.FAILED, "delete", "b", at));
@@ -56,7 +62,7 @@ class KvCommandTest {
     @Test
     void refusesNodeWithoutPort() {
         for (String node : new String[] {"127.0.0.1", "localhost/", "::1"}) {
-            String output = errorOutput(ExitCode.USAGE, "get", "a", "--nodes=127.0.0.1:8101, " + node, "--timeout=0");
+            String output = errorOutput(ExitCode.USAGE, "get", "a", unusedNode() + ", " + node, "--timeout=0");
             assertEquals("--nodes: expected HOST:PORT, found " + node, output);
         }
     }
@@ -64,7 +70,7 @@ class KvCommandTest {
     /** Java replaces bytes that the locale's encoding lacks by this character, which would then be stored. */
     @Test
     void refusesTextThatLocaleCannotDecode() {
-        String output = errorOutput(ExitCode.USAGE, "put", "schl\uFFFD\uFFFDssel", "1", "--timeout=0");
+        String output = errorOutput(ExitCode.USAGE, "put", "schl\uFFFD\uFFFDssel", "1", unusedNode(), "--timeout=0");
         assertEquals(true, output.contains("expected text in the encoding of this locale"), output);
     }
 }

@@ -11,6 +11,7 @@ import dev.checkedraft.disk.TraceOptions;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.server.Member;
 import dev.checkedraft.server.Node;
+import dev.checkedraft.server.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,11 +42,11 @@ class RestoreCommandTest {
                     members,
                     null,
                     data.resolve(member.id()),
-                    new TraceOptions(1 << 20),
+                    new TraceOptions(1 << 20, Long.MAX_VALUE, false),
                     null,
                     false,
                     false);
-            nodes.add(Node.start(options, line -> {}));
+            nodes.add(TestNodes.start(options, line -> {}));
         }
         return new KvClient(KvClient.http(), members.stream().map(Member::url).toList(), Duration.ofMinutes(1));
     }

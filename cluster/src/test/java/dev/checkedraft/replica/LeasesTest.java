@@ -9,8 +9,6 @@ import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.Command.Op;
 import dev.checkedraft.kv.CommandResult;
-import dev.checkedraft.kv.KvStore;
-import dev.checkedraft.options.ReadRounds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -72,7 +70,7 @@ class LeasesTest {
 
             Replica started() throws StoreException {
                 Config config = new Config(id, IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, random.nextLong());
-                Replica.Parts parts = new Replica.Parts(new KvStore(), new ReadRounds<>());
+                Replica.Parts parts = Replica.Parts.defaults();
                 return new Replica(config, disk, null, parts, Simulation.this::send, new Metrics());
             }
 

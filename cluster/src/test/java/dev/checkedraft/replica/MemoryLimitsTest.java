@@ -10,6 +10,7 @@ import dev.checkedraft.kv.Command;
 import dev.checkedraft.kv.Command.Op;
 import dev.checkedraft.kv.KvStore;
 import dev.checkedraft.options.ReadRounds;
+import dev.checkedraft.snapshot.MemoryLimits;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

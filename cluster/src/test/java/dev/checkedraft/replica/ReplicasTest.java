@@ -253,7 +253,9 @@ class ReplicasTest {
         Config config = new Config("n2", IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, 42);
         try (Store store = SqliteStore.open(second, new NodeIdentity("raft", "n2", IDS))) {
             assertThrows(
-                    StoreException.class, () -> NodeTrace.open(second, config, false, store, new TraceOptions(20_000)));
+                    StoreException.class,
+                    () -> NodeTrace.open(
+                            second, config, false, store, new TraceOptions(20_000, Long.MAX_VALUE, false)));
         }
         TraceReset.reset("raft", directories, Voters.of(IDS));
         for (int life = 0; life < 2; life++) {

@@ -33,7 +33,9 @@ class TraceAcrossLivesTest {
 
     private void runNode(boolean traced) throws StoreException {
         try (Store store = SqliteStore.open(directory, new NodeIdentity("c", "n1", List.of("n1")))) {
-            NodeTrace trace = traced ? NodeTrace.open(directory, ALONE, false, store, new TraceOptions(1 << 20)) : null;
+            NodeTrace trace = traced
+                    ? NodeTrace.open(directory, ALONE, false, store, new TraceOptions(1 << 20, Long.MAX_VALUE, false))
+                    : null;
             Replica replica = new Replica(ALONE, store, trace, Replica.Parts.defaults(), message -> {}, new Metrics());
             for (int k = 0; k < 25; k++) {
                 replica.turn(List.of(new Input.Tick()));

@@ -37,11 +37,11 @@ class ClusterVotersTest {
                 known,
                 voters,
                 directory.resolve(member.id()),
-                new TraceOptions(1 << 20),
+                new TraceOptions(1 << 20, Long.MAX_VALUE, false),
                 null,
                 false,
                 false);
-        Node node = Node.start(options, line -> {});
+        Node node = TestNodes.start(options, line -> {});
         nodes.put(member.id(), node);
         return node;
     }

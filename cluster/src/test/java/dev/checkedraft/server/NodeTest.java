@@ -16,9 +16,11 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.disk.NodeIdentity;
 import dev.checkedraft.disk.SqliteStore;
 import dev.checkedraft.disk.Store;
+import dev.checkedraft.disk.Store.Changes;
+import dev.checkedraft.disk.Store.TraceTail;
 import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.replica.Input;
-import dev.checkedraft.replica.Replica;
+import dev.checkedraft.threads.Machine;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -65,7 +67,12 @@ class NodeTest {
     @BeforeEach
     void start() throws IOException, StoreException, InterruptedException {
         self = FreePorts.members(1).get(0);
-        node = Node.start(options(self), log::add, Node::store, store -> Replica.Parts.defaults(), clock::get);
+        node = Node.start(options(self), log::add, new Node.Environment() {
+            @Override
+            public long nanoTime() {
+                return clock.get();
+            }
+        });
         awaitLeader();
     }
 
@@ -76,7 +83,7 @@ class NodeTest {
     }
 
     private Node.Options options(Member member) {
-        return new Node.Options("n1", "c", List.of(member), directory.resolve("n1"), 1 << 20, null);
+        return TestNodes.options("n1", "c", List.of(member), directory.resolve("n1"), 1 << 20, null);
     }
 
     @AfterEach
@@ -142,10 +149,10 @@ class NodeTest {
                     new HardState(1, null), List.of(new LogChange(1, List.of(Entry.of(1, four)))), null));
         }
         Member alone = new Member("n1", "127.0.0.1", self.peerPort(), self.httpPort());
-        Node.Options fewer = new Node.Options("n1", "c", List.of(alone), data, 0, null);
+        Node.Options fewer = TestNodes.options("n1", "c", List.of(alone), data, 0, null);
         String problem = String.valueOf(assertThrows(
                         StoreException.class,
-                        () -> Node.start(fewer, line -> {}).close())
+                        () -> TestNodes.start(fewer, line -> {}).close())
                 .getMessage());
         assertTrue(problem.contains("expected all voters, {n1,n2,n3,n4}, among the nodes [n1]"), problem);
     }
@@ -244,7 +251,7 @@ class NodeTest {
     @Test
     void comparesOriginsInBrowserFormat() {
         List<Member> members = List.of(new Member("n1", "127.0.0.1", 1, 80), new Member("n2", "Raft.Example", 1, 8102));
-        AllowedOrigins sites = new AllowedOrigins(new Node.Options("n1", "c", members, directory, 0, null));
+        AllowedOrigins sites = new AllowedOrigins(TestNodes.options("n1", "c", members, directory, 0, null));
         assertTrue(sites.isOrigin("http://127.0.0.1") && sites.isOrigin("http://localhost"));
         assertTrue(sites.isOrigin("http://raft.example:8102") && sites.isHost("raft.example:8102"));
         assertFalse(sites.isOrigin("http://raft.example"));
@@ -414,11 +421,12 @@ class NodeTest {
     void servesStatusWhileDiskHangs() throws IOException, InterruptedException, StoreException {
         node.close();
         Semaphore free = new Semaphore(1);
-        node = Node.start(
-                options(self),
-                log::add,
-                nodeOptions -> new HangingStore(Node.store(nodeOptions), free),
-                store -> Replica.Parts.defaults());
+        node = Node.start(options(self), log::add, new Node.Environment() {
+            @Override
+            public Store openStore(Node.Options options) throws StoreException {
+                return new HangingStore(Node.Environment.super.openStore(options), free);
+            }
+        });
         awaitLeader();
         free.acquire();
         URI kv = URI.create(self.url() + "/kv");
@@ -449,13 +457,14 @@ class NodeTest {
     void refusesUsedPortAndNonLoopbackAddress() {
         assertThrows(
                 IllegalArgumentException.class,
-                () -> Node.start(options(new Member("n1", "0.0.0.0", 1, 1)), line -> {})
+                () -> TestNodes.start(options(new Member("n1", "0.0.0.0", 1, 1)), line -> {})
                         .close());
         Member taken = new Member("n1", "127.0.0.1", self.peerPort(), self.httpPort());
-        Node.Options elsewhere = new Node.Options("n1", "c", List.of(taken), directory.resolve("other"), 1 << 20, null);
+        Node.Options elsewhere =
+                TestNodes.options("n1", "c", List.of(taken), directory.resolve("other"), 1 << 20, null);
         String problem = String.valueOf(assertThrows(
                         StoreException.class,
-                        () -> Node.start(elsewhere, line -> {}).close())
+                        () -> TestNodes.start(elsewhere, line -> {}).close())
                 .getMessage());
         assertTrue(problem.contains("cannot listen"), problem);
     }

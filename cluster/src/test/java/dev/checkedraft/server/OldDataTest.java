@@ -9,12 +9,13 @@ import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.disk.NodeIdentity;
 import dev.checkedraft.disk.NodeTrace;
 import dev.checkedraft.disk.SqliteStore;
+import dev.checkedraft.disk.Store;
 import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.disk.TraceOptions;
 import dev.checkedraft.kv.KvStore;
 import dev.checkedraft.options.ReadRounds;
-import dev.checkedraft.replica.MemoryLimits;
 import dev.checkedraft.replica.Replica;
+import dev.checkedraft.snapshot.MemoryLimits;
 import dev.checkedraft.snapshot.SnapshotMessage;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
@@ -52,8 +53,8 @@ class OldDataTest {
 
     private Node start(Member member, List<Member> members) throws StoreException {
         long trace = member.id().equals("n3") ? 0 : 1 << 20;
-        return Node.start(
-                new Node.Options(member.id(), "raft", members, directory.resolve(member.id()), trace, null),
+        return TestNodes.start(
+                TestNodes.options(member.id(), "raft", members, directory.resolve(member.id()), trace, null),
                 line -> {});
     }
 
@@ -84,16 +85,17 @@ class OldDataTest {
         List<Node> nodes = new ArrayList<>();
         for (Member member : members) {
             Node.Options options =
-                    new Node.Options(member.id(), "raft", members, directory.resolve(member.id()), 1 << 20, null);
+                    TestNodes.options(member.id(), "raft", members, directory.resolve(member.id()), 1 << 20, null);
             if (!member.id().equals("n3")) {
-                nodes.add(Node.start(
-                        options,
-                        line -> {},
-                        Node::store,
-                        store -> new Replica.Parts(
+                nodes.add(Node.start(options, line -> {}, new Node.Environment() {
+                    @Override
+                    public Replica.Parts parts(Store store) {
+                        return new Replica.Parts(
                                 new KvStore(),
                                 new ReadRounds<>(),
-                                new MemoryLimits(2, 0, Long.MAX_VALUE, SnapshotMessage.MAX_ROWS))));
+                                new MemoryLimits(2, 0, Long.MAX_VALUE, SnapshotMessage.MAX_ROWS));
+                    }
+                }));
             }
         }
         List<String> urls = members.subList(0, 2).stream().map(Member::url).toList();
@@ -126,14 +128,14 @@ class OldDataTest {
         for (int life = 0; life < 2; life++) {
             List<Node> nodes = new ArrayList<>();
             for (Member member : members) {
-                nodes.add(Node.start(
+                nodes.add(TestNodes.start(
                         new Node.Options(
                                 member.id(),
                                 "raft",
                                 members,
                                 voters,
                                 directory.resolve(member.id()),
-                                member.id().equals("n3") ? null : new TraceOptions(1 << 20),
+                                member.id().equals("n3") ? null : new TraceOptions(1 << 20, Long.MAX_VALUE, false),
                                 null,
                                 false,
                                 false),

@@ -39,7 +39,7 @@ class PeersTest {
     private Peers peers(String id, List<Member> members, NameLookup.HostResolver names) {
         Metrics metrics = new Metrics();
         ConnectionGuard guard = new ConnectionGuard(1, 1, () -> 0, metrics, line -> {});
-        Node.Options options = new Node.Options(id, "c", members, Path.of("none"), 0, null);
+        Node.Options options = TestNodes.options(id, "c", members, Path.of("none"), 0, null);
         return new Peers(options, io, guard, metrics, clock::get, new NameLookup(names));
     }
 

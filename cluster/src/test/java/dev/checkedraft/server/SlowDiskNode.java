@@ -3,36 +3,27 @@ package dev.checkedraft.server;
 import dev.checkedraft.cluster.NodeCommand;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.disk.Store;
+import dev.checkedraft.disk.Store.Changes;
+import dev.checkedraft.disk.Store.TraceTail;
 import dev.checkedraft.disk.StoreException;
-import dev.checkedraft.replica.Replica;
-import java.util.concurrent.Callable;
+import dev.checkedraft.threads.Machine;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 
 /** {@code raft node} with a disk that takes some milliseconds longer to sync, like a hard disk or a network disk. */
 @Command(name = "slow-disk-node")
-final class SlowDiskNode implements Callable<Integer> {
+final class SlowDiskNode extends NodeCommand {
     static final int MILLIS = 5;
-
-    @Mixin
-    private NodeCommand.NodeOptions options = new NodeCommand.NodeOptions();
 
     public static void main(String[] args) {
         System.exit(new CommandLine(new SlowDiskNode()).execute(args));
     }
 
     @Override
-    public Integer call() throws InterruptedException {
-        return NodeCommand.run(
-                options,
-                (nodeOptions, log) -> Node.start(
-                        nodeOptions,
-                        log,
-                        opened -> new SlowStore(Node.store(opened)),
-                        store -> Replica.Parts.defaults()));
+    public Store openStore(Node.Options options) throws StoreException {
+        return new SlowStore(super.openStore(options));
     }
 
     /** Waits as long as the slower disk would, without using the processor. */

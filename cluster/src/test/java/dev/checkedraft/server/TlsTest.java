@@ -67,8 +67,8 @@ class TlsTest {
         CertsCommand.make(directory.resolve("foreign"), members);
         for (Member member : members) {
             Tls tls = certificate(member.id());
-            NODES.add(Node.start(
-                    new Node.Options(member.id(), "c", members, directory.resolve(member.id()), 0, tls), LOG::add));
+            NODES.add(TestNodes.start(
+                    TestNodes.options(member.id(), "c", members, directory.resolve(member.id()), 0, tls), LOG::add));
         }
     }
 
@@ -107,7 +107,7 @@ class TlsTest {
     }
 
     private static Tls certificate(String name) {
-        return Tls.load(directory.resolve("tls"), name);
+        return new Tls(directory.resolve("tls"), name);
     }
 
     /** Returns a context that trusts the cluster, but has a certificate of another authority or none. */
@@ -226,14 +226,14 @@ class TlsTest {
             }
             if (from.equals("tls")) {
                 Member self = FreePorts.members(1).get(0);
-                Tls tls = Tls.load(renewed, "n1");
-                NODES.add(Node.start(new Node.Options("n1", "c", List.of(self), renewed, 0, tls), LOG::add));
+                Tls tls = new Tls(renewed, "n1");
+                NODES.add(TestNodes.start(TestNodes.options("n1", "c", List.of(self), renewed, 0, tls), LOG::add));
                 members = List.of(members.get(0), members.get(1), self);
             }
             HttpRequest status = HttpRequest.newBuilder(URI.create(url(members.get(2)) + "/status"))
                     .build();
             for (String other : List.of("tls", "foreign")) {
-                HttpClient client = KvClient.http(Tls.load(directory.resolve(other), Tls.CLIENT));
+                HttpClient client = KvClient.http(new Tls(directory.resolve(other), Tls.CLIENT));
                 if (other.equals(from)) {
                     assertEquals(
                             200,
@@ -317,7 +317,8 @@ class TlsTest {
                 new Member("n3", impostor.host(), impostor.peerPort(), impostor.httpPort()));
         List<String> log = new CopyOnWriteArrayList<>();
         Tls tls = certificate("n2");
-        Node node = Node.start(new Node.Options("n2", "c", wrong, directory.resolve("elsewhere"), 0, tls), log::add);
+        Node node =
+                TestNodes.start(TestNodes.options("n2", "c", wrong, directory.resolve("elsewhere"), 0, tls), log::add);
         for (int k = 0; log.stream().noneMatch(line -> line.contains("found that of n1")) && k < 600; k++) {
             Thread.sleep(50);
         }

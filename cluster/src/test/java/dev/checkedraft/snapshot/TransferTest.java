@@ -55,6 +55,10 @@ class TransferTest {
         return read;
     }
 
+    private static MemoryLimits limits(long keptBytes) {
+        return new MemoryLimits(5, keptBytes, Long.MAX_VALUE, SnapshotMessage.MAX_ROWS);
+    }
+
     /** All rows arrive over a network that loses, duplicates and reorders messages. */
     @Test
     void transfersCompleteSnapshot() throws ProtocolException {
@@ -111,12 +115,11 @@ class TransferTest {
                     k, node.propose(Command.openSession().encoded()).committed().get(0));
         }
         RaftNode again = RaftNode.restart(config, node.durableState());
-        assertNull(new Snapshots(again, machine, null, 5, 0, SnapshotMessage.MAX_ROWS, notice -> {})
-                .compact(peer -> true));
+        assertNull(new Snapshots(again, machine, null, limits(0), notice -> {}).compact(peer -> true));
         again.startElection();
         assertEquals(
                 15,
-                new Snapshots(again, machine, null, 5, 0, SnapshotMessage.MAX_ROWS, notice -> {})
+                new Snapshots(again, machine, null, limits(0), notice -> {})
                         .compact(peer -> true)
                         .snapshot()
                         .index());
@@ -139,7 +142,7 @@ class TransferTest {
     void keepsEntriesAfterSnapshotInTransfer() {
         KvStore machine = new KvStore();
         RaftNode leader = leader(machine);
-        Snapshots snapshots = new Snapshots(leader, machine, null, 5, 100_000, SnapshotMessage.MAX_ROWS, notice -> {});
+        Snapshots snapshots = new Snapshots(leader, machine, null, limits(100_000), notice -> {});
         snapshots.compact(peer -> !peer.equals("b"));
         SnapshotPart first = (SnapshotPart) snapshots.offer("b", 0);
         assertEquals(20, first.snapshot().snapshot().index());
@@ -165,7 +168,7 @@ class TransferTest {
     void sendsNextSnapshotIfTooManyEntriesFollow() {
         KvStore machine = new KvStore();
         RaftNode leader = leader(machine);
-        Snapshots snapshots = new Snapshots(leader, machine, null, 5, 1000, SnapshotMessage.MAX_ROWS, notice -> {});
+        Snapshots snapshots = new Snapshots(leader, machine, null, limits(1000), notice -> {});
         snapshots.compact(peer -> true);
         SnapshotPart first = (SnapshotPart) snapshots.offer("b", 0);
         assertEquals(20, first.snapshot().snapshot().index());

@@ -6,11 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.NodeProcess;
+import dev.checkedraft.disk.Store;
 import dev.checkedraft.disk.StoreException;
-import dev.checkedraft.replica.Replica;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.server.Member;
 import dev.checkedraft.server.Node;
+import dev.checkedraft.server.TestNodes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,10 +48,12 @@ class FailingDiskTest {
     private Node start(Path data) throws StoreException, IOException {
         self = FreePorts.members(1).get(0);
         return Node.start(
-                new Node.Options("n1", "c", List.of(self), data, 1 << 20, null),
-                log::add,
-                nodeOptions -> FaultyNode.store(null, nodeOptions.data(), nodeOptions.owner()),
-                store -> Replica.Parts.defaults());
+                TestNodes.options("n1", "c", List.of(self), data, 1 << 20, null), log::add, new Node.Environment() {
+                    @Override
+                    public Store openStore(Node.Options options) throws StoreException {
+                        return FaultyNode.store(null, options.data(), options.owner());
+                    }
+                });
     }
 
     private KvClient client(Duration patience) {

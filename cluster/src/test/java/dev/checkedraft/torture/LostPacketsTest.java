@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.Map;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests the loss of packets by torture's proxy, and the summary of faults that never occurred. */
@@ -55,10 +55,12 @@ class LostPacketsTest {
 
     @Test
     void summaryNamesMissingFaults() {
+        FaultCounts counts = new FaultCounts(line -> {});
+        List.of("n1", "n2", "n3").forEach(id -> counts.add("kill -9", id));
         assertEquals(
                 "3 in 60 s: 3 kill -9; never occurred: power failure, pause, sleeping leader, partition, lost packets,"
                         + " other voters, other leader, slow disk, failing disk, full disk, new disk, corrupt data,"
                         + " wrong data",
-                FaultCounts.summary(Map.of("kill -9", 3), 60));
+                counts.summary(60));
     }
 }

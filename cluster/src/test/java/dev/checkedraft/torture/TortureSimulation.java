@@ -175,7 +175,8 @@ final class TortureSimulation {
     private Replica start(String id) throws StoreException {
         Config config = new Config(id, IDS, 10, 20, 3, 60, random.nextLong());
         Store store = FaultyNode.store(plant, data(id), new NodeIdentity("c", id, IDS));
-        NodeTrace trace = NodeTrace.open(data(id), config, false, store, new TraceOptions(1 << 20));
+        NodeTrace trace =
+                NodeTrace.open(data(id), config, false, store, new TraceOptions(1 << 20, Long.MAX_VALUE, false));
         Replica.Parts defaults = Replica.Parts.defaults();
         Replica.Parts parts =
                 FaultyNode.parts(plant, new Replica.Parts(defaults.machine(), defaults.reads(), KEPT), store);

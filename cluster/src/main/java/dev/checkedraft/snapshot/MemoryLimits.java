@@ -1,6 +1,4 @@
-package dev.checkedraft.replica;
-
-import dev.checkedraft.snapshot.SnapshotMessage;
+package dev.checkedraft.snapshot;
 
 /**
  * Limits what a node keeps in memory.
@@ -17,7 +15,7 @@ public record MemoryLimits(int kept, long keptBytes, long rowBytes, int partRows
     private static final long BASE = 16 << 20;
 
     /** The limits for a heap of this size. */
-    static MemoryLimits of(long heap) {
+    public static MemoryLimits of(long heap) {
         // Commands have up to 4 KB, so the kept entries take at most an eighth of the heap. While a follower installs a
         // snapshot, it has both the old and the new rows.
         return new MemoryLimits(

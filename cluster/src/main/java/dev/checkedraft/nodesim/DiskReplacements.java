@@ -5,14 +5,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Decides which restarted nodes of a run have lost their disk: one at a time, so that a majority still has all writes. */
-final class DiskFaults {
+final class DiskReplacements {
     /** The option for runs in which disks are replaced. */
     static final String NEW_DISKS = "new-disks";
 
     private final Setup setup;
     private final List<ReplicaDisk> disks = new ArrayList<>();
 
-    DiskFaults(Setup setup) {
+    DiskReplacements(Setup setup) {
         this.setup = setup;
     }
 

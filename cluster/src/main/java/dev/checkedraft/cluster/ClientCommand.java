@@ -1,0 +1,81 @@
+package dev.checkedraft.cluster;
+
+import dev.checkedraft.cli.StrippedText;
+import dev.checkedraft.cli.Subcommand;
+import dev.checkedraft.cluster.KvClient.KvResponse;
+import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.server.Tls;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.ToIntFunction;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** A command that sends a request to a running cluster. */
+abstract class ClientCommand implements Subcommand {
+    @Option(
+            names = "--nodes",
+            paramLabel = "HOST:PORT",
+            split = ",",
+            converter = StrippedText.class,
+            scope = ScopeType.INHERIT,
+            defaultValue = "127.0.0.1:8101,127.0.0.1:8102,127.0.0.1:8103",
+            description = "the nodes' addresses; one is enough to find the leader; default: ${DEFAULT-VALUE}")
+    private List<String> nodes = List.of();
+
+    @Option(
+            names = "--tls",
+            paramLabel = "DIR",
+            scope = ScopeType.INHERIT,
+            description = "use TLS, with ca.pem, client.pem and client.key in DIR")
+    private @Nullable Path tls;
+
+    @Option(
+            names = "--timeout",
+            paramLabel = "SECONDS",
+            scope = ScopeType.INHERIT,
+            description = "how long to try; default: ${DEFAULT-VALUE}")
+    private int timeout;
+
+    interface Request {
+        KvResponse send(KvClient client) throws KvClient.NoAnswerException, InterruptedException;
+    }
+
+    ClientCommand(int defaultTimeout) {
+        timeout = defaultTimeout;
+    }
+
+    /**
+     * Sends a request. Returns the exit code.
+     *
+     * @param print prints the answer, and returns its exit code
+     */
+    int execute(Request request, ToIntFunction<KvResponse> print) throws InterruptedException {
+        String scheme = tls == null ? "http://" : "https://";
+        List<String> urls = nodes.stream().map(node -> scheme + address(node)).toList();
+        HttpClient http = tls == null ? KvClient.http() : KvClient.http(new Tls(tls, Tls.CLIENT));
+        try {
+            return print.applyAsInt(request.send(new KvClient(http, urls, Duration.ofSeconds(timeout))));
+        } catch (KvClient.NoAnswerException e) {
+            System.err.println("raft: " + e.getMessage());
+            return ExitCode.UNDECIDED;
+        }
+    }
+
+    static IllegalArgumentException refusal(KvResponse answer) {
+        return new IllegalArgumentException(answer.body().path("error").asText());
+    }
+
+    /** The address of a node, given as HOST:PORT or as a URL, whose port may be the scheme's. */
+    private static String address(String node) {
+        String withoutScheme = node.replaceFirst("^(?i:https?)://", "");
+        String address = withoutScheme.replaceFirst("/$", "");
+        if (withoutScheme.equals(node) && !address.matches("(\\[[^]]+]|[^:/]+):[0-9]{1,5}")) {
+            throw new IllegalArgumentException("--nodes: expected HOST:PORT, found " + node);
+        }
+        return address;
+    }
+}
