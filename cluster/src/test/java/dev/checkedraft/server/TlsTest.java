@@ -214,6 +214,15 @@ class TlsTest {
         assertServes();
     }
 
+    /** The first request of a write opens a session. If that is refused, the client has to report why. */
+    @Test
+    void reportsRefusalToWriterWithoutTls() throws IOException, InterruptedException {
+        KvClient plain = new KvClient(KvClient.http(), List.of(members.get(0).url()), Duration.ofSeconds(60));
+        KvClient.KvResponse answer = plain.put("a", "2");
+        assertEquals(400, answer.status());
+        assertEquals("expected https", answer.body().path("error").asText());
+    }
+
     /** Certificates expire. If all nodes had to restart for new ones, the cluster would have no quorum meanwhile. */
     @Test
     void reloadsCertificates() throws IOException, InterruptedException, StoreException {
