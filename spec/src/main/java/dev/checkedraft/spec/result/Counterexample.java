@@ -69,7 +69,7 @@ public record Counterexample(List<Step> steps, String ending) {
 
     /** The servers, in the order of the model. */
     public List<String> servers() {
-        return steps.isEmpty() ? List.of() : Servers.of(steps.get(0).state()).names();
+        return steps.isEmpty() ? List.of() : new ModelState(steps.get(0).state()).servers();
     }
 
     /** A state as printed by TLC. */
@@ -78,38 +78,35 @@ public record Counterexample(List<Step> steps, String ending) {
     /** Creates a counterexample from the states that TLC printed. */
     public static Counterexample of(List<Printed> printed, String ending, SourceText sources) {
         List<Step> steps = new ArrayList<>();
-        Map<String, TlaValue> before = Map.of();
         for (Printed state : printed) {
-            Map<String, TlaValue> after = ReadingOrder.ofVariables(state.state());
-            TlaValue event = after.remove(EVENT);
-            List<Change> changes = Change.between(before, after);
-            steps.add(step(state, event, before, after, changes, sources));
-            before = after;
+            steps.add(step(
+                    state,
+                    steps.isEmpty() ? Map.of() : steps.get(steps.size() - 1).state(),
+                    sources));
         }
         return new Counterexample(steps, ending);
     }
 
-    private static Step step(
-            Printed printed,
-            @Nullable TlaValue event,
-            Map<String, TlaValue> before,
-            Map<String, TlaValue> after,
-            List<Change> changes,
-            SourceText sources) {
+    private static Step step(Printed printed, Map<String, TlaValue> before, SourceText sources) {
+        Map<String, TlaValue> after = ReadingOrder.ofVariables(printed.state());
+        TlaValue event = after.remove(EVENT);
         if (before.isEmpty()) {
             return new Step("Init", null, null, after, List.of());
         }
+        List<Change> changes = Change.between(before, after);
         if (event instanceof TlaValue.Struct said && said.fields().get("action") instanceof TlaValue.Str action) {
             TlaValue node = said.fields().get("node");
             TlaValue detail = said.fields().get("detail");
             boolean empty =
                     detail instanceof TlaValue.Tuple tuple && tuple.elements().isEmpty();
             return new Step(
-                    action.value(), node == null ? null : Servers.name(node), empty ? null : detail, after, changes);
+                    action.value(), node == null ? null : ModelState.name(node), empty ? null : detail, after, changes);
         }
-        String node = Servers.of(after).changed(before, after);
+        ModelState from = new ModelState(before);
+        ModelState to = new ModelState(after);
+        String node = to.changedSince(from);
         String text = SourceText.Place.in(printed.location()).map(sources::text).orElse("");
-        String action = RaftActions.nameOf(printed.label(), text, node, before, after);
+        String action = RaftActions.nameOf(printed.label(), text, node, from, to);
         return new Step(action, node, null, after, changes);
     }
 
@@ -138,7 +135,7 @@ public record Counterexample(List<Step> steps, String ending) {
             }
             for (Change change : step.changes()) {
                 // If a model records messages in its events, this variable holds only what they are derived from.
-                if (!recordsMessages || !change.where().startsWith(Servers.MESSAGES)) {
+                if (!recordsMessages || !change.where().startsWith(ModelState.MESSAGES)) {
                     out.append(change.format(indent, width)).append(System.lineSeparator());
                 }
             }
@@ -150,14 +147,10 @@ public record Counterexample(List<Step> steps, String ending) {
     }
 
     private static String title(Step step) {
-        StringBuilder title = new StringBuilder(step.action());
-        if (step.node() != null) {
-            title.append(" at ").append(step.node());
-        }
-        if (step.detail() != null) {
-            title.append(": ").append(describe(step.detail()));
-        }
-        return title.toString();
+        TlaValue detail = step.detail();
+        return step.action()
+                + (step.node() == null ? "" : " at " + step.node())
+                + (detail == null ? "" : ": " + describe(detail));
     }
 
     /** Formats a message as "RequestVote from s1: term 1, lastLogIndex 0"; any other value as is. */
@@ -172,7 +165,7 @@ public record Counterexample(List<Step> steps, String ending) {
             }
         });
         TlaValue from = message.fields().get("from");
-        return type.value() + (from == null ? "" : " from " + Servers.name(from)) + ": " + rest;
+        return type.value() + (from == null ? "" : " from " + ModelState.name(from)) + ": " + rest;
     }
 
     /** Formats a variable's initial value. A constant function is reduced to its single value. */

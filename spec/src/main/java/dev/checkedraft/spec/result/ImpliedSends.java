@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * Converts a behavior on one of the models' reduced networks to a regular behavior of Raft. On a reduced network,
@@ -18,43 +19,43 @@ import java.util.function.Predicate;
 final class ImpliedSends {
     private final List<Counterexample.Step> steps;
     private final List<ModelState> states;
-    /** For each step, the steps inserted after it. */
-    private final List<List<TraceStep>> implied = new ArrayList<>();
+    /** For each step, its event and those inserted after it. */
+    private final List<List<TraceStep>> trace = new ArrayList<>();
 
     private ImpliedSends(List<Counterexample.Step> steps) {
         this.steps = steps;
         this.states = steps.stream().map(step -> new ModelState(step.state())).toList();
-        steps.forEach(step -> implied.add(new ArrayList<>()));
     }
 
     /** Completes a behavior. The initial state and the steps of unknown servers are omitted. */
     static List<TraceStep> complete(List<Counterexample.Step> steps) {
-        return new ImpliedSends(steps).run();
+        ImpliedSends sends = new ImpliedSends(steps);
+        IntStream.range(0, steps.size()).forEach(sends::add);
+        return sends.trace.stream().flatMap(List::stream).toList();
     }
 
-    private List<TraceStep> run() {
-        List<TraceStep> own = new ArrayList<>();
-        for (int at = 0; at < steps.size(); at++) {
-            Counterexample.Step step = steps.get(at);
-            Map<String, TlaValue> message = step.message().orElse(Map.of());
-            String node = step.node();
-            own.add(new TraceStep(
-                    step.action(),
-                    node == null ? "" : node,
-                    message,
-                    message.isEmpty() ? step.detail() : null,
-                    node == null ? Map.of() : states.get(at).node(node),
-                    false,
-                    message.isEmpty() || wasSent(at, step.action(), new Message(message))));
+    private void add(int at) {
+        Counterexample.Step step = steps.get(at);
+        Map<String, TlaValue> message = message(at).fields();
+        boolean isSent = message.isEmpty() || wasSent(at, step.action(), message(at));
+        String node = step.node();
+        trace.add(new ArrayList<>());
+        if (at > 0 && node != null) {
+            TlaValue value = message.isEmpty() ? step.detail() : null;
+            trace.get(at)
+                    .add(new TraceStep(
+                            step.action(), node, message, value, states.get(at).node(node), false, isSent));
         }
-        List<TraceStep> all = new ArrayList<>();
-        for (int at = 0; at < steps.size(); at++) {
-            if (at > 0 && !own.get(at).node().isEmpty()) {
-                all.add(own.get(at));
-            }
-            all.addAll(implied.get(at));
-        }
-        return List.copyOf(all);
+    }
+
+    /** The message of a step, without fields if it has none. */
+    private Message message(int at) {
+        return new Message(steps.get(at).message().orElse(Map.of()));
+    }
+
+    private boolean isStep(int at, String action, String node) {
+        return steps.get(at).action().equals(action)
+                && node.equals(steps.get(at).node());
     }
 
     /** Whether the message handled in step {@code at} was sent before, if necessary by a step inserted here. */
@@ -70,12 +71,7 @@ final class ImpliedSends {
                         : refusedBefore(at, message);
             case "HandleAppendEntries" -> sendBefore(at, message);
             case "HandleAppendEntriesResponse" ->
-                (message.is("success")
-                                && handledBefore(
-                                        at,
-                                        "HandleAppendEntries",
-                                        message,
-                                        sent -> sent.lastNew() == message.number("matchIndex")))
+                (message.is("success") && handledBefore(at, "HandleAppendEntries", message, message::acknowledges))
                         || answeredBefore(at, message);
             default -> false;
         };
@@ -84,26 +80,16 @@ final class ImpliedSends {
     /** The last step before {@code at} in which {@code candidate} requested votes in a term below {@code term}. */
     private OptionalInt requestBefore(int at, String candidate, int term) {
         return last(
-                at,
-                k -> k > 0
-                        && steps.get(k).action().equals("StartElection")
-                        && candidate.equals(steps.get(k).node())
-                        && states.get(k).term(candidate) < term);
+                at, k -> isStep(k, "StartElection", candidate) && states.get(k).term(candidate) < term);
     }
 
     /** Whether an earlier step handled a message of this kind to which this may be the reply. */
     private boolean handledBefore(int at, String action, Message reply, Predicate<Message> condition) {
-        return last(
-                        at,
-                        k -> steps.get(k).action().equals(action)
-                                && reply.from().equals(steps.get(k).node())
-                                && steps.get(k)
-                                        .message()
-                                        .map(Message::new)
-                                        .filter(m -> m.from().equals(reply.to()) && m.term() == reply.term())
-                                        .filter(condition)
-                                        .isPresent())
-                .isPresent();
+        return IntStream.range(0, at)
+                .filter(k -> isStep(k, action, reply.from()))
+                .mapToObj(this::message)
+                .anyMatch(request ->
+                        request.from().equals(reply.to()) && request.term() == reply.term() && condition.test(request));
     }
 
     /**
@@ -127,11 +113,7 @@ final class ImpliedSends {
             ModelState then =
                     states.get(requestBefore(k + 1, candidate, reply.term() + 1).orElse(k));
             int last = then.log(candidate).size();
-            Map<String, TlaValue> request = new LinkedHashMap<>();
-            request.put("type", new TlaValue.Str("RequestVote"));
-            request.put("term", new TlaValue.Int(then.term(candidate)));
-            request.put("from", server(reply.fields().get("to"), candidate));
-            request.put("to", server(reply.fields().get("from"), voter));
+            Map<String, TlaValue> request = reply.request("RequestVote", then.term(candidate));
             request.put("lastLogIndex", new TlaValue.Int(last));
             request.put("lastLogTerm", new TlaValue.Int(then.termAt(candidate, last)));
             imply(k, "HandleRequestVote", voter, request);
@@ -149,15 +131,9 @@ final class ImpliedSends {
     }
 
     private boolean sendBefore(int at, Message message) {
-        boolean told = last(
-                        at,
-                        k -> steps.get(k).action().equals("SendAppendEntries")
-                                && steps.get(k)
-                                        .message()
-                                        .filter(message.fields()::equals)
-                                        .isPresent())
-                .isPresent();
-        if (told) {
+        if (IntStream.range(0, at)
+                .anyMatch(k -> steps.get(k).action().equals("SendAppendEntries")
+                        && message(k).equals(message))) {
             return true;
         }
         OptionalInt when = last(at, k -> maySend(states.get(k), message));
@@ -166,14 +142,13 @@ final class ImpliedSends {
     }
 
     private static boolean maySend(ModelState state, Message message) {
-        List<TlaValue> entries =
-                message.fields().get("entries") instanceof TlaValue.Tuple tuple ? tuple.elements() : List.of();
+
         List<TlaValue> log = state.log(message.from());
         int first = message.number("prevLogIndex");
-        int end = first + entries.size();
+        int end = message.lastNew();
         return state.leads(message.from(), message.term())
                 && end <= log.size()
-                && log.subList(first, end).equals(entries)
+                && log.subList(first, end).equals(message.entries())
                 && state.termAt(message.from(), first) == message.number("prevLogTerm")
                 && message.number("leaderCommit") <= state.commitIndex(message.from());
     }
@@ -187,8 +162,7 @@ final class ImpliedSends {
             int now = handled;
             OptionalInt sent = last(now + 1, k -> isAnswer(reply, states.get(k), states.get(now)));
             if (sent.isPresent()) {
-                Map<String, TlaValue> heartbeat =
-                        heartbeat(reply, states.get(sent.getAsInt()), reply.number("matchIndex"));
+                Map<String, TlaValue> heartbeat = heartbeat(reply, states.get(sent.getAsInt()));
                 imply(sent.getAsInt(), "SendAppendEntries", reply.to(), heartbeat);
                 imply(now, "HandleAppendEntries", reply.from(), heartbeat);
                 return true;
@@ -214,12 +188,9 @@ final class ImpliedSends {
     }
 
     /** An AppendEntries without entries that would receive this reply. */
-    private static Map<String, TlaValue> heartbeat(Message reply, ModelState state, int prevLogIndex) {
-        Map<String, TlaValue> heartbeat = new LinkedHashMap<>();
-        heartbeat.put("type", new TlaValue.Str("AppendEntries"));
-        heartbeat.put("term", new TlaValue.Int(state.term(reply.to())));
-        heartbeat.put("from", server(reply.fields().get("to"), reply.to()));
-        heartbeat.put("to", server(reply.fields().get("from"), reply.from()));
+    private static Map<String, TlaValue> heartbeat(Message reply, ModelState state) {
+        int prevLogIndex = reply.number("matchIndex");
+        Map<String, TlaValue> heartbeat = reply.request("AppendEntries", state.term(reply.to()));
         heartbeat.put("prevLogIndex", new TlaValue.Int(prevLogIndex));
         heartbeat.put("prevLogTerm", new TlaValue.Int(state.termAt(reply.to(), prevLogIndex)));
         heartbeat.put("entries", new TlaValue.Tuple(List.of()));
@@ -228,7 +199,7 @@ final class ImpliedSends {
     }
 
     private void imply(int at, String action, String node, Map<String, TlaValue> message) {
-        implied.get(at)
+        trace.get(at)
                 .add(new TraceStep(action, node, message, null, states.get(at).node(node), true, true));
     }
 
@@ -240,10 +211,6 @@ final class ImpliedSends {
             }
         }
         return OptionalInt.empty();
-    }
-
-    private static TlaValue server(@org.checkerframework.checker.nullness.qual.Nullable TlaValue value, String name) {
-        return value == null ? new TlaValue.Atom(name) : value;
     }
 
     /** A message's fields by name. */
@@ -261,24 +228,34 @@ final class ImpliedSends {
         }
 
         String from() {
-            return name("from");
+            return ModelState.name(fields.get("from"));
         }
 
         String to() {
-            return name("to");
+            return ModelState.name(fields.get("to"));
+        }
+
+        List<TlaValue> entries() {
+            return ModelState.sequence(fields.get("entries"));
         }
 
         /** The index of the last entry covered by an AppendEntries. */
         int lastNew() {
-            int entries = fields.get("entries") instanceof TlaValue.Tuple tuple
-                    ? tuple.elements().size()
-                    : 0;
-            return number("prevLogIndex") + entries;
+            return number("prevLogIndex") + entries().size();
         }
 
-        private String name(String field) {
-            TlaValue server = fields.get(field);
-            return server == null ? "" : Servers.name(server);
+        boolean acknowledges(Message request) {
+            return number("matchIndex") == request.lastNew();
+        }
+
+        /** The fields common to all messages, for a request to which this is the reply. */
+        Map<String, TlaValue> request(String type, int term) {
+            Map<String, TlaValue> request = new LinkedHashMap<>();
+            request.put("type", new TlaValue.Str(type));
+            request.put("term", new TlaValue.Int(term));
+            request.put("from", fields.getOrDefault("to", new TlaValue.Atom("")));
+            request.put("to", fields.getOrDefault("from", new TlaValue.Atom("")));
+            return request;
         }
     }
 }

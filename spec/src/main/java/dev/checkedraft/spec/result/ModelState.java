@@ -1,16 +1,61 @@
 package dev.checkedraft.spec.result;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A state of Raft, with access to its servers' variables. Missing variables have their initial values. */
 final class ModelState {
-    private final Map<String, Map<String, TlaValue>> nodes;
+    static final String MESSAGES = "messages";
+
+    /** The values of the variables that are indexed by server: by server, then by variable. */
+    private final Map<String, Map<String, TlaValue>> nodes = new LinkedHashMap<>();
 
     ModelState(Map<String, TlaValue> state) {
-        nodes = Servers.of(state).split(state);
+        // Every model of Raft has this variable.
+        Set<String> servers = byArgument(state.get("currentTerm")).keySet();
+        state.forEach((variable, value) -> {
+            Map<String, TlaValue> values = byArgument(value);
+            if (values.keySet().equals(servers)) {
+                values.forEach((server, its) -> nodes.computeIfAbsent(server, first -> new LinkedHashMap<>())
+                        .put(variable, its));
+            }
+        });
+    }
+
+    /** The values of a function by argument name, in any form in which TLC prints functions. */
+    private static Map<String, TlaValue> byArgument(@Nullable TlaValue value) {
+        Map<String, TlaValue> values = new LinkedHashMap<>();
+        if (value instanceof TlaValue.Function function) {
+            function.values().forEach((argument, its) -> values.put(name(argument), its));
+        } else if (value instanceof TlaValue.Struct struct) {
+            values.putAll(struct.fields());
+        } else if (value instanceof TlaValue.Tuple tuple) {
+            tuple.elements().forEach(element -> values.put(Integer.toString(values.size() + 1), element));
+        }
+        return values;
+    }
+
+    /** A server's name, which may be a model value, a string or a number; empty for null. */
+    static String name(@Nullable TlaValue server) {
+        return server instanceof TlaValue.Str string ? string.value() : Objects.toString(server, "");
+    }
+
+    /** The servers; empty if this is not a state of Raft. */
+    List<String> servers() {
+        return List.copyOf(nodes.keySet());
+    }
+
+    /** The only server whose variables changed; null if there is none or more than one. */
+    @Nullable
+    String changedSince(ModelState before) {
+        List<String> changed = servers().stream()
+                .filter(name -> !node(name).equals(before.node(name)))
+                .toList();
+        return changed.size() == 1 ? changed.get(0) : null;
     }
 
     /** The variables of a server. */
@@ -40,14 +85,12 @@ final class ModelState {
 
     /** Whether the server has voted for someone other than {@code candidate} in its current term. */
     boolean votedAgainst(String name, String candidate) {
-        TlaValue vote = node(name).get("votedFor");
-        return vote != null
-                && nodes.containsKey(Servers.name(vote))
-                && !Servers.name(vote).equals(candidate);
+        String vote = name(node(name).get("votedFor"));
+        return nodes.containsKey(vote) && !vote.equals(candidate);
     }
 
     List<TlaValue> log(String name) {
-        return node(name).get("log") instanceof TlaValue.Tuple log ? log.elements() : List.of();
+        return sequence(node(name).get("log"));
     }
 
     /** The term of the entry at an index; 0 at index 0 and beyond the end. */
@@ -57,6 +100,10 @@ final class ModelState {
         return there && log.get(index - 1) instanceof TlaValue.Struct entry
                 ? integer(entry.fields().get("term"))
                 : 0;
+    }
+
+    static List<TlaValue> sequence(@Nullable TlaValue value) {
+        return value instanceof TlaValue.Tuple tuple ? tuple.elements() : List.of();
     }
 
     static int integer(@Nullable TlaValue value) {

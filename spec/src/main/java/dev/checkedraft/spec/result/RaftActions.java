@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.result;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -29,12 +28,7 @@ final class RaftActions {
      * action of Raft in the text at the reported location, or the only one that changes a server in this way. If all of
      * that fails, it is the name TLC reports.
      */
-    static String nameOf(
-            String label,
-            String text,
-            @Nullable String node,
-            Map<String, TlaValue> before,
-            Map<String, TlaValue> after) {
+    static String nameOf(String label, String text, @Nullable String node, ModelState before, ModelState after) {
         if (NAMES.contains(label)) {
             return label;
         }
@@ -45,9 +39,7 @@ final class RaftActions {
         if (named.size() == 1) {
             return named.get(0);
         }
-        return node == null
-                ? label
-                : byEffect(node, new ModelState(before), new ModelState(after)).orElse(label);
+        return node == null ? label : byEffect(node, before, after).orElse(label);
     }
 
     private static Optional<String> byEffect(String node, ModelState before, ModelState after) {

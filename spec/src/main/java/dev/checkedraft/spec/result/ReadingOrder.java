@@ -51,7 +51,7 @@ final class ReadingOrder {
 
     private static int rank(String name, List<String> order) {
         int index = order.indexOf(name);
-        if (name.equals(Servers.MESSAGES)) {
+        if (name.equals(ModelState.MESSAGES)) {
             return Integer.MAX_VALUE;
         }
         return index < 0 ? order.size() : index;

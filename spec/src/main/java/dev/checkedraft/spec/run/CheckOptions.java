@@ -3,8 +3,6 @@ package dev.checkedraft.spec.run;
 import dev.checkedraft.spec.result.CheckResult;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -77,28 +75,5 @@ public record CheckOptions(
     /** The same options without checkpoints, neither to continue from nor to write. */
     CheckOptions fromTheStart() {
         return withRecover(null).withMetadir(null);
-    }
-
-    /** The JVM arguments for these options. */
-    List<String> jvmArguments() {
-        List<String> arguments = new ArrayList<>();
-        if (heap != null) {
-            arguments.add("-Xmx" + heap);
-        }
-        if (brief) {
-            arguments.add("-XX:TieredStopAtLevel=1");
-        }
-        return arguments;
-    }
-
-    /** TLC's arguments for these options, except for the number of workers. */
-    List<String> tlcArguments(Path config, Path temporary) {
-        Path states = metadir == null ? temporary : metadir;
-        List<String> arguments = new ArrayList<>(List.of("-tool", "-config", config.toString()));
-        arguments.addAll(List.of("-metadir", states.toAbsolutePath().toString()));
-        if (recover != null) {
-            arguments.addAll(List.of("-recover", recover.toAbsolutePath().toString()));
-        }
-        return arguments;
     }
 }

@@ -119,7 +119,7 @@ public final class DistributedCheck {
     private final class LocalWorkers implements TlcRun.Workers, AutoCloseable {
         private final Path temporary;
         private final List<TlcProcess> running = new ArrayList<>();
-        private String lastWords = "";
+        private String lastLine = "";
 
         LocalWorkers(Path temporary) {
             this.temporary = temporary;
@@ -144,16 +144,14 @@ public final class DistributedCheck {
             }
             boolean anyAlive = false;
             for (TlcProcess worker : running) {
-                TlcProcess.Line line = worker.next(0);
-                while (line != null) {
-                    lastWords = line.text().isBlank() ? lastWords : line.text();
-                    line = worker.next(0);
+                for (TlcProcess.Line line = worker.next(0); line != null; line = worker.next(0)) {
+                    lastLine = line.text().isBlank() ? lastLine : line.text();
                 }
                 anyAlive |= worker.isAlive();
             }
             // When the server is done, it stops its workers shortly before it ends itself.
             boolean lost = !running.isEmpty() && !anyAlive && !cluster.remoteWorkers();
-            return lost && !lastWords.contains("work completed") ? "all workers have ended: " + lastWords : null;
+            return lost && !lastLine.contains("work completed") ? "all workers have ended: " + lastLine : null;
         }
 
         @Override

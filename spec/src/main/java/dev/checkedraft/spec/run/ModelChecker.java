@@ -86,12 +86,10 @@ public final class ModelChecker {
     CheckResult run(Model model, ModelConfig config, CheckOptions how, Consumer<TlcProgress> progress)
             throws IOException, InterruptedException {
         List<String> arguments = new ArrayList<>(List.of("-workers", Integer.toString(how.workers())));
-        if (model.mode() != Model.Mode.SIMULATE && !model.arguments().contains("-lncheck")) {
-            // Check temporal properties once at the end, not repeatedly during the run.
-            arguments.addAll(List.of("-lncheck", "final"));
-        }
-        if (model.mode() == Model.Mode.SIMULATE && !model.arguments().contains("-simulate")) {
-            arguments.add("-simulate");
+        // Temporal properties are checked once at the end, not repeatedly during the run.
+        List<String> mode = model.mode() == Model.Mode.SIMULATE ? List.of("-simulate") : List.of("-lncheck", "final");
+        if (!model.arguments().contains(mode.get(0))) {
+            arguments.addAll(mode);
         }
         arguments.addAll(model.arguments());
         arguments.add(model.module());

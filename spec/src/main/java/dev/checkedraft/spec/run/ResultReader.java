@@ -2,6 +2,7 @@ package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.result.CheckOutcome;
+import dev.checkedraft.spec.result.CheckOutcome.Kind;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
 import dev.checkedraft.spec.result.Match;
@@ -100,20 +101,13 @@ final class ResultReader {
                     generated = found.number(2);
                 });
             }
-            case 2110 ->
-                violated(CheckOutcome.Kind.INVARIANT, find(INVARIANT, text).orElse(text));
-            case 2107 -> {
-                violated(CheckOutcome.Kind.INVARIANT, find(INVARIANT, text).orElse(text));
-                initialState(text);
-            }
-            case 2108 -> {
-                violated(CheckOutcome.Kind.TEMPORAL_PROPERTY, property(text));
-                initialState(text);
-            }
-            case 2112 -> violated(CheckOutcome.Kind.ACTION_PROPERTY, property(text));
-            case 2116 -> violated(CheckOutcome.Kind.TEMPORAL_PROPERTY, temporalProperties());
-            case 2114 -> violated(CheckOutcome.Kind.DEADLOCK, "deadlock");
-            case 2132 -> violated(CheckOutcome.Kind.ASSERTION, "assertion " + lastLine(text));
+            case 2110 -> violated(Kind.INVARIANT, find(INVARIANT, text).orElse(text));
+            case 2107 -> violatedInitially(Kind.INVARIANT, find(INVARIANT, text).orElse(text), text);
+            case 2108 -> violatedInitially(Kind.TEMPORAL_PROPERTY, property(text), text);
+            case 2112 -> violated(Kind.ACTION_PROPERTY, property(text));
+            case 2116 -> violated(Kind.TEMPORAL_PROPERTY, temporalProperties());
+            case 2114 -> violated(Kind.DEADLOCK, "deadlock");
+            case 2132 -> violated(Kind.ASSERTION, "assertion " + lastLine(text));
             case 2217 -> states.add(state(text));
             case 2218 -> ending = "and then nothing changes any more";
             case 2122 ->
@@ -147,7 +141,7 @@ final class ResultReader {
             outcome = violation;
         } else if (failure == null && !states.isEmpty()) {
             // The distributed mode prints a counterexample without its initial state, and does not name the property.
-            outcome = new CheckOutcome.Violation(CheckOutcome.Kind.PROPERTY, config.allProperties());
+            outcome = new CheckOutcome.Violation(Kind.PROPERTY, config.allProperties());
         } else if (failure != null) {
             outcome = new CheckOutcome.Failure(oneLine(failure) + place());
         } else if (stopped != null) {
@@ -181,11 +175,11 @@ final class ResultReader {
         });
     }
 
-    private void violated(CheckOutcome.Kind kind, String property) {
+    private void violated(Kind kind, String property) {
         violated(kind, List.of(property));
     }
 
-    private void violated(CheckOutcome.Kind kind, List<String> candidates) {
+    private void violated(Kind kind, List<String> candidates) {
         if (violation == null) {
             violation = new CheckOutcome.Violation(kind, candidates);
         }
@@ -254,7 +248,8 @@ final class ResultReader {
     }
 
     /** If the initial state violates a property, it is part of the message that says so. */
-    private void initialState(String text) {
+    private void violatedInitially(Kind kind, String property, String text) {
+        violated(kind, property);
         if (states.isEmpty() && text.contains("\n")) {
             states.add(state(text));
         }

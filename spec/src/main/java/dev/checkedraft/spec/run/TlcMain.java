@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.run;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
@@ -31,7 +32,7 @@ final class TlcMain {
     @SuppressWarnings("nullness:argument") // static methods are invoked on null
     public static void main(String[] arguments) throws Exception {
         daemon("orphan", TlcMain::awaitEndOfInput);
-        daemon("progress", TlcMain::sayProgress);
+        daemon("progress", TlcMain::printProgress);
         try {
             Class.forName(arguments[0]).getMethod("main", String[].class).invoke(null, (Object)
                     Arrays.copyOfRange(arguments, 1, arguments.length));
@@ -49,16 +50,14 @@ final class TlcMain {
 
     private static void awaitEndOfInput() {
         try {
-            while (System.in.read() >= 0) {
-                // Ignore input; there should be none.
-            }
+            System.in.transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
             // Treat this like the end of the stream.
         }
         Runtime.getRuntime().halt(EXIT_ORPHANED);
     }
 
-    private static void sayProgress() {
+    private static void printProgress() {
         try {
             ObjectName bean = new ObjectName("tlc2.tool:type=ModelChecker");
             while (true) {

@@ -5,8 +5,7 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A JVM that runs a class from tla2tools.jar, and its output. Closing it kills the process. */
@@ -64,9 +64,7 @@ final class TlcProcess implements TlcOutput {
             line.add("-Djava.awt.headless=true");
             line.add("-Djava.io.tmpdir=" + temporary);
             line.add("-DTLA-Library="
-                    + String.join(
-                            File.pathSeparator,
-                            library.stream().map(Path::toString).toList()));
+                    + library.stream().map(Path::toString).collect(Collectors.joining(File.pathSeparator)));
             line.addAll(jvmArguments);
             line.add("-cp");
             line.add(tla2tools + File.pathSeparator + SpecFiles.codeSource(TlcMain.class));
@@ -95,29 +93,24 @@ final class TlcProcess implements TlcOutput {
     static TlcProcess of(Process process) {
         Cleanup.watch(process);
         TlcProcess tlc = new TlcProcess(process);
-        tlc.read(process.getInputStream(), Kind.OUTPUT);
-        tlc.read(process.getErrorStream(), Kind.ERROR);
+        tlc.startReading(process.inputReader(StandardCharsets.UTF_8), Kind.OUTPUT);
+        tlc.startReading(process.errorReader(StandardCharsets.UTF_8), Kind.ERROR);
         return tlc;
     }
 
-    private void read(InputStream stream, Kind kind) {
-        Thread thread = new Thread(
-                () -> {
-                    try (BufferedReader reader =
-                            new BufferedReader(new InputStreamReader(stream, StandardCharsets.UTF_8))) {
-                        String text = reader.readLine();
-                        while (text != null) {
-                            lines.add(new Line(kind, text));
-                            text = reader.readLine();
-                        }
-                    } catch (IOException e) {
-                        // The process was killed, which closed its output.
-                    }
-                    lines.add(new Line(Kind.END, ""));
-                },
-                "tlc-" + kind);
+    private void startReading(BufferedReader stream, Kind kind) {
+        Thread thread = new Thread(() -> read(stream, kind), "tlc-" + kind);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    private void read(BufferedReader stream, Kind kind) {
+        try (stream) {
+            stream.lines().forEach(text -> lines.add(new Line(kind, text)));
+        } catch (IOException | UncheckedIOException e) {
+            // The process was killed, which closed its output.
+        }
+        lines.add(new Line(Kind.END, ""));
     }
 
     @Override

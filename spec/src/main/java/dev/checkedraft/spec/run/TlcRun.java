@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -45,10 +46,21 @@ final class TlcRun implements AutoCloseable {
 
     /** Writes the configuration, and returns the command that checks it. The arguments follow those of the options. */
     TlcProcess.Command command(String mainClass, List<String> jvmArguments, List<String> arguments) throws IOException {
-        List<String> jvm = new ArrayList<>(options.jvmArguments());
+        List<String> jvm = new ArrayList<>();
+        if (options.heap() != null) {
+            jvm.add("-Xmx" + options.heap());
+        }
+        if (options.brief()) {
+            jvm.add("-XX:TieredStopAtLevel=1");
+        }
         jvm.addAll(jvmArguments);
-        List<String> all =
-                options.tlcArguments(Files.writeString(temporary.resolve(config.name()), config.text()), temporary);
+        Path file = Files.writeString(temporary.resolve(config.name()), config.text());
+        Path states = Objects.requireNonNullElse(options.metadir(), temporary).toAbsolutePath();
+        List<String> all = new ArrayList<>(List.of("-tool", "-config", file.toString(), "-metadir", states.toString()));
+        Path recover = options.recover();
+        if (recover != null) {
+            all.addAll(List.of("-recover", recover.toAbsolutePath().toString()));
+        }
         all.addAll(arguments);
         return new TlcProcess.Command(
                 Tla2Tools.find(options.tla2tools()), mainClass, files.root(), files.folders(), temporary, jvm, all);
