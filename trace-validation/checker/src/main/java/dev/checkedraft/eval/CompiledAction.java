@@ -41,27 +41,22 @@ public final class CompiledAction {
                 .toString();
     }
 
-    /** Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it. */
-    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition) {
-        return of(tool, definition, false);
-    }
-
-    /** Compiles a definition from a spec in which disjunctions in guards do not choose between steps. */
-    public static Optional<CompiledAction> withGuards(ReplayTool tool, OpDefNode definition) {
-        return of(tool, definition, true);
-    }
-
-    /** Compiles the definition of the initial state. */
-    public static CompiledAction ofInitial(ReplayTool tool, OpDefNode definition) {
-        return new Compiler(tool, false, true).action(definition);
-    }
-
-    private static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean guards) {
+    /**
+     * Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it.
+     *
+     * @param guards whether disjunctions in its guards do not choose between steps
+     */
+    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean guards) {
         try {
             return Optional.of(new Compiler(tool, guards, false).action(definition));
         } catch (NotCompiled e) {
             return Optional.empty();
         }
+    }
+
+    /** Compiles the definition of the initial state. */
+    public static CompiledAction ofInitial(ReplayTool tool, OpDefNode definition) {
+        return new Compiler(tool, false, true).action(definition);
     }
 
     /**

@@ -188,12 +188,10 @@ final class Compiler {
             if (!(substitution.getExpr() instanceof OpApplNode by) || by.getArgs().length > 0) {
                 throw unsupported(node);
             }
-            if (name.getKind() == ASTConstants.VariableDeclKind) {
-                if (!by.getOperator().getName().equals(name.getName())) {
-                    throw unsupported(node);
-                }
-            } else {
+            if (!isVariable(name)) {
                 scope.put(name, state(by));
+            } else if (!by.getOperator().getName().equals(name.getName())) {
+                throw unsupported(node);
             }
         }
         return compile(node.getBody());
@@ -242,11 +240,12 @@ final class Compiler {
             if (arguments.length > 0 || definition.getLevel() != LevelConstants.ConstantLevel) {
                 return inline(definition, arguments);
             }
-            return isOfTraceSpec(definition)
+            // Definitions in RaftTrace.tla, such as the quorums, depend on the trace.
+            return definition.getLocation().source().equals("RaftTrace")
                     ? namedConstant(name, tool.value(definition, TLCState.Empty))
                     : folded(definition);
         }
-        if (operator.getKind() == ASTConstants.VariableDeclKind) {
+        if (isVariable(operator)) {
             return ExpressionTree.of("variable", ExpressionTree.of(name));
         }
         throw unsupported(node);
@@ -284,11 +283,6 @@ final class Compiler {
                 .contains(definition.getLocation().source());
     }
 
-    /** Whether the definition depends on the trace, such as the quorums. */
-    private static boolean isOfTraceSpec(OpDefNode definition) {
-        return definition.getLocation().source().equals("RaftTrace");
-    }
-
     /**
      * Compiles a constant definition. It is replaced by its value, unless it contains branches, whose evaluations must
      * be counted.
@@ -308,29 +302,27 @@ final class Compiler {
             return state(node);
         }
         return switch (opcode) {
-            case ToolGlobals.OPCODE_land, ToolGlobals.OPCODE_cl -> new ExpressionTree("all", compileAll(args));
+            case ToolGlobals.OPCODE_land, ToolGlobals.OPCODE_cl ->
+                new ExpressionTree("all", Arrays.stream(args).map(this::compile).toList());
             case ToolGlobals.OPCODE_ite ->
                 ExpressionTree.of("choice", state(args[0]), compile(args[1]), compile(args[2]));
             case ToolGlobals.OPCODE_case -> cases(args);
             case ToolGlobals.OPCODE_implies -> ExpressionTree.of("implies", state(args[0]), compile(args[1]));
             case ToolGlobals.OPCODE_eq -> equation(args);
-            case ToolGlobals.OPCODE_unchanged -> unchanged(args[0]);
+            case ToolGlobals.OPCODE_unchanged ->
+                new ExpressionTree("unchanged", variables(args[0]).toList());
             case ToolGlobals.OPCODE_exc -> except(args);
             case ToolGlobals.OPCODE_rc -> record(args);
             case ToolGlobals.OPCODE_rs ->
                 ExpressionTree.of("field", state(args[0]), ExpressionTree.of(((StringNode) args[1]).getRep()));
-            case ToolGlobals.OPCODE_bf,
-                    ToolGlobals.OPCODE_be,
-                    ToolGlobals.OPCODE_bc,
-                    ToolGlobals.OPCODE_sso,
-                    ToolGlobals.OPCODE_soa,
-                    ToolGlobals.OPCODE_fc -> bounded(opcode, node);
+            case ToolGlobals.OPCODE_bf -> loop("every", node);
+            case ToolGlobals.OPCODE_be -> loop("some", node);
+            case ToolGlobals.OPCODE_bc -> loop("choose", node);
+            case ToolGlobals.OPCODE_sso -> loop("filtered", node);
+            case ToolGlobals.OPCODE_soa -> loop("mapped", node);
+            case ToolGlobals.OPCODE_fc -> loop("function", node);
             default -> of("builtin", ExpressionTree.of(opcode), states(args));
         };
-    }
-
-    private List<ExpressionTree> compileAll(SemanticNode... nodes) {
-        return Arrays.stream(nodes).map(this::compile).toList();
     }
 
     private ExpressionTree cases(ExprOrOpArgNode... pairs) {
@@ -382,7 +374,7 @@ final class Compiler {
     }
 
     /** A quantifier, CHOOSE, or set or function constructor with one bound. */
-    private ExpressionTree bounded(int opcode, OpApplNode node) {
+    private ExpressionTree loop(String kind, OpApplNode node) {
         FormalParamNode[][] bound = node.getBdedQuantSymbolLists();
         if (bound.length != 1 || bound[0].length != 1 || node.isBdedQuantATuple()[0]) {
             throw unsupported(node);
@@ -393,67 +385,46 @@ final class Compiler {
         int before = markedCount;
         ExpressionTree body = state(node.getArgs()[0]);
         scope.remove(bound[0][0]);
-        String loop = switch (opcode) {
-            case ToolGlobals.OPCODE_bf -> "every";
-            case ToolGlobals.OPCODE_be -> "some";
-            case ToolGlobals.OPCODE_bc -> "choose";
-            case ToolGlobals.OPCODE_sso -> "filtered";
-            case ToolGlobals.OPCODE_fc -> "function";
-            default -> "mapped";
-        };
-        if (loop.equals("function") && markedCount > before) {
+        if (kind.equals("function") && markedCount > before) {
             // TLC evaluates it lazily.
             throw unsupported(node);
         }
-        return ExpressionTree.of(loop, slot, set, body);
+        return ExpressionTree.of(kind, slot, set, body);
     }
 
     // -------------------------------------------------------------------------------------------------------- actions
 
     /** {@code a = b}, which may assign a value if a is a primed variable. */
     private ExpressionTree equation(ExprOrOpArgNode... sides) {
-        if (sides[0] instanceof OpApplNode left
-                && BuiltInOPs.getOpCode(left.getOperator().getName()) == ToolGlobals.OPCODE_prime
-                && left.getArgs()[0] instanceof OpApplNode variable
-                && variable.getOperator().getKind() == ASTConstants.VariableDeclKind) {
-            return next(variable.getOperator(), state(sides[1]));
-        }
-        if (isInitial
-                && !isExpression
-                && sides[0] instanceof OpApplNode variable
-                && variable.getOperator().getKind() == ASTConstants.VariableDeclKind) {
-            return next(variable.getOperator(), state(sides[1]));
+        boolean isPrimed = sides[0] instanceof OpApplNode left
+                && BuiltInOPs.getOpCode(left.getOperator().getName()) == ToolGlobals.OPCODE_prime;
+        SemanticNode assigned = isPrimed ? ((OpApplNode) sides[0]).getArgs()[0] : sides[0];
+        if ((isPrimed || (isInitial && !isExpression))
+                && assigned instanceof OpApplNode variable
+                && isVariable(variable.getOperator())) {
+            return ExpressionTree.of(
+                    "next", ExpressionTree.of(variable.getOperator().getName()), state(sides[1]));
         }
         return ExpressionTree.of("equal", state(sides[0]), state(sides[1]));
     }
 
-    private static ExpressionTree next(SymbolNode variable, ExpressionTree value) {
-        return ExpressionTree.of("next", ExpressionTree.of(variable.getName()), value);
+    private static boolean isVariable(SymbolNode name) {
+        return name.getKind() == ASTConstants.VariableDeclKind;
     }
 
-    private ExpressionTree unchanged(SemanticNode node) {
-        List<ExpressionTree> variables = new ArrayList<>();
-        unchanged(node, variables);
-        return new ExpressionTree("unchanged", variables);
-    }
-
-    private void unchanged(SemanticNode node, List<ExpressionTree> variables) {
+    /** The names of the variables in a variable, a tuple, or a definition that stands for one of these. */
+    private Stream<ExpressionTree> variables(SemanticNode node) {
         if (node instanceof OpApplNode application) {
             SymbolNode operator = application.getOperator();
-            if (operator.getKind() == ASTConstants.VariableDeclKind) {
-                variables.add(ExpressionTree.of(operator.getName()));
-                return;
+            if (isVariable(operator)) {
+                return Stream.of(ExpressionTree.of(operator.getName()));
             }
             if (BuiltInOPs.getOpCode(operator.getName()) == ToolGlobals.OPCODE_tup) {
-                for (SemanticNode part : application.getArgs()) {
-                    unchanged(part, variables);
-                }
-                return;
+                return Arrays.stream(application.getArgs()).flatMap(this::variables);
             }
             if (application.getArgs().length == 0
                     && tool.lookup(operator, Context.Empty, false) instanceof OpDefNode definition) {
-                unchanged(definition.getBody(), variables);
-                return;
+                return variables(definition.getBody());
             }
         }
         throw unsupported(node);

@@ -2,6 +2,7 @@ package dev.checkedraft.eval;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * An expression or action as a tree of operators: the intermediate form between TLC's syntax tree and a
@@ -34,20 +35,11 @@ record ExpressionTree(String operator, List<ExpressionTree> arguments) {
 
     @Override
     public String toString() {
-        StringBuilder text = new StringBuilder();
-        write(text);
-        return text.toString();
-    }
-
-    private void write(StringBuilder text) {
-        text.append(operator);
-        for (int k = 0; k < arguments.size(); k++) {
-            text.append(k == 0 ? '(' : ',');
-            arguments.get(k).write(text);
-        }
-        if (!arguments.isEmpty()) {
-            text.append(')');
-        }
+        return arguments.isEmpty()
+                ? operator
+                : arguments.stream()
+                        .map(ExpressionTree::toString)
+                        .collect(Collectors.joining(",", operator + "(", ")"));
     }
 
     /** Parses text written by {@link #toString}. */

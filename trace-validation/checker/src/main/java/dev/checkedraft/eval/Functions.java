@@ -1,5 +1,6 @@
 package dev.checkedraft.eval;
 
+import java.util.Arrays;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.Applicable;
 import tlc2.value.impl.FcnRcdValue;
@@ -23,6 +24,12 @@ public final class Functions {
         return position >= 0
                 ? ((FcnRcdValue) function).values[position]
                 : function instanceof Applicable applicable ? applicable.select(argument) : null;
+    }
+
+    /** Sorts field names in place, in the order in which TLC normalizes records, and returns them. */
+    public static UniqueString[] sorted(UniqueString... names) {
+        Arrays.sort(names, UniqueString::compareTo);
+        return names;
     }
 
     /** A record's field. */

@@ -7,7 +7,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
-import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.tool.impl.ReplayTool;
 import tlc2.value.impl.Enumerable;
@@ -52,7 +51,7 @@ final class Linker {
                 Operators.unchanged(IntStream.range(0, tree.arguments().size())
                         .mapToObj(k -> name(tree, k))
                         .toArray(UniqueString[]::new));
-            case "choice" -> choice(tree);
+            case "choice" -> Operators.choice(linkAll(tree, 0));
             case "implies" -> Operators.implies(link(tree.argument(0)), link(tree.argument(1)));
             case "equal" -> Operators.equal(link(tree.argument(0)), link(tree.argument(1)));
             case "variable" -> new CompiledExpression.Variable(name(tree, 0));
@@ -63,7 +62,7 @@ final class Linker {
             case "record" -> record(tree);
             case "field" -> Operators.field(link(tree.argument(0)), name(tree, 1));
             case "every", "some", "choose", "filtered", "mapped", "function" -> loop(tree);
-            case "builtin" -> builtIn(tree);
+            case "builtin" -> Operators.builtIn(tree.number(0), linkAll(tree, 1));
             case "library" -> Operators.library(tree.name(0), constants.get(tree.name(0)), linkAll(tree, 1));
             default -> throw new IllegalArgumentException("unknown operator: " + tree.operator());
         };
@@ -130,17 +129,6 @@ final class Linker {
         };
     }
 
-    /** An IF or CASE: pairs of a guard and its branch, and possibly a last branch without a guard. */
-    private CompiledExpression choice(ExpressionTree tree) {
-        List<CompiledExpression> guards = new ArrayList<>();
-        List<CompiledExpression> arms = new ArrayList<>();
-        int size = tree.arguments().size();
-        for (int k = 0; k < size; k++) {
-            (k % 2 == 0 && k < size - 1 ? guards : arms).add(link(tree.argument(k)));
-        }
-        return Operators.choice(guards.toArray(CompiledExpression[]::new), arms.toArray(CompiledExpression[]::new));
-    }
-
     /** A record. Its fields are sorted as TLC requires; that order differs from JVM to JVM. */
     private CompiledExpression record(ExpressionTree tree) {
         List<Integer> order = new ArrayList<>();
@@ -176,13 +164,5 @@ final class Linker {
                 yield Operators.function(slot, set, body);
             }
         };
-    }
-
-    private CompiledExpression builtIn(ExpressionTree tree) {
-        @Nullable CompiledExpression code = Operators.plain(tree.number(0), linkAll(tree, 1));
-        if (code == null) {
-            throw new NotCompiled("built-in operator " + tree.name(0) + " is not supported by the compiler");
-        }
-        return code;
     }
 }

@@ -62,21 +62,25 @@ final class Operators {
         return frame -> !code.holds(frame);
     }
 
-    /** An IF, or a CASE: the arm of the first guard that is true, or otherwise the arm without a guard. */
-    static CompiledExpression choice(CompiledExpression[] guards, CompiledExpression[] arms) {
-        if (guards.length == 1 && arms.length == 2) {
-            return new CompiledExpression.If(guards[0], arms[0], arms[1]);
+    /**
+     * An IF or CASE: the arm of the first guard that is true.
+     *
+     * @param parts pairs of a guard and its arm, and possibly a last arm without a guard
+     */
+    static CompiledExpression choice(CompiledExpression... parts) {
+        if (parts.length == 3) {
+            return new CompiledExpression.If(parts[0], parts[1], parts[2]);
         }
         return (CompiledExpression.Choice) frame -> {
-            for (int k = 0; k < guards.length; k++) {
-                if (guards[k].holds(frame)) {
-                    return arms[k];
+            for (int k = 0; k < parts.length - 1; k += 2) {
+                if (parts[k].holds(frame)) {
+                    return parts[k + 1];
                 }
             }
-            if (arms.length == guards.length) {
+            if (parts.length % 2 == 0) {
                 throw new IllegalStateException("no guard of the CASE is true");
             }
-            return arms[guards.length];
+            return parts[parts.length - 1];
         };
     }
 
@@ -251,8 +255,8 @@ final class Operators {
 
     // ------------------------------------------------------------------------------------------------------- by opcode
 
-    /** An operator whose arguments are ordinary expressions; null if it is not supported. */
-    static @Nullable CompiledExpression plain(int opcode, CompiledExpression... args) {
+    /** An operator whose arguments are ordinary expressions. */
+    static CompiledExpression builtIn(int opcode, CompiledExpression... args) {
         return switch (opcode) {
             case ToolGlobals.OPCODE_lor, ToolGlobals.OPCODE_dl -> any(args);
             case ToolGlobals.OPCODE_lnot -> not(args[0]);
@@ -260,7 +264,7 @@ final class Operators {
             case ToolGlobals.OPCODE_in -> member(args[0], args[1]);
             case ToolGlobals.OPCODE_notin -> not(member(args[0], args[1]));
             case ToolGlobals.OPCODE_domain -> frame -> ((Applicable) args[0].value(frame)).getDomain();
-            case ToolGlobals.OPCODE_fa -> args.length == 2 ? apply(args[0], args[1]) : null;
+            case ToolGlobals.OPCODE_fa -> args.length == 2 ? apply(args[0], args[1]) : unsupported(opcode);
             case ToolGlobals.OPCODE_cup -> frame -> union(args[0].value(frame), args[1].value(frame));
             case ToolGlobals.OPCODE_cap ->
                 frame -> {
@@ -280,8 +284,12 @@ final class Operators {
                         ? new CompiledExpression.Constant(SetEnumValue.EmptySet)
                         : frame -> new SetEnumValue(values(frame, args), false);
             case ToolGlobals.OPCODE_tup -> frame -> new TupleValue(values(frame, args));
-            default -> null;
+            default -> unsupported(opcode);
         };
+    }
+
+    private static CompiledExpression unsupported(int opcode) {
+        throw new CompiledAction.NotCompiled("built-in operator " + opcode + " is not supported by the compiler");
     }
 
     /**

@@ -8,11 +8,9 @@ import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.Value;
-import util.UniqueString;
 
 /**
  * Decides whether a step of the spec agrees with everything that an event reports. This repeats {@code Observed} of
@@ -21,11 +19,9 @@ import util.UniqueString;
  */
 public final class Agreement {
     private static final int FIELDS = TraceEvent.STATE_FIELDS.size();
-    private static final int COMMIT_INDEX = TraceEvent.STATE_FIELDS.indexOf("commitIndex");
+
     private static final int MATCH_INDEX = TraceEvent.STATE_FIELDS.indexOf("matchIndex");
     private static final int LOG = TraceEvent.STATE_FIELDS.indexOf("log");
-    private static final UniqueString[] VARIABLES =
-            TraceEvent.STATE_FIELDS.stream().map(UniqueString::uniqueStringOf).toArray(UniqueString[]::new);
 
     private final TlcValues cluster;
     /** Indexed by field. */
@@ -56,7 +52,7 @@ public final class Agreement {
         if (reported != null) {
             return reported;
         }
-        return isUnchanged(values, k) ? at((Value) before.lookup(VARIABLES[k]), values) : null;
+        return isUnchanged(values, k) ? at((Value) before.lookup(Variables.FIELDS[k]), values) : null;
     }
 
     /**
@@ -115,18 +111,16 @@ public final class Agreement {
     /** Whether a step between these states, in which these messages were sent, agrees with the event. */
     public boolean holds(EventValues values, TLCState before, TLCState after, List<PackedMessage> sent) {
         for (int k = 0; k < FIELDS; k++) {
-            Value old = (Value) before.lookup(VARIABLES[k]);
-            Value now = (Value) after.lookup(VARIABLES[k]);
+            Value old = (Value) before.lookup(Variables.FIELDS[k]);
+            Value now = (Value) after.lookup(Variables.FIELDS[k]);
             boolean isTriviallyUnchanged = values.state[k] == null && old == now && k != LOG;
             if (!isTriviallyUnchanged && !holds(values, k, old, now)) {
                 return false;
             }
         }
-        return (values.mostCommit == Integer.MAX_VALUE || commitsNoMore(values, after)) && hasSent(values, sent);
-    }
-
-    private static boolean commitsNoMore(EventValues values, TLCState after) {
-        return ((IntValue) at((Value) after.lookup(VARIABLES[COMMIT_INDEX]), values)).val <= values.mostCommit;
+        return (values.mostCommit == Integer.MAX_VALUE
+                        || Variables.commitIndex(after, values.node) <= values.mostCommit)
+                && hasSent(values, sent);
     }
 
     private boolean holds(EventValues values, int field, Value before, Value after) {
@@ -134,11 +128,11 @@ public final class Agreement {
         if (reported == null && field == LOG && values.event.state().get("log") instanceof LogSize size) {
             return Entries.have(at(after, values), size);
         }
-        if (reported == null && values.event.unknown().contains(TraceEvent.STATE_FIELDS.get(field))) {
-            return true;
-        }
         if (reported == null) {
-            return !observes[field] || before == after || at(before, values).equals(at(after, values));
+            return !observes[field]
+                    || before == after
+                    || values.event.unknown().contains(TraceEvent.STATE_FIELDS.get(field))
+                    || at(before, values).equals(at(after, values));
         }
         if (field == MATCH_INDEX) {
             return matchIndexHolds(values, (RecordValue) reported, at(before, values), at(after, values));
@@ -171,7 +165,7 @@ public final class Agreement {
     /** An event reports the log from the first changed index to its end. */
     private static boolean logHolds(EventValues values, Value entries, Value before, Value after) {
         if (!(values.event.state().get("log") instanceof LogChange change)
-                || change.from() > ((IntValue) LogValue.len(before)).val + 1) {
+                || change.from() > LogValue.length(before) + 1) {
             return false;
         }
         Value kept = LogValue.prefix(before, (int) change.from() - 1);

@@ -80,12 +80,8 @@ public final class Branches {
             }
             case ToolGlobals.OPCODE_case -> {
                 for (SemanticNode pair : args) {
-                    SemanticNode[] arm = ((OpApplNode) pair).getArgs();
-                    add(arm[1], operator);
-                    if (arm[0] != null) {
-                        collect(arm[0], operator);
-                    }
-                    collect(arm[1], operator);
+                    add(((OpApplNode) pair).getArgs()[1], operator);
+                    collect(pair, operator);
                 }
                 return;
             }

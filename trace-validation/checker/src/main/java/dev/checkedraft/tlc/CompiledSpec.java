@@ -3,8 +3,6 @@ package dev.checkedraft.tlc;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.eval.CompiledAction;
 import dev.checkedraft.trace.Membership;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -61,8 +59,8 @@ record CompiledSpec(
      */
     static @Nullable CompiledSpec load(TlcValues cluster, Membership membership, boolean isFixed, String raft) {
         String file = file(isFixed);
-        List<String> lines = lines(file);
-        if (!isOf(raft, lines)) {
+        List<String> lines = SpecEvaluator.resource("tlc/" + file).lines().toList();
+        if (lines.isEmpty() || !lines.get(0).equals(checksum(raft))) {
             return null;
         }
         declare(lines.get(1).split(" "));
@@ -97,24 +95,12 @@ record CompiledSpec(
 
     /** Whether the files were compiled from this spec. */
     static boolean isOf(String raft) {
-        return isOf(raft, lines(file(true)));
-    }
-
-    private static boolean isOf(String raft, List<String> lines) {
-        return !lines.isEmpty() && lines.get(0).equals(checksum(raft));
+        return SpecEvaluator.resource("tlc/" + file(true)).lines().limit(1).anyMatch(checksum(raft)::equals);
     }
 
     /** The name of the file with the compiled spec. */
     static String file(boolean isFixed) {
         return isFixed ? "Raft.compiled" : "RaftMembership.compiled";
-    }
-
-    private static List<String> lines(String file) {
-        try {
-            return SpecEvaluator.text("/dev/checkedraft/tlc/" + file).lines().toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 
     /**
@@ -137,20 +123,14 @@ record CompiledSpec(
         List<String> servers = cluster.servers();
         Value empty = new StringValue("");
         Map<String, Value> constants = new ConcurrentHashMap<>();
-        constants.put("Server", set(cluster, servers));
+        constants.put("Server", cluster.serverSet(servers).normalize());
         constants.put("NoOp", empty);
         constants.put("Nil", empty);
         constants.put("TRUE", BoolValue.ValTrue);
         constants.put("FALSE", BoolValue.ValFalse);
         constants.put("Configurations", SetEnumValue.EmptySet);
-        constants.put("OnAppend", membership.onAppend() ? BoolValue.ValTrue : BoolValue.ValFalse);
-        Value initial = new SetEnumValue(
-                membership.voters().sets().stream()
-                        .map(voters -> set(cluster, voters))
-                        .toArray(Value[]::new),
-                false);
-        initial.deepNormalize();
-        constants.put("Initial", initial);
+        constants.put("OnAppend", TlcValues.bool(membership.onAppend()));
+        constants.put("Initial", Entries.voterSets(membership.voters()));
         Value[] election = new Value[servers.size()];
         Value[] commit = new Value[servers.size()];
         for (int size = 1; size <= servers.size(); size++) {
@@ -160,12 +140,6 @@ record CompiledSpec(
         constants.put("ElectionQuorum", new TupleValue(election));
         constants.put("CommitQuorum", new TupleValue(commit));
         return constants;
-    }
-
-    private static Value set(TlcValues cluster, List<String> servers) {
-        Value set = new SetEnumValue(servers.stream().map(cluster::name).toArray(Value[]::new), false);
-        set.deepNormalize();
-        return set;
     }
 
     /** Declares the variables, numbered as TLC does when it parses the spec. */

@@ -2,6 +2,7 @@ package dev.checkedraft.tlc;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.eval.Functions;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
@@ -16,7 +17,6 @@ import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
-import tlc2.value.impl.ValueEnumeration;
 import util.TraceStrings;
 import util.UniqueString;
 
@@ -24,7 +24,7 @@ import util.UniqueString;
 public final class Entries {
     private static final UniqueString TERM = UniqueString.uniqueStringOf("term");
     private static final UniqueString VALUE = UniqueString.uniqueStringOf("value");
-    private static final UniqueString[] NAMES = FieldOrder.sorted(TERM, VALUE);
+    private static final UniqueString[] NAMES = Functions.sorted(TERM, VALUE);
     private static final int TERM_AT = NAMES[0] == TERM ? 0 : 1;
 
     /**
@@ -101,29 +101,26 @@ public final class Entries {
      * TLC cannot compare a set with the values of other entries, which are strings.
      */
     public static Value configuration(Voters voters) {
-        Value[] sets = new Value[voters.sets().size()];
-        for (int k = 0; k < sets.length; k++) {
-            sets[k] = new SetEnumValue(
-                    voters.sets().get(k).stream().map(StringValue::new).toArray(Value[]::new), false);
-        }
         ModelValue value = (ModelValue) ModelValue.make("voters " + voters);
-        Value set = new SetEnumValue(sets, false);
-        set.deepNormalize();
-        value.setData(set);
+        value.setData(voterSets(voters));
         return value;
     }
 
+    /** A configuration as a set of sets of names. */
+    static Value voterSets(Voters voters) {
+        Value[] sets = voters.sets().stream()
+                .map(set -> new SetEnumValue(set.stream().map(StringValue::new).toArray(Value[]::new), false))
+                .toArray(Value[]::new);
+        Value configuration = new SetEnumValue(sets, false);
+        configuration.deepNormalize();
+        return configuration;
+    }
+
     /** The voters of a configuration, given as a model value or as a set of sets. */
-    public static Voters voters(Value configuration) {
+    private static Voters voters(Value configuration) {
         List<List<String>> sets = new ArrayList<>();
-        ValueEnumeration all = LogValue.elements(configuration);
-        for (Value set = all.nextElement(); set != null; set = all.nextElement()) {
-            List<String> names = new ArrayList<>();
-            ValueEnumeration voters = LogValue.elements(set);
-            for (Value voter = voters.nextElement(); voter != null; voter = voters.nextElement()) {
-                names.add(((StringValue) voter).val.toString());
-            }
-            sets.add(names);
+        for (Value set : LogValue.elements(configuration).all()) {
+            sets.add(LogValue.elements(set).all().stream().map(Variables::text).toList());
         }
         return new Voters(sets);
     }
@@ -144,7 +141,7 @@ public final class Entries {
 
     public static List<Entry> list(Value entries) {
         List<Entry> list = new ArrayList<>();
-        for (Value entry : elements(entries)) {
+        for (Value entry : ((TupleValue) entries.toTuple()).elems) {
             list.add(entry(entry));
         }
         return list;
@@ -152,8 +149,7 @@ public final class Entries {
 
     /** The entry at an index of a sequence, starting at 1. */
     public static Entry get(Value entries, int index) {
-        Value entry = entries instanceof LogValue log ? log.get(index - 1) : elements(entries)[index - 1];
-        return entry(entry);
+        return entry(LogValue.element(entries, index));
     }
 
     private static Entry entry(Value entry) {
@@ -161,13 +157,6 @@ public final class Entries {
         return value instanceof ModelValue
                 ? Entry.of(term(entry), voters(value))
                 : new Entry(term(entry), ((StringValue) value).val.toString());
-    }
-
-    private static Value[] elements(Value sequence) {
-        if (sequence.toTuple() instanceof TupleValue tuple) {
-            return tuple.elems;
-        }
-        throw new IllegalArgumentException("not a sequence: " + sequence);
     }
 
     static int term(Value entry) {
@@ -194,9 +183,7 @@ public final class Entries {
     /** The term of the last entry; 0 if there is none. */
     public static int lastTerm(Value entries) {
         int length = LogValue.length(entries);
-        return length == 0
-                ? 0
-                : term(entries instanceof LogValue log ? log.get(length - 1) : elements(entries)[length - 1]);
+        return length == 0 ? 0 : term(LogValue.element(entries, length));
     }
 
     /** The entries of a message as a tuple, which is faster; those of a long snapshot share memory with a log. */
@@ -226,7 +213,7 @@ public final class Entries {
         int length = LogValue.length(entries);
         long h = ~(long) length; // not equal to a term, since mixing equal numbers gives 0
         for (int index = Math.max(0, length - MAX_COPIED); index < length; index++) {
-            Value entry = entries instanceof LogValue log ? log.get(index) : elements(entries)[index];
+            Value entry = LogValue.element(entries, index + 1);
             h = PackedMessage.mix(h, term(entry));
             h = PackedMessage.mix(h, value(entry).hashCode());
         }

@@ -1,12 +1,11 @@
 package dev.checkedraft.tlc;
 
+import dev.checkedraft.eval.Functions;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceMessage;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.StringValue;
@@ -41,7 +40,7 @@ public final class PackedMessage {
     /** The slot of the entries, which are not stored as a number. */
     static final int ENTRIES = 7;
 
-    /** Marks the field {@code type} in {@code nameSlots} and {@code slotsInOrder}. */
+    /** Marks the field {@code type} in {@code nameSlots}. */
     static final int TYPE = 8;
 
     /** The Java type that events use for the field in a slot. */
@@ -69,57 +68,33 @@ public final class PackedMessage {
 
         public final int code;
         public final TraceMessage message;
-        final String label;
+
         /** The value of the field {@code type}. */
         final Value type;
         /** The fields of the spec's record, in the order in which TLC sorts them, and the slot of each. */
         final UniqueString[] names;
 
         final int[] nameSlots;
-        /** The fields except {@code type}, in the order of the paper. */
-        final List<String> fields = new ArrayList<>();
+        /** The fields except {@code type}, in the order of {@link TraceMessage#fields}, and the slot of each. */
+        final List<String> fields;
 
         final int[] slots;
 
-        /** The slots of all fields, including {@code type}, in the order of {@link TraceMessage#fields}. */
-        final int[] slotsInOrder;
-
-        private final Map<String, Integer> slotOf = new HashMap<>();
-
         private Kind(TraceMessage kind, int... ownSlots) {
-            List<String> own = kind.ownFields();
             code = kind.code();
             message = kind;
-            label = kind.label();
-            type = new StringValue(label);
-            slotOf.put("term", TERM);
-            slotOf.put("from", FROM);
-            slotOf.put("to", TO);
-            for (int k = 0; k < ownSlots.length; k++) {
-                slotOf.put(own.get(k), ownSlots[k]);
-            }
-            fields.addAll(List.of("term", "from", "to"));
-            fields.addAll(own);
-            slots = slotOf.values().stream().mapToInt(slot -> slot).sorted().toArray();
-            slotOf.put("type", TYPE);
-            slotsInOrder = new int[kind.fields().size()];
-            for (int k = 0; k < slotsInOrder.length; k++) {
-                slotsInOrder[k] = slotOf.getOrDefault(kind.fields().get(k), TYPE);
-            }
-            names = FieldOrder.sorted(
-                    slotOf.keySet().stream().map(UniqueString::uniqueStringOf).toArray(UniqueString[]::new));
+            type = new StringValue(kind.label());
+            fields = List.copyOf(kind.fields().subList(1, kind.fields().size()));
+            slots = IntStream.concat(IntStream.of(TERM, FROM, TO), IntStream.of(ownSlots))
+                    .toArray();
+
+            names = Functions.sorted(
+                    kind.fields().stream().map(UniqueString::uniqueStringOf).toArray(UniqueString[]::new));
             nameSlots = new int[names.length];
             for (int k = 0; k < names.length; k++) {
-                nameSlots[k] = slotOf.getOrDefault(names[k].toString(), TYPE);
+                int position = fields.indexOf(names[k].toString());
+                nameSlots[k] = position < 0 ? TYPE : slots[position];
             }
-        }
-
-        int slot(String field) {
-            Integer slot = slotOf.get(field);
-            if (slot == null) {
-                throw new IllegalArgumentException(label + " has no " + field);
-            }
-            return slot;
         }
 
         public static Kind of(TraceMessage kind) {
@@ -179,11 +154,7 @@ public final class PackedMessage {
 
     /** This message with {@code receiver} as its receiver, if the receiver is unknown. */
     public PackedMessage to(int receiver) {
-        if (to != UNKNOWN) {
-            return this;
-        }
-        int[] numbers = {term, from, receiver, a, b, c, flag};
-        return new PackedMessage(kind, numbers, entries, size);
+        return to == UNKNOWN ? between(from, receiver) : this;
     }
 
     /** This AppendEntries with other entries. */
@@ -228,9 +199,13 @@ public final class PackedMessage {
         };
     }
 
+    boolean knows(int slot) {
+        return slot == ENTRIES ? entries != null : get(slot) != UNKNOWN;
+    }
+
     public boolean isComplete() {
         for (int slot : kind.slots) {
-            if (slot == ENTRIES ? entries == null : get(slot) == UNKNOWN) {
+            if (!knows(slot)) {
                 return false;
             }
         }
@@ -255,8 +230,7 @@ public final class PackedMessage {
 
     /** The number of entries; 0 if unknown. */
     int length() {
-        LogSize known = size;
-        return entries != null ? LogValue.length(entries) : known == null ? 0 : (int) known.length();
+        return entries != null ? LogValue.length(entries) : size == null ? 0 : (int) size.length();
     }
 
     /** Whether this message agrees with all known fields of {@code pattern}. */

@@ -2,6 +2,7 @@ package dev.checkedraft.tlc;
 
 import static dev.checkedraft.core.Action.CHANGE_VOTERS;
 
+import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.eval.CompiledAction;
 import dev.checkedraft.trace.Membership;
@@ -14,15 +15,16 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -72,33 +74,34 @@ public final class SpecEvaluator {
     private volatile @Nullable ParsedSpec parsed;
 
     /** The actions of AnyRaft.tla by name, compiled on first use. */
-    private final Map<String, CompiledAction> anyRaftActions = new HashMap<>();
+    private final Map<String, CompiledAction> anyRaftActions = Collections.synchronizedMap(new HashMap<>());
 
     /** Returns an evaluator for a cluster with majority quorums. */
     public static SpecEvaluator of(List<String> servers) {
-        return of(servers, fixed(servers, Quorums.majorities(servers.size())), true);
+        return cached(servers, fixed(servers, null), true);
     }
 
     /** Returns an evaluator for the cluster of a trace. */
     public static SpecEvaluator of(TraceHeader header) {
         Membership membership = header.membership();
-        Quorums quorums = header.quorums();
-        return membership != null
-                ? of(header.servers(), membership, false)
-                : quorums == null ? of(header.servers()) : of(header.servers(), fixed(header.servers(), quorums), true);
+        return membership == null
+                ? cached(header.servers(), fixed(header.servers(), header.quorums()), true)
+                : cached(header.servers(), membership, false);
     }
 
-    /** The membership of a cluster in which all servers vote, with these quorums. */
-    public static Membership fixed(List<String> servers, Quorums quorums) {
-        return new Membership(Voters.of(servers), true, Map.of(servers.size(), quorums));
+    /** The membership of a cluster in which all servers vote, with these quorums; null stands for majorities. */
+    public static Membership fixed(List<String> servers, @Nullable Quorums quorums) {
+        int size = servers.size();
+        return new Membership(
+                Voters.of(servers), true, Map.of(size, quorums == null ? Quorums.majorities(size) : quorums));
     }
 
-    private static SpecEvaluator of(List<String> servers, Membership membership, boolean isFixed) {
+    private static SpecEvaluator cached(List<String> servers, Membership membership, boolean isFixed) {
         List<Object> key = List.of(List.copyOf(servers), membership, isFixed);
         synchronized (CACHE) {
             SpecEvaluator evaluator = CACHE.get(key);
             if (evaluator == null) {
-                evaluator = new SpecEvaluator(servers, membership, isFixed, raft(), SpecEvaluator::text);
+                evaluator = new SpecEvaluator(servers, membership, isFixed, raft());
                 CACHE.put(key, evaluator);
                 if (CACHE.size() > CACHE_SIZE) {
                     CACHE.remove(CACHE.keySet().iterator().next());
@@ -110,22 +113,20 @@ public final class SpecEvaluator {
 
     /** Returns an evaluator for a modified text of Raft.tla, whose branches have no text. */
     public static SpecEvaluator of(List<String> servers, String raft) {
-        return new SpecEvaluator(servers, fixed(servers, Quorums.majorities(servers.size())), true, raft, at -> "");
+        return new SpecEvaluator(servers, fixed(servers, null), true, raft);
     }
 
-    private SpecEvaluator(
-            List<String> servers,
-            Membership membership,
-            boolean isFixed,
-            String raft,
-            Function<Location, String> texts) {
+    private SpecEvaluator(List<String> servers, Membership membership, boolean isFixed, String raft) {
         TlcValues cluster = new TlcValues(servers);
         this.cluster = cluster;
         this.membership = membership;
         this.isFixed = isFixed;
         BiFunction<String, FilenameToStream, ReplayTool> tool =
                 (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver);
-        parser = () -> new ParsedSpec(load(servers, membership, raft, isFixed, tool), isFixed, texts);
+        parser = () -> new ParsedSpec(
+                load(servers, membership, raft, isFixed, tool),
+                isFixed,
+                raft.equals(raft()) ? SpecEvaluator::text : at -> "");
         CompiledSpec prepared = locked(() -> CompiledSpec.load(cluster, membership, isFixed, raft));
         if (prepared == null) {
             ParsedSpec now = locked(parser);
@@ -152,10 +153,8 @@ public final class SpecEvaluator {
     private ParsedSpec parsed() {
         ParsedSpec known = parsed;
         if (known == null) {
-            known = locked(() -> {
-                ParsedSpec fromOtherThread = parsed;
-                return fromOtherThread == null ? parser.get() : fromOtherThread;
-            });
+            // Another thread may have parsed it meanwhile.
+            known = locked(() -> Objects.requireNonNullElseGet(parsed, parser));
             parsed = known;
         }
         return known;
@@ -168,7 +167,7 @@ public final class SpecEvaluator {
      */
     public static String writeModules(Path folder, List<String> servers) throws IOException {
         writeModules(folder, raft(), String.join("\n", source("RaftTrace")));
-        return config(servers, fixed(servers, Quorums.majorities(servers.size())));
+        return config(servers, fixed(servers, null));
     }
 
     private static void writeModules(Path folder, String raft, String trace) throws IOException {
@@ -183,11 +182,6 @@ public final class SpecEvaluator {
      * @param make creates a TLC tool from the directory with the modules and RaftTrace.cfg, and a resolver for it
      */
     public static <T extends Tool> T load(
-            List<String> servers, Membership membership, String raft, BiFunction<String, FilenameToStream, T> make) {
-        return load(servers, membership, raft, true, make);
-    }
-
-    static <T extends Tool> T load(
             List<String> servers,
             Membership membership,
             String raft,
@@ -197,16 +191,11 @@ public final class SpecEvaluator {
         try {
             Path folder = Files.createTempDirectory("checked-raft");
             try {
-                // All evaluators use the same modules, so that TLC numbers the variables of all evaluators in the same
-                // way.
-                String trace = withMembers(trace(servers.size(), membership));
-                String config = config(servers, membership);
+                // All evaluators use the same modules, so that TLC numbers their variables in the same way.
+                writeModules(folder, raft, withMembers(trace(servers.size(), membership)));
                 Files.write(folder.resolve("RaftMembership.tla"), source("RaftMembership"));
-                if (!isFixed) {
-                    config += text("/dev/checkedraft/replay/tla/" + MEMBERS + ".cfg");
-                }
-                writeModules(folder, raft, trace);
-                Files.writeString(folder.resolve("RaftTrace.cfg"), config);
+                String members = isFixed ? "" : resource("replay/tla/" + MEMBERS + ".cfg");
+                Files.writeString(folder.resolve("RaftTrace.cfg"), config(servers, membership) + members);
                 return make.apply(folder.toString(), new SpecFolder(folder));
             } finally {
                 try (Stream<Path> files = Files.list(folder)) {
@@ -241,20 +230,23 @@ public final class SpecEvaluator {
         return !CompiledSpec.isOf(raft());
     }
 
-    static String text(String resource) throws IOException {
-        try (InputStream in = SpecEvaluator.class.getResourceAsStream(resource)) {
+    /** Reads a resource, by its path below dev/checkedraft. */
+    static String resource(String name) {
+        try (InputStream in = SpecEvaluator.class.getResourceAsStream("/dev/checkedraft/" + name)) {
             if (in == null) {
-                throw new IOException("not on the class path: " + resource);
+                throw new IOException("not on the class path: /dev/checkedraft/" + name);
             }
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 
     /** RaftTrace.cfg for these servers. Their names cannot contain a quotation mark: see {@code TraceHeader}. */
-    private static String config(List<String> servers, Membership membership) throws IOException {
+    private static String config(List<String> servers, Membership membership) {
         String initial =
                 membership.voters().sets().stream().map(SpecEvaluator::set).collect(Collectors.joining(", "));
-        return text("/dev/checkedraft/replay/tla/RaftTrace.cfg")
+        return resource("replay/tla/RaftTrace.cfg")
                 .replaceFirst("Server = \\{[^}]*}", "Server = " + set(servers))
                 .replaceFirst("Initial = \\{\\{[^}]*}}", "Initial = {" + initial + "}")
                 .replaceFirst("OnAppend = TRUE", "OnAppend = " + (membership.onAppend() ? "TRUE" : "FALSE"));
@@ -349,21 +341,14 @@ public final class SpecEvaluator {
 
     /** A definition in RaftTrace.tla or a module that it extends. */
     public OpDefNode definition(String name) {
-        return parsed().definition(name);
+        return tool().definition(name);
     }
 
     /** The text of a module, by lines. */
     public static List<String> source(String module) {
-        return SOURCES.computeIfAbsent(module, name -> {
-            String folder = name.startsWith("RaftTrace") ? "replay" : "spec";
-            try {
-                return text("/dev/checkedraft/" + folder + "/tla/" + name + ".tla")
-                        .lines()
-                        .toList();
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        });
+        String folder = module.startsWith("RaftTrace") ? "replay/tla/" : "spec/tla/";
+        return SOURCES.computeIfAbsent(
+                module, name -> resource(folder + name + ".tla").lines().toList());
     }
 
     /** The branches of the spec, indexed by their marks. */
@@ -392,13 +377,7 @@ public final class SpecEvaluator {
 
     /** The states after an event's action, whether or not they agree with the event. */
     public List<TLCState> enumeratedSteps(String event, TLCState before) {
-        return enumeratedSteps(event, before, CostModel.DO_NOT_RECORD);
-    }
-
-    /** The states after an event's action, recording the branches visited. */
-    public List<TLCState> enumeratedSteps(String event, TLCState before, CostModel visits) {
-        ParsedSpec spec = parsed();
-        return keepingDisk(before, spec.tool().successors(spec.step(event), before, visits));
+        return keepingDisk(before, parsed().enumeratedSteps(event, before, CostModel.DO_NOT_RECORD));
     }
 
     /**
@@ -411,27 +390,30 @@ public final class SpecEvaluator {
      */
     public List<TLCState> steps(
             EventValues values, TLCState vars, @Nullable RecordValue handled, ReplayTool.Visits visits) {
-        dev.checkedraft.core.Action action = values.event.action() == TraceAction.CHANGE_VOTERS
+        Action action = values.event.action() == TraceAction.CHANGE_VOTERS
                 ? CHANGE_VOTERS
                 : values.event.action().raft();
         if (action == null || (action == CHANGE_VOTERS && isFixed)) {
             return List.of();
         }
-        Value messages = handled == null ? SetEnumValue.EmptySet : new SetEnumValue(new Value[] {handled}, true);
         Value[] arguments = arguments(values, action, handled);
         if (arguments == null) {
-            return enumeratedSteps(action.label(), Variables.bind(vars, values.value, messages), visits);
+            TLCState before = Variables.bind(vars, values.value, setOf(handled));
+            return keepingDisk(before, parsed().enumeratedSteps(action.label(), before, visits));
         }
         TLCState before = handled == null && Variables.isUnbound(vars)
                 ? vars
-                : Variables.bind(vars, Variables.NO_EVENT, messages);
+                : Variables.bind(vars, Variables.NO_EVENT, setOf(handled));
         CompiledAction code = compiled.actions().get(action);
         if (code == null) {
-            ParsedSpec spec = parsed();
-            return keepingDisk(before, spec.tool().successors(spec.definition(action), before, visits, arguments));
+            return keepingDisk(before, tool().successors(parsed().definition(action), before, visits, arguments));
         }
         TLCState after = code.successor(before, visits, arguments);
         return after == null ? List.of() : keepingDisk(before, List.of(after));
+    }
+
+    private static Value setOf(@Nullable RecordValue message) {
+        return message == null ? SetEnumValue.EmptySet : new SetEnumValue(new Value[] {message}, true);
     }
 
     /** Copies the log on disk from the state before, since Raft.tla has no variable for it. */
@@ -449,30 +431,21 @@ public final class SpecEvaluator {
      */
     public @Nullable TLCState anyRaftStep(
             String action, TLCState vars, @Nullable RecordValue handled, Value... arguments) {
-        Value messages = handled == null ? SetEnumValue.EmptySet : new SetEnumValue(new Value[] {handled}, true);
-        return anyRaftStepGiven(action, vars, messages, arguments);
+        return anyRaftStepGiven(action, vars, setOf(handled), arguments);
     }
 
     /** The state after an action of AnyRaft.tla that reads all of these messages; null if it is not enabled. */
     public @Nullable TLCState anyRaftStepGiven(String action, TLCState vars, Value messages, Value... arguments) {
-        TLCState after = anyRaftAction(action)
-                .successor(Variables.bind(vars, Variables.NO_EVENT, messages), NO_VISITS, arguments);
+        CompiledAction code = anyRaftActions.computeIfAbsent(action, compiled.any());
+        TLCState after = code.successor(Variables.bind(vars, Variables.NO_EVENT, messages), NO_VISITS, arguments);
         if (after != null) {
             after.bind(Variables.EVENT, Variables.NO_EVENT);
         }
         return after;
     }
 
-    /** An action of AnyRaft.tla, compiled on first use. */
-    CompiledAction anyRaftAction(String action) {
-        synchronized (anyRaftActions) {
-            return anyRaftActions.computeIfAbsent(action, compiled.any());
-        }
-    }
-
     /** The arguments of an event's action; null if some are unknown. */
-    private Value @Nullable [] arguments(
-            EventValues values, dev.checkedraft.core.Action action, @Nullable RecordValue handled) {
+    private Value @Nullable [] arguments(EventValues values, Action action, @Nullable RecordValue handled) {
         return switch (action) {
             case START_ELECTION, RESTART -> new Value[] {values.node};
             case CHANGE_VOTERS -> {
@@ -492,8 +465,7 @@ public final class SpecEvaluator {
      * The states after an event that agree with everything it reports, computed by TLC alone from {@code TraceNext}.
      */
     public List<TLCState> stepsByTlc(TLCState before) {
-        ParsedSpec spec = parsed();
-        return spec.tool().successors(spec.next(), before, CostModel.DO_NOT_RECORD);
+        return parsed().next(before);
     }
 
     /** The names of the fields that differ between a step and its event: state fields, and {@code sent}. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.BoolValue;
@@ -31,22 +32,14 @@ import util.UniqueString;
  * header. Immutable.
  */
 public final class TlcValues {
-    private static final UniqueString EVENT = UniqueString.uniqueStringOf("event");
-    private static final UniqueString NODE = UniqueString.uniqueStringOf("node");
-    private static final UniqueString OBSERVES = UniqueString.uniqueStringOf("observes");
-    private static final UniqueString MSG = UniqueString.uniqueStringOf("msg");
-    private static final UniqueString SENT = UniqueString.uniqueStringOf("sent");
-    private static final UniqueString HAS_SENT = UniqueString.uniqueStringOf("hasSent");
-    private static final UniqueString IS_WHOLE = UniqueString.uniqueStringOf("isWhole");
-    private static final UniqueString STATE = UniqueString.uniqueStringOf("state");
-    private static final UniqueString VALUE = UniqueString.uniqueStringOf("value");
-    private static final UniqueString[] EVENT_NAMES = {
-        EVENT, NODE, OBSERVES, MSG, SENT, HAS_SENT, IS_WHOLE, STATE, VALUE
-    };
+    private static final UniqueString[] EVENT_NAMES = Stream.of(
+                    "event", "node", "observes", "msg", "sent", "hasSent", "isWhole", "state", "value")
+            .map(UniqueString::uniqueStringOf)
+            .toArray(UniqueString[]::new);
 
     private static final UniqueString TYPE = UniqueString.uniqueStringOf("type");
     private static final UniqueString FROM = UniqueString.uniqueStringOf("from");
-    private static final UniqueString[] LOG_NAMES = FieldOrder.sorted(FROM, UniqueString.uniqueStringOf("entries"));
+    private static final UniqueString[] LOG_NAMES = Functions.sorted(FROM, UniqueString.uniqueStringOf("entries"));
     private static final Value EMPTY_STRING = new StringValue("");
 
     /** The number of fields of an AppendEntries, including its type. */
@@ -60,7 +53,7 @@ public final class TlcValues {
             for (UniqueString name : kind.names) {
                 FIELDS.put(name.toString(), name);
             }
-            WORDS.put(kind.label, kind.type);
+            WORDS.put(kind.message.label(), kind.type);
         }
         for (String field : TraceEvent.STATE_FIELDS) {
             FIELDS.put(field, UniqueString.uniqueStringOf(field));
@@ -123,22 +116,20 @@ public final class TlcValues {
      */
     public Value event(TraceEvent event, Value observes, boolean withMsg) {
         Map<String, Object> msg = event.msg();
-        Map<String, Object> sent = event.sent();
         String value = event.value();
+        boolean isWhole = event.action().is(Action.SEND_APPEND_ENTRIES)
+                && msg != null
+                && msg.size() == WHOLE
+                && msg.get("entries") instanceof List;
         Value[] values = {
             new StringValue(event.action().label()),
             name(event.node()),
             observes,
-            msg == null || !withMsg ? RecordValue.EmptyRcd : record(msg),
-            sent == null ? RecordValue.EmptyRcd : record(sent),
-            sent == null ? BoolValue.ValFalse : BoolValue.ValTrue,
-            event.action().is(Action.SEND_APPEND_ENTRIES)
-                            && msg != null
-                            && msg.size() == WHOLE
-                            && msg.get("entries") instanceof List
-                    ? BoolValue.ValTrue
-                    : BoolValue.ValFalse,
-            event.state().isEmpty() ? RecordValue.EmptyRcd : record(event.state()),
+            record(withMsg ? msg : null),
+            record(event.sent()),
+            bool(event.sent() != null),
+            bool(isWhole),
+            record(event.state()),
             value == null ? EMPTY_STRING : Entries.text(value)
         };
         return new RecordValue(EVENT_NAMES, values, false);
@@ -180,22 +171,21 @@ public final class TlcValues {
         }
     }
 
-    private Value record(Map<String, Object> fields) {
+    private Value record(@Nullable Map<String, Object> fields) {
+        if (fields == null || fields.isEmpty()) {
+            return RecordValue.EmptyRcd;
+        }
         // RaftTrace.tla does not compare logs of which only the size is known, nor configurations.
         List<UniqueString> names = new ArrayList<>();
         List<Value> values = new ArrayList<>();
         fields.forEach((field, value) -> {
             if (!(value instanceof LogSize || value instanceof Voters)) {
-                names.add(fieldName(field));
+                UniqueString name = FIELDS.get(field);
+                names.add(name == null ? UniqueString.uniqueStringOf(field) : name);
                 values.add(value(field, value));
             }
         });
         return new RecordValue(names.toArray(UniqueString[]::new), values.toArray(Value[]::new), false);
-    }
-
-    private static UniqueString fieldName(String field) {
-        UniqueString name = FIELDS.get(field);
-        return name == null ? UniqueString.uniqueStringOf(field) : name;
     }
 
     /** A field's value; the name is needed to distinguish empty sets from empty sequences. */
@@ -212,7 +202,7 @@ public final class TlcValues {
             return word == null ? new StringValue(string) : word;
         }
         if (object instanceof Boolean flag) {
-            return flag ? BoolValue.ValTrue : BoolValue.ValFalse;
+            return bool(flag);
         }
         if (object instanceof Optional<?> optional) {
             return optional.isPresent() ? named(optional.get()) : EMPTY_STRING;
@@ -239,7 +229,11 @@ public final class TlcValues {
         throw new IllegalArgumentException("unexpected type of value for " + field + ": " + object.getClass());
     }
 
-    private Value serverSet(List<?> list) {
+    static Value bool(boolean flag) {
+        return flag ? BoolValue.ValTrue : BoolValue.ValFalse;
+    }
+
+    Value serverSet(List<?> list) {
         Value[] members = new Value[list.size()];
         for (int k = 0; k < members.length; k++) {
             members[k] = named(list.get(k));
@@ -254,7 +248,7 @@ public final class TlcValues {
         throw new IllegalArgumentException("expected a server's name, not " + server);
     }
 
-    private static Value number(@Nullable Object object) {
+    private static IntValue number(@Nullable Object object) {
         if (!(object instanceof Long number) || number < 0 || number > TraceEvent.MAX_NUMBER) {
             throw new IllegalArgumentException(
                     "expected a number from 0 to " + TraceEvent.MAX_NUMBER + ", not " + object);
@@ -266,74 +260,43 @@ public final class TlcValues {
 
     /** A pattern with the known fields of a message. */
     public PackedMessage pattern(PackedMessage.Kind kind, @Nullable Map<String, Object> known) {
-        return known instanceof KnownFields fields && fields.areOf(kind.message)
-                ? pattern(kind, fields)
-                : patternByName(kind, known);
-    }
-
-    /** The same for fields read from a trace, which are in order and have the right types. */
-    private PackedMessage pattern(PackedMessage.Kind kind, KnownFields known) {
+        // Fields read from a trace are in order and have the right types.
+        KnownFields read = known instanceof KnownFields fields && fields.areOf(kind.message) ? fields : null;
+        if (read == null && known != null) {
+            known.forEach((field, value) -> checkField(kind, field, value));
+        }
         int[] numbers = new int[PackedMessage.ENTRIES];
         Value entries = null;
         LogSize size = null;
-        int[] slots = kind.slotsInOrder;
-        for (int index = 1; index < slots.length; index++) {
-            Object value = known.at(index);
-            int slot = slots[index];
+        for (int k = 0; k < kind.slots.length; k++) {
+            Object value = read != null ? read.at(k + 1) : known == null ? null : known.get(kind.fields.get(k));
+            int slot = kind.slots[k];
             if (slot == PackedMessage.ENTRIES) {
                 entries = value instanceof List<?> list ? Entries.of(list) : null;
                 size = value instanceof LogSize logSize ? logSize : null;
+            } else if (value instanceof Long number) {
+                numbers[slot] = read != null ? number.intValue() : number(number).val;
+            } else if (value instanceof Boolean flag) {
+                numbers[slot] = flag ? 1 : 0;
             } else {
-                numbers[slot] = value instanceof Long number
-                        ? number.intValue()
-                        : value == null ? PackedMessage.UNKNOWN : packetNumber(value);
+                numbers[slot] = value instanceof String server ? indexOf(server) : PackedMessage.UNKNOWN;
             }
         }
         return new PackedMessage(kind, numbers, entries, size);
     }
 
-    private PackedMessage patternByName(PackedMessage.Kind kind, @Nullable Map<String, Object> known) {
-        int[] numbers = new int[PackedMessage.ENTRIES];
-        Value entries = null;
-        LogSize size = null;
-        for (int slot : kind.slots) {
-            if (slot != PackedMessage.ENTRIES) {
-                numbers[slot] = PackedMessage.UNKNOWN;
+    private static void checkField(PackedMessage.Kind kind, String field, Object value) {
+        String type = kind.message.label();
+        int position = kind.fields.indexOf(field);
+        if (field.equals("type")) {
+            if (!type.equals(value)) {
+                throw new IllegalArgumentException("expected a " + type + ", not a " + value);
             }
+        } else if (position < 0) {
+            throw new IllegalArgumentException(type + " has no " + field);
+        } else if (!(value instanceof LogSize && kind.slots[position] == PackedMessage.ENTRIES)) {
+            require(field, PackedMessage.typeAt(kind.slots[position]), value);
         }
-        if (known != null) {
-            for (Map.Entry<String, Object> field : known.entrySet()) {
-                Object value = field.getValue();
-                if (field.getKey().equals("type")) {
-                    if (!kind.label.equals(value)) {
-                        throw new IllegalArgumentException("expected a " + kind.label + ", not a " + value);
-                    }
-                    continue;
-                }
-                int slot = kind.slot(field.getKey());
-                if (value instanceof LogSize logSize && slot == PackedMessage.ENTRIES) {
-                    size = logSize;
-                    continue;
-                }
-                require(field.getKey(), PackedMessage.typeAt(slot), value);
-                if (value instanceof List<?> list) {
-                    entries = Entries.of(list);
-                } else {
-                    numbers[slot] = packetNumber(value);
-                }
-            }
-        }
-        return new PackedMessage(kind, numbers, entries, size);
-    }
-
-    private int packetNumber(Object value) {
-        if (value instanceof Long number) {
-            return ((IntValue) number(number)).val;
-        }
-        if (value instanceof Boolean flag) {
-            return flag ? 1 : 0;
-        }
-        return indexOf((String) value);
     }
 
     public PackedMessage packet(RecordValue message) {
@@ -427,7 +390,7 @@ public final class TlcValues {
             values[k] = switch (slot) {
                 case PackedMessage.TYPE -> packet.kind.type;
                 case PackedMessage.FROM, PackedMessage.TO -> names[packet.get(slot)];
-                case PackedMessage.FLAG -> packet.get(slot) == 1 ? BoolValue.ValTrue : BoolValue.ValFalse;
+                case PackedMessage.FLAG -> bool(packet.get(slot) == 1);
                 case PackedMessage.ENTRIES -> packet.entries == null ? TupleValue.EmptyTuple : packet.entries;
                 default -> IntValue.gen(packet.get(slot));
             };
@@ -437,7 +400,7 @@ public final class TlcValues {
 
     public Map<String, Object> fields(PackedMessage packet) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("type", packet.kind.label);
+        fields.put("type", packet.kind.message.label());
         fields.putAll(known(packet));
         return fields;
     }
@@ -445,20 +408,16 @@ public final class TlcValues {
     /** The known fields of a message, except its type. */
     public Map<String, Object> known(PackedMessage packet) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        for (String field : packet.kind.fields) {
-            int slot = packet.kind.slot(field);
-            Value entries = packet.entries;
-            if (slot == PackedMessage.ENTRIES ? entries == null : packet.get(slot) == PackedMessage.UNKNOWN) {
-                continue;
-            }
-            if (slot == PackedMessage.ENTRIES) {
-                fields.put(field, entries == null ? List.of() : Entries.list(entries));
-            } else if (slot == PackedMessage.FROM || slot == PackedMessage.TO) {
-                fields.put(field, servers.get(packet.get(slot)));
-            } else if (slot == PackedMessage.FLAG) {
-                fields.put(field, packet.get(slot) == 1);
-            } else {
-                fields.put(field, (long) packet.get(slot));
+        for (int k = 0; k < packet.kind.slots.length; k++) {
+            int slot = packet.kind.slots[k];
+            if (packet.knows(slot)) {
+                Object value = switch (slot) {
+                    case PackedMessage.ENTRIES -> packet.entries == null ? List.of() : Entries.list(packet.entries);
+                    case PackedMessage.FROM, PackedMessage.TO -> servers.get(packet.get(slot));
+                    case PackedMessage.FLAG -> packet.get(slot) == 1;
+                    default -> (long) packet.get(slot);
+                };
+                fields.put(packet.kind.fields.get(k), value);
             }
         }
         return fields;

@@ -29,13 +29,14 @@ public final class Variables {
     public static final Value NO_EVENT = new StringValue("none");
 
     /**
-     * The names of the variables of Raft.tla as interned strings, with the same order as {@code VARIABLES}. Looking
+     * The names of the variables of Raft.tla as interned strings, with the same order as {@code FIELDS}. Looking
      * them up here is faster than in TLC's table, which is locked.
      */
     private static final String[] NAMES =
             TraceEvent.STATE_FIELDS.stream().map(String::intern).toArray(String[]::new);
 
-    private static final UniqueString[] VARIABLES =
+    /** The variables of a server, indexed as in {@link TraceEvent#STATE_FIELDS}. */
+    static final UniqueString[] FIELDS =
             TraceEvent.STATE_FIELDS.stream().map(UniqueString::uniqueStringOf).toArray(UniqueString[]::new);
 
     private Variables() {}
@@ -72,7 +73,7 @@ public final class Variables {
     private static UniqueString named(String variable) {
         for (int k = 0; k < NAMES.length; k++) {
             if (NAMES[k] == variable) {
-                return VARIABLES[k];
+                return FIELDS[k];
             }
         }
         return UniqueString.uniqueStringOf(variable);

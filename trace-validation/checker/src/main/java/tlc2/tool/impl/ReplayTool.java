@@ -1,6 +1,8 @@
 package tlc2.tool.impl;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.IntSummaryStatistics;
 import java.util.List;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.FormalParamNode;
@@ -23,7 +25,6 @@ import tlc2.value.impl.ModelValue;
 import tlc2.value.impl.Sides;
 import tlc2.value.impl.Value;
 import util.FilenameToStream;
-import util.UniqueString;
 
 /**
  * TLC's evaluator, with two changes: sequences share memory ({@link LogValue}), and evaluations of marked expressions
@@ -50,18 +51,30 @@ public final class ReplayTool extends Tool {
         override("\\o", LogValue.class, "concat", 2);
         override("AnyRaft!LastConfig", LogValue.class, "lastConfig", 2);
         override("AnyRaft!Sides", Sides.class, "of", 2);
-        if (getRootModule().getOpDef(UniqueString.uniqueStringOf("Membership!LastConfig")) != null) {
+        if (defines("Membership!LastConfig")) {
             override("Membership!LastConfig", LogValue.class, "lastConfig", 1);
             override("Membership!Sides", Sides.class, "of", 2);
         }
     }
 
+    public boolean defines(String name) {
+        return getRootModule().getOpDef(name) != null;
+    }
+
+    /** A definition in the root module or a module that it extends. */
+    public OpDefNode definition(String name) {
+        OpDefNode definition = getRootModule().getOpDef(name);
+        if (definition == null) {
+            throw new IllegalArgumentException("the spec does not define " + name);
+        }
+        return definition;
+    }
+
     private void override(String operator, Class<?> by, String method, int arity) {
         // Calls from within the instantiated module refer to the original definition, so override that one.
-        OpDefNode definition =
-                getRootModule().getOpDef(UniqueString.uniqueStringOf(operator)).getSource();
+        OpDefNode definition = definition(operator).getSource();
         Class<?>[] parameters = new Class<?>[arity];
-        java.util.Arrays.fill(parameters, Value.class);
+        Arrays.fill(parameters, Value.class);
         try {
             definition.getBody().setToolObject(getId(), MethodValue.get(by.getMethod(method, parameters)));
         } catch (NoSuchMethodException e) {
@@ -71,18 +84,13 @@ public final class ReplayTool extends Tool {
 
     /** Marks expressions with their indexes in the list. */
     public void mark(List<? extends SemanticNode> expressions) {
-        int least = Integer.MAX_VALUE;
-        int most = Integer.MIN_VALUE;
-        for (SemanticNode expression : expressions) {
-            least = Math.min(least, expression.getUid());
-            most = Math.max(most, expression.getUid());
-        }
-        leastUid = least;
-        int[] byUid = new int[most - least + 1];
+        IntSummaryStatistics uids =
+                expressions.stream().mapToInt(SemanticNode::getUid).summaryStatistics();
+        leastUid = uids.getMin();
+        marks = new int[uids.getMax() - leastUid + 1];
         for (int k = 0; k < expressions.size(); k++) {
-            byUid[expressions.get(k).getUid() - least] = k + 1;
+            marks[expressions.get(k).getUid() - leastUid] = k + 1;
         }
-        marks = byUid;
     }
 
     /**
@@ -281,9 +289,7 @@ public final class ReplayTool extends Tool {
             // TLC can apply only its own tuples and functions, not a LogValue.
             ExprOrOpArgNode[] args = expr.getArgs();
             Value function = eval(args[0], c, s0, s1, EvalControl.setKeepLazy(control), cm);
-            if (function instanceof LogValue log) {
-                return log.apply(eval(args[1], c, s0, s1, control, cm), control);
-            }
+
             if (function instanceof Applicable applicable) {
                 return applicable.apply(eval(args[1], c, s0, s1, control, cm), control);
             }

@@ -248,7 +248,8 @@ public final class LogValue extends Value implements Applicable {
         return s instanceof LogValue log ? log.size : ((TupleValue) s.toTuple()).elems.length;
     }
 
-    private static Value element(Value s, int index) {
+    /** {@code s[index]}. */
+    public static Value element(Value s, int index) {
         return s instanceof LogValue log ? log.get(index - 1) : ((TupleValue) s.toTuple()).elems[index - 1];
     }
 

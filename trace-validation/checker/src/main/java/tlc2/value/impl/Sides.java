@@ -2,8 +2,10 @@ package tlc2.value.impl;
 
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Implements {@code Sides(a, b)} of AnyRaft.tla efficiently, for as many servers as a trace may have.
@@ -17,33 +19,22 @@ public final class Sides {
     private Sides() {}
 
     public static Value of(Value a, Value b) {
-        List<Value> voterSets = sets(a);
-        int first = voterSets.size();
-        voterSets.addAll(sets(b));
-        // For each server, which of the voter sets contain it.
-        Map<Value, List<Boolean>> membership = new LinkedHashMap<>();
-        for (int k = 0; k < voterSets.size(); k++) {
-            ValueEnumeration voters = LogValue.elements(voterSets.get(k));
-            for (Value voter = voters.nextElement(); voter != null; voter = voters.nextElement()) {
-                List<Boolean> in = membership.computeIfAbsent(voter, one -> new ArrayList<>());
-                while (in.size() < k) {
-                    in.add(false);
-                }
-                in.add(true);
+        List<Value> first = LogValue.elements(a).all();
+        List<Value> second = LogValue.elements(b).all();
+        Set<Value> voters = new LinkedHashSet<>();
+        first.forEach(set -> voters.addAll(LogValue.elements(set).all()));
+        List<Value> onlyInFirst = new ArrayList<>();
+        Map<List<List<Boolean>>, List<Value>> interchangeable = new LinkedHashMap<>();
+        for (Value voter : voters) {
+            List<Boolean> inSecond = memberships(voter, second);
+            if (inSecond.contains(true)) {
+                interchangeable
+                        .computeIfAbsent(List.of(memberships(voter, first), inSecond), key -> new ArrayList<>())
+                        .add(voter);
+            } else {
+                onlyInFirst.add(voter);
             }
         }
-        List<Value> onlyInFirst = new ArrayList<>();
-        Map<List<Boolean>, List<Value>> interchangeable = new LinkedHashMap<>();
-        membership.forEach((voter, in) -> {
-            while (in.size() < voterSets.size()) {
-                in.add(false);
-            }
-            if (!in.subList(first, in.size()).contains(true)) {
-                onlyInFirst.add(voter);
-            } else if (in.subList(0, first).contains(true)) {
-                interchangeable.computeIfAbsent(in, key -> new ArrayList<>()).add(voter);
-            }
-        });
         List<List<Value>> sides = List.of(onlyInFirst);
         for (List<Value> group : interchangeable.values()) {
             List<List<Value>> more = new ArrayList<>();
@@ -63,12 +54,8 @@ public final class Sides {
                 false);
     }
 
-    private static List<Value> sets(Value configuration) {
-        List<Value> sets = new ArrayList<>();
-        ValueEnumeration all = LogValue.elements(configuration);
-        for (Value set = all.nextElement(); set != null; set = all.nextElement()) {
-            sets.add(set);
-        }
-        return sets;
+    /** For each set, whether it contains the voter. */
+    private static List<Boolean> memberships(Value voter, List<Value> sets) {
+        return sets.stream().map(set -> set.member(voter)).toList();
     }
 }

@@ -170,6 +170,7 @@ class CompiledActionTest {
                     servers,
                     SpecEvaluator.fixed(servers, Quorums.majorities(size)),
                     raft,
+                    true,
                     (folder, resolver) -> new ReplayTool(folder, "RaftTrace", "RaftTrace", resolver));
             List<OpDefNode> steps = new ArrayList<>();
             for (Action action : Action.OF_RAFT) {
@@ -178,7 +179,7 @@ class CompiledActionTest {
             }
             marks = Branches.mark(tool, steps, at -> "").size();
             for (Action action : Action.OF_RAFT) {
-                Optional<CompiledAction> code = CompiledAction.of(tool, definitions.get(action));
+                Optional<CompiledAction> code = CompiledAction.of(tool, definitions.get(action), false);
                 code.ifPresent(c -> compiled.put(action, c));
             }
         }

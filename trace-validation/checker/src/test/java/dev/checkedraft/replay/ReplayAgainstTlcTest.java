@@ -65,6 +65,7 @@ class ReplayAgainstTlcTest {
                 TestRuns.header(servers).servers(),
                 SpecEvaluator.fixed(TestRuns.header(servers).servers(), Quorums.majorities(servers)),
                 SpecEvaluator.raft(),
+                true,
                 (folder, resolver) -> new FastTool(folder, "RaftTrace", "RaftTrace", resolver));
     }
 

@@ -131,7 +131,7 @@ class CompiledSpecTest {
         return text.append('\n')
                 .append(CompiledSpec.INITIAL)
                 .append('\t')
-                .append(CompiledAction.ofInitial(parsed.tool(), parsed.definition(CompiledSpec.INITIAL)))
+                .append(CompiledAction.ofInitial(parsed.tool(), parsed.tool().definition(CompiledSpec.INITIAL)))
                 .append('\n')
                 .toString();
     }
