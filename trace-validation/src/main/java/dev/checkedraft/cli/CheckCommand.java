@@ -242,18 +242,15 @@ final class CheckCommand implements Callable<Integer> {
                 : String.format(Locale.ROOT, ", %,d distinct, depth %d", result.distinct(), result.depth());
         String counts = String.format(
                 Locale.ROOT, "%,d states generated%s, %.1f s", result.generated(), distinct, result.seconds());
-        if (result.outcome() instanceof CheckOutcome.Ok) {
-            return model.name() + ": every property holds (" + counts + ")";
-        } else if (result.outcome() instanceof CheckOutcome.Violation violation) {
-            String wanted =
-                    model.kind() == Model.Kind.WITNESS ? ", as expected: this run shows that it can happen" : "";
-            return model.name() + ": " + violation.kind() + " " + violation.property() + " is violated" + wanted + " ("
-                    + counts + ")";
+        String outcome = "every property holds";
+        if (result.outcome() instanceof CheckOutcome.Violation violation) {
+            outcome = violation.kind() + " " + violation.property() + " is violated";
+            outcome += model.kind() == Model.Kind.WITNESS ? ", as expected: this run shows that it can happen" : "";
         } else if (result.outcome() instanceof CheckOutcome.Undecided undecided) {
-            return model.name() + ": " + undecided.reason() + " (" + counts + ")";
+            outcome = undecided.reason();
         } else if (result.outcome() instanceof CheckOutcome.Failure failure) {
             return model.name() + ": " + failure.message();
         }
-        throw new AssertionError(result);
+        return model.name() + ": " + outcome + " (" + counts + ")";
     }
 }

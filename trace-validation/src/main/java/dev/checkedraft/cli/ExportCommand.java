@@ -11,7 +11,6 @@ import dev.checkedraft.tlaexport.TraceModule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.checkerframework.checker.nullness.qual.MonotonicNonNull;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,10 +40,10 @@ final class ExportCommand implements Callable<Integer> {
     }
 
     @Parameters(paramLabel = "TRACE", description = "a trace file with one run")
-    private @MonotonicNonNull Path trace;
+    private Path trace = Path.of("");
 
     @Option(names = "--as", paramLabel = "FORM", required = true, description = "mermaid, plantuml, itf or tla")
-    private @MonotonicNonNull ExportFormat form;
+    private ExportFormat form = ExportFormat.MERMAID;
 
     @Option(names = "--from", paramLabel = "N", description = "the first event to write; default: ${DEFAULT-VALUE}")
     private int from = 1;
@@ -57,13 +56,11 @@ final class ExportCommand implements Callable<Integer> {
             paramLabel = "FILE",
             required = true,
             description = "the file to write; for tla, a folder")
-    private @MonotonicNonNull Path output;
+    private Path output = Path.of("");
 
     @Override
     public Integer call() throws IOException {
-        if (trace == null || output == null || form == null) {
-            throw new IllegalStateException("picocli requires all");
-        }
+
         if (from < 1 || to < from) {
             throw new IllegalArgumentException("--from must be 1 or more, and --to must not be less than --from");
         }
@@ -74,7 +71,7 @@ final class ExportCommand implements Callable<Integer> {
             case MERMAID -> AtomicFile.writeString(output, SequenceDiagram.of(trace, from, to, Syntax.MERMAID));
             case PLANTUML -> AtomicFile.writeString(output, SequenceDiagram.of(trace, from, to, Syntax.PLANTUML));
             case ITF -> {
-                return itf(trace, output);
+                return itf();
             }
             case TLA -> {
                 if (from > 1) {
@@ -86,17 +83,17 @@ final class ExportCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    private int itf(Path file, Path into) throws IOException {
-        TraceModule module = TraceModule.read(file, to);
+    private int itf() throws IOException {
+        TraceModule module = TraceModule.read(trace, to);
         if (from > 1 && from > module.events().size()) {
             throw new IllegalArgumentException(
-                    file + " has only " + module.events().size() + " events: --from " + from + " is too large");
+                    trace + " has only " + module.events().size() + " events: --from " + from + " is too large");
         }
         Behavior run = new Behavior(module);
         if (!(run.verdict() instanceof TlcOnlyValidation.Explained)) {
-            return TlcOnlyReport.print(file.toString(), run.verdict());
+            return TlcOnlyReport.print(trace.toString(), run.verdict());
         }
-        AtomicFile.write(into, out -> Itf.write(run, from - 1, out));
+        AtomicFile.write(output, out -> Itf.write(run, from - 1, out));
         return ExitCode.OK;
     }
 }

@@ -92,7 +92,12 @@ final class FuzzCommand implements Callable<Integer> {
         AtomicFile.check(html);
         part = members ? RunPart.MEMBERS : part;
         long start = System.nanoTime();
-        fuzz(new ConcurrentLinkedQueue<>(corpusFiles()), start);
+        Queue<Path> saved = new ConcurrentLinkedQueue<>(corpus == null ? List.of() : schedulesIn(corpus));
+        try {
+            Workers.run(Runtime.getRuntime().availableProcessors(), () -> work(saved, start));
+        } catch (IllegalStateException e) {
+            throw e.getCause() instanceof UncheckedIOException unreadable ? unreadable : e;
+        }
         line.clear();
         System.out.printf(
                 Locale.ROOT,
@@ -117,14 +122,6 @@ final class FuzzCommand implements Callable<Integer> {
             System.out.println("drawn in " + page);
         }
         return ExitCode.FAILED;
-    }
-
-    private void fuzz(Queue<Path> saved, long start) throws InterruptedException {
-        try {
-            Workers.run(Runtime.getRuntime().availableProcessors(), () -> work(saved, start));
-        } catch (IllegalStateException e) {
-            throw e.getCause() instanceof UncheckedIOException unreadable ? unreadable : e;
-        }
     }
 
     /** Runs the saved schedules, then random ones. */
@@ -153,11 +150,7 @@ final class FuzzCommand implements Callable<Integer> {
         };
     }
 
-    private List<Path> corpusFiles() throws IOException {
-        Path folder = corpus;
-        if (folder == null) {
-            return List.of();
-        }
+    private static List<Path> schedulesIn(Path folder) throws IOException {
         Files.createDirectories(folder);
         try (Stream<Path> files = Files.list(folder)) {
             return files.filter(file -> file.toString().endsWith(".schedule"))

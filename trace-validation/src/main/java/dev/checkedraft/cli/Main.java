@@ -112,28 +112,21 @@ public final class Main {
     }
 
     private static int reportWrongUsage(Exception e, CommandLine command) {
-        String name = command.getCommandSpec().qualifiedName();
-        System.err.println(
-                "raft: " + oneLine(String.valueOf(e.getMessage())) + suggestion(e) + " (see " + name + " --help)");
-        return ExitCode.USAGE;
-    }
-
-    /** Suggests commands or options with a name similar to an unknown one. */
-    private static String suggestion(Exception e) {
         List<String> similar =
                 e instanceof UnmatchedArgumentException unmatched ? unmatched.getSuggestions() : List.of();
-        return similar.isEmpty() ? "" : ": did you mean " + String.join(" or ", similar) + "?";
+        String suggestion = similar.isEmpty() ? "" : ": did you mean " + String.join(" or ", similar) + "?";
+        String help = " (see " + command.getCommandSpec().qualifiedName() + " --help)";
+        System.err.println("raft: " + oneLine(String.valueOf(e.getMessage())) + suggestion + help);
+        return ExitCode.USAGE;
     }
 
     /** Returns the command with this name, or all commands if there is none. Setting up each takes picocli long. */
     private static List<Class<?>> commands(String name) {
-        List<Class<?>> found = commandsNamed(name, COMMANDS);
-        if (!found.isEmpty()) {
-            return found;
-        }
         List<Class<?>> all = new ArrayList<>(COMMANDS);
-        ServiceLoader.load(Subcommand.class).stream().forEach(added -> all.add(added.type()));
-        found = commandsNamed(name, all);
+        if (commandsNamed(name, all).isEmpty()) {
+            ServiceLoader.load(Subcommand.class).stream().forEach(added -> all.add(added.type()));
+        }
+        List<Class<?>> found = commandsNamed(name, all);
         return found.isEmpty() ? all : found;
     }
 
@@ -148,15 +141,11 @@ public final class Main {
 
     /** Reports why a command did not complete; returns the exit code. */
     public static int failed(Throwable e) {
-        if (e instanceof LimitReached) {
+        if (e instanceof LimitReached || e instanceof OutputException) {
             System.err.println("raft: " + e.getMessage());
-            return ExitCode.UNDECIDED;
+            return e instanceof LimitReached ? ExitCode.UNDECIDED : ExitCode.FAULT;
         }
-        if (e instanceof OutputException) {
-            System.err.println("raft: " + e.getMessage());
-            return ExitCode.FAULT;
-        }
-        if (isInputError(e)) {
+        if (e instanceof IOException || e instanceof UncheckedIOException || e instanceof IllegalArgumentException) {
             System.err.println("raft: " + oneLine(ErrorText.message(e)));
             return ExitCode.USAGE;
         }
@@ -170,10 +159,6 @@ public final class Main {
         System.err.println("raft: an internal error, please report it:");
         e.printStackTrace();
         return ExitCode.FAULT;
-    }
-
-    private static boolean isInputError(Throwable e) {
-        return e instanceof IOException || e instanceof UncheckedIOException || e instanceof IllegalArgumentException;
     }
 
     private static String oneLine(String text) {

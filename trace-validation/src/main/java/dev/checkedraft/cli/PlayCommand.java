@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import org.checkerframework.checker.nullness.qual.MonotonicNonNull;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -27,15 +26,15 @@ final class PlayCommand implements Callable<Integer> {
             required = true,
             paramLabel = "FILE",
             description = "the page to write")
-    private @MonotonicNonNull Path output;
+    private Path output = Path.of("");
 
     @Override
     public Integer call() throws IOException {
-        Path file = output == null ? Path.of("play.html") : output;
-        AtomicFile.check(file);
+
+        AtomicFile.check(output);
         byte[] bytes = PlayPage.html().getBytes(StandardCharsets.UTF_8);
-        AtomicFile.write(file, out -> out.write(bytes));
-        System.out.printf(Locale.ROOT, "%s: %,d bytes%n", file, bytes.length);
+        AtomicFile.write(output, out -> out.write(bytes));
+        System.out.printf(Locale.ROOT, "%s: %,d bytes%n", output, bytes.length);
         return ExitCode.OK;
     }
 }

@@ -14,7 +14,6 @@ import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
-import org.checkerframework.checker.nullness.qual.MonotonicNonNull;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -35,32 +34,29 @@ import picocli.CommandLine.Parameters;
         })
 final class RenderCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TRACE", description = "a trace file with one run")
-    private @MonotonicNonNull Path trace;
+    private Path trace = Path.of("");
 
     @Option(
             names = {"-o", "--output"},
             paramLabel = "FILE",
             required = true,
             description = "the page to write; it shows at most " + Picture.MAX_EVENTS + " events")
-    private @MonotonicNonNull Path output;
+    private Path output = Path.of("");
 
     @Option(names = "--strict", description = "accept only what Raft.tla allows")
     private boolean strict;
 
     @Override
     public Integer call() throws IOException {
-        if (trace == null || output == null) {
-            throw new IllegalStateException("picocli requires both");
-        }
+
         ValidatorOptions options = strict ? ValidatorOptions.DEFAULT.raftOnly() : ValidatorOptions.DEFAULT.anyRaft();
         AtomicFile.check(output);
         ProgressLine progress = new ProgressLine();
-        Verdict verdict;
         TraceReport report;
         Picture picture;
         long began = System.nanoTime();
         try (TraceReader reader = TraceReader.open(trace)) {
-            verdict = TraceValidator.validateReadingAhead(
+            Verdict verdict = TraceValidator.validateReadingAhead(
                     reader, options, events -> progress.show("%,d events validated", events));
             progress.clear();
             report = TraceReport.of(trace.toString(), verdict, (System.nanoTime() - began) / 1e9);

@@ -12,14 +12,11 @@ import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.BufferedOutputStream;
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
-import org.checkerframework.checker.nullness.qual.MonotonicNonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -86,48 +83,44 @@ final class SimulateCommand implements Callable<Integer> {
             required = true,
             paramLabel = "FILE",
             description = "write the trace to FILE; - is standard output")
-    private @MonotonicNonNull String output;
+    private String output = "-";
 
     @Override
     public Integer call() throws IOException {
         if (steps < 0) {
             throw new IllegalArgumentException("--steps is 0 or more, not " + steps);
         }
-        String file = output == null ? "-" : output;
         if (schedule != null) {
-            return run(Schedule.load(schedule), file);
+            Schedule saved = Schedule.load(schedule);
+            System.err.print(Transcript.of(saved));
+            return run(
+                    sink -> RunOutcome.of(saved, sink),
+                    saved.setup().traceHeader(Map.of("generator", "raft simulate")));
         }
         Setup setup = Setup.of(nodes, seed);
         setup = members ? setup.voting(nodes / 2 + 1) : setup;
         Plan plan = new Plan(setup, FaultProfile.steady(drop, duplicate, crash, partition), seed, steps);
         Map<String, String> about =
                 Map.of("generator", "raft simulate", "seed", Long.toString(seed), "steps", Integer.toString(steps));
-        return run(plan::run, setup.traceHeader(about), file);
+        return run(plan::run, setup.traceHeader(about));
     }
 
-    private static int run(Schedule schedule, String file) throws IOException {
-        System.err.print(Transcript.of(schedule));
-        TraceHeader header = schedule.setup().traceHeader(Map.of("generator", "raft simulate"));
-        return run(sink -> RunOutcome.of(schedule, sink), header, file);
-    }
-
-    private static int run(Function<TraceSink, RunOutcome> simulation, TraceHeader header, String file)
-            throws IOException {
-        if (file.equals("-")) {
-            return report(run(simulation, header, standardOutput()));
+    private int run(Function<TraceSink, RunOutcome> simulation, TraceHeader header) throws IOException {
+        if (output.equals("-")) {
+            return run(simulation, new TraceWriter(new BufferedOutputStream(System.out), header));
         }
         int[] exit = {ExitCode.FAULT};
-        AtomicFile.write(Path.of(file), out -> exit[0] = report(run(simulation, header, out)));
+        AtomicFile.write(Path.of(output), out -> exit[0] = run(simulation, new TraceWriter(out, header)));
         return exit[0];
     }
 
-    private static RunOutcome run(Function<TraceSink, RunOutcome> simulation, TraceHeader header, OutputStream out) {
-        try (TraceWriter writer = new TraceWriter(out, header)) {
-            return simulation.apply(writer);
+    private static int run(Function<TraceSink, RunOutcome> simulation, TraceWriter writer) {
+        RunOutcome outcome;
+        try {
+            outcome = simulation.apply(writer);
+        } finally {
+            writer.flush(); // closing it would close standard output
         }
-    }
-
-    private static int report(RunOutcome outcome) {
         Throwable failure = outcome.failure();
         if (failure != null) {
             System.err.println("raft: " + failure.getMessage());
@@ -135,19 +128,5 @@ final class SimulateCommand implements Callable<Integer> {
         }
         System.err.println(outcome.reached().table());
         return ExitCode.OK;
-    }
-
-    private static OutputStream standardOutput() {
-        return new FilterOutputStream(new BufferedOutputStream(System.out)) {
-            @Override
-            public void write(byte[] bytes, int from, int length) throws IOException {
-                out.write(bytes, from, length);
-            }
-
-            @Override
-            public void close() throws IOException {
-                flush(); // do not close standard output
-            }
-        };
     }
 }

@@ -25,7 +25,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.checkerframework.checker.nullness.qual.MonotonicNonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -76,7 +75,7 @@ final class ValidateCommand implements Callable<Integer> {
             description =
                     "traces, or directories of them: *.ndjson, *.jsonl, also compressed (.gz) or rotated (.1); - is"
                             + " standard input, validated as it arrives")
-    private @MonotonicNonNull List<String> files;
+    private List<String> files = new ArrayList<>();
 
     @Option(names = "--merge", description = "the files belong to one run, with one file per server")
     private boolean merge;
@@ -165,7 +164,7 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--frontier must be 1 or more, not " + frontier);
         }
         List<String> traces = new ArrayList<>();
-        for (String file : files == null ? List.<String>of() : files) {
+        for (String file : files) {
             traces.addAll(expand(file));
         }
         boolean isLive = follow || traces.contains("-");

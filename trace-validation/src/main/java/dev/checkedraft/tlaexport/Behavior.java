@@ -74,8 +74,8 @@ public final class Behavior {
         }
     }
 
-    private final TraceModule trace;
-    private final TlcValues cluster;
+    final TraceModule trace;
+    final TlcValues cluster;
     private final List<ExplainingState> steps = new ArrayList<>();
     private final TlcVerdict verdict;
 
@@ -135,10 +135,6 @@ public final class Behavior {
         return verdict;
     }
 
-    TraceModule trace() {
-        return trace;
-    }
-
     /** The number of states, including the initial one; 0 if no behavior explains the trace. */
     int size() {
         return steps.size();
@@ -156,9 +152,5 @@ public final class Behavior {
             messages.add(each.message);
         }
         return messages;
-    }
-
-    TlcValues cluster() {
-        return cluster;
     }
 }

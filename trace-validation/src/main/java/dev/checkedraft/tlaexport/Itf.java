@@ -64,7 +64,7 @@ public final class Itf {
         Map<String, Object> meta = new LinkedHashMap<>();
         meta.put("index", index);
         if (number > 0) {
-            TraceEvent event = behavior.trace().events().get(number - 1);
+            TraceEvent event = behavior.trace.events().get(number - 1);
             meta.put("event", number);
             meta.put("action", event.action().label());
             meta.put("node", event.node());
@@ -74,16 +74,12 @@ public final class Itf {
         for (String variable : StateField.NAMES) {
             state.put(variable, function(server -> value(behavior.value(number, variable, server))));
         }
-        state.put(
-                "messages",
-                set(
-                        behavior.messages(number),
-                        message -> plain(behavior.cluster().fields(message))));
+        state.put("messages", set(behavior.messages(number), message -> plain(behavior.cluster.fields(message))));
         return state;
     }
 
     private Object function(Function<String, Object> ofServer) {
-        List<String> servers = behavior.trace().header().servers();
+        List<String> servers = behavior.trace.header().servers();
         return Map.of(
                 "#map",
                 servers.stream()

@@ -69,14 +69,11 @@ public record CheckedRuns(
 
     /** The results of the runs so far. */
     private static final class Totals {
-        final SortedMap<Long, CheckedRun> failed = new TreeMap<>();
-        Evidence evidence = Evidence.NONE;
+        private final SortedMap<Long, CheckedRun> failed = new TreeMap<>();
+        private Evidence evidence = Evidence.NONE;
 
-        @Nullable
-        Milestones reached;
-
-        @Nullable
-        Slow slowest;
+        private @Nullable Milestones reached;
+        private @Nullable Slow slowest;
 
         synchronized void add(long seed, Plan plan, CheckedRun run, double seconds) {
             boolean hasTrace = run.events() > 0;

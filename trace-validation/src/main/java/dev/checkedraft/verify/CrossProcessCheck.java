@@ -4,7 +4,6 @@ import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.search.RunPart;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -51,8 +50,7 @@ public final class CrossProcessCheck {
                 .start();
         List<Long> differing = new ArrayList<>();
         long run = seed;
-        try (BufferedReader lines =
-                new BufferedReader(new InputStreamReader(other.getInputStream(), StandardCharsets.UTF_8))) {
+        try (BufferedReader lines = other.inputReader(StandardCharsets.UTF_8)) {
             for (String checksum : checksums(seed, runs)) {
                 String line = lines.readLine();
                 if (line == null && other.waitFor() != ExitCode.FAILED) {
