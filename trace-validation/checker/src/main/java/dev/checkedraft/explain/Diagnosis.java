@@ -1,8 +1,9 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.judge.AnyAction;
 import dev.checkedraft.judge.AnySteps;
+import dev.checkedraft.judge.AnySteps.AnyAction;
+import dev.checkedraft.judge.StepQuery;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.SpecState;
 import dev.checkedraft.tlc.Agreement;
@@ -16,6 +17,7 @@ import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,7 +28,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
 import tlc2.value.impl.Value;
 
@@ -56,12 +57,32 @@ final class Diagnosis {
     private final TlcValues cluster;
     private final Agreement agreement;
     private final Value observes;
+    final EventValues values;
 
-    /** The known fields of the message that the event handled; null if it handled none. */
-    private final @Nullable PackedMessage handled;
-
-    /** By the name of a difference: whether AnyRaft.tla explains the event if that field is ignored. */
+    /** By field: whether AnyRaft.tla explains the event if that field is ignored. */
     private final Map<String, Boolean> explainedWithout = new HashMap<>();
+
+    /**
+     * An attempt to explain the event: a state of the spec before it, and the steps of its action from there.
+     *
+     * @param before the state before, with {@code event} bound to the event and {@code messages} to the message assumed
+     *     to have been handled
+     * @param handled that message; null if the event handles none, or none was available
+     * @param after the states after the action, none of which agrees with the event; empty if it is not enabled
+     * @param any the action of AnyRaft.tla if Raft.tla has none with the event's name; otherwise null
+     */
+    record TriedStep(
+            TLCState before,
+            @Nullable SentMessage handled,
+            List<TLCState> after,
+            @Nullable AnyAction any) {}
+
+    /**
+     * A step that a server may have taken without reporting it.
+     *
+     * @param handled the message that the step would have handled; null if none
+     */
+    record MissingStep(Action action, String node, @Nullable SentMessage handled, TLCState after) {}
 
     Diagnosis(Divergence divergence) {
         this.divergence = divergence;
@@ -72,25 +93,23 @@ final class Diagnosis {
         observes = cluster.observes(divergence.observes().stream()
                 .filter(StateField.NAMES::contains)
                 .collect(Collectors.toSet()));
-        handled = new EventValues(event, cluster).handled;
+        values = new EventValues(event, cluster);
     }
 
-    /**
-     * The steps of the event's action, from the states that explain the events before; at least one, and only a few.
-     */
+    /** The steps of the event's action, from the states that explain the events before; at least one, and few. */
     List<TriedStep> attempts() {
         List<TriedStep> attempts = new ArrayList<>();
         for (SpecState state : divergence.states()) {
-            List<PackedMessage> candidates = handled == null ? List.of() : candidates(state, handled, MAX_ATTEMPTS);
-            if (candidates.isEmpty()) {
+            List<@Nullable PackedMessage> inputs = inputs(state, MAX_ATTEMPTS);
+            if (inputs.isEmpty()) {
                 attempts.add(attempt(state, null));
             }
-            candidates.forEach(candidate -> attempts.add(attempt(state, candidate)));
+            inputs.forEach(input -> attempts.add(attempt(state, input)));
             if (attempts.size() >= MAX_ATTEMPTS) {
                 break;
             }
         }
-        return attempts.subList(0, Math.min(MAX_ATTEMPTS, attempts.size()));
+        return first(attempts, MAX_ATTEMPTS);
     }
 
     /**
@@ -102,44 +121,30 @@ final class Diagnosis {
             return differences;
         }
         List<Difference> decisive = differences.stream()
-                .filter(difference -> explainedWithout.computeIfAbsent(difference.field(), this::isExplainedWithout))
+                .filter(difference ->
+                        explainedWithout.computeIfAbsent(difference.baseField(), this::isExplainedWithout))
                 .toList();
         return decisive.isEmpty() ? differences : decisive;
     }
 
-    private boolean isExplainedWithout(String difference) {
+    private boolean isExplainedWithout(String field) {
         Map<String, Object> state = new HashMap<>(event.state());
         Map<String, Object> response = event.sent();
         Map<String, Object> sent = response == null ? null : new HashMap<>(response);
         Set<String> unknown = new HashSet<>(event.unknown());
-        if (difference.startsWith("sent.") && sent != null) {
-            sent.remove(difference.substring("sent.".length()));
+        if (field.startsWith("sent.") && sent != null) {
+            sent.remove(field.substring("sent.".length()));
         } else {
-            String field = Explanation.field(difference);
             state.remove(field);
             unknown.add(field);
         }
-        EventValues values = new EventValues(
-                new TraceEvent(
-                        event.action(), event.node(), event.msg(), sent, event.value(), event.voters(), state, unknown),
-                cluster);
-        for (SpecState before : divergence
-                .states()
-                .subList(0, Math.min(MAX_ATTEMPTS, divergence.states().size()))) {
-            List<@Nullable PackedMessage> packets = new ArrayList<>();
-            if (handled == null) {
-                packets.add(null);
-            } else {
-                packets.addAll(candidates(before, handled, MAX_ATTEMPTS));
-            }
-            for (PackedMessage packet : packets) {
-                RecordValue message = packet == null ? null : cluster.message(packet);
-                AnySteps steps = new AnySteps(spec, agreement, values, before.vars(), message, false, (after, m) -> {
-                    List<PackedMessage> responses = new ArrayList<>(cluster.packets(after));
-                    responses.removeIf(each -> each.equals(packet));
-                    return responses;
-                });
-                if (!steps.find().isEmpty()) {
+        TraceEvent without = new TraceEvent(
+                event.action(), event.node(), event.msg(), sent, event.value(), event.voters(), state, unknown);
+        EventValues remaining = new EventValues(without, cluster);
+        for (SpecState before : first(divergence.states(), MAX_ATTEMPTS)) {
+            for (PackedMessage packet : inputs(before, MAX_ATTEMPTS)) {
+                StepQuery query = query(remaining, before, packet, (after, message) -> responses(after, packet));
+                if (!new AnySteps(query, false).find().isEmpty()) {
                     return true;
                 }
             }
@@ -147,10 +152,38 @@ final class Diagnosis {
         return false;
     }
 
-    /** The most similar message that was sent, if the message that the event handled never was; otherwise null. */
+    private List<PackedMessage> responses(TLCState after, @Nullable PackedMessage handled) {
+        return cluster.packets(after).stream()
+                .filter(each -> !each.equals(handled))
+                .toList();
+    }
+
+    private StepQuery query(
+            EventValues of, SpecState state, @Nullable PackedMessage packet, StepQuery.SentMessages sent) {
+        return new StepQuery(spec, agreement, of, state.vars(), packet == null ? null : cluster.message(packet), sent);
+    }
+
+    /**
+     * If the message that the event handled was never sent, the one of the same kind and recipient with the most fields
+     * in common, and of those the most recent; otherwise null.
+     */
     @Nullable
     SentMessage nearest() {
-        return handled == null || wasSent(handled) ? null : nearest(handled);
+        PackedMessage pattern = neverSent();
+        if (pattern == null) {
+            return null;
+        }
+        PackedMessage nearest = null;
+        int most = 0;
+        PackedMessage all = anyOf(pattern.kind, pattern.get(PackedMessage.TO));
+        for (PackedMessage packet : sent(all).toList()) {
+            int common = packet.fieldsInCommon(pattern);
+            if (common > most) {
+                most = common;
+                nearest = packet;
+            }
+        }
+        return sentMessage(nearest);
     }
 
     /**
@@ -158,14 +191,29 @@ final class Diagnosis {
      * {@value #MAX_MISSING_STEPS}.
      */
     List<MissingStep> missing() {
-        List<MissingStep> steps = handled == null || wasSent(handled) ? missingAtNode() : missingAtSender(handled);
-        return steps.subList(0, Math.min(MAX_MISSING_STEPS, steps.size()));
+        PackedMessage pattern = neverSent();
+        SpecState state = divergence.states().get(0);
+        Stream<MissingStep> steps = pattern == null ? missingAtNode(state) : missingAtSender(state, pattern);
+        return steps.limit(MAX_MISSING_STEPS).toList();
     }
 
-    private boolean wasSent(PackedMessage pattern) {
-        return divergence.states().stream()
+    /** The known fields of the message that the event handled, if no such message was sent; otherwise null. */
+    private @Nullable PackedMessage neverSent() {
+        boolean isMissing = divergence.states().stream()
                 .limit(MAX_ATTEMPTS)
-                .anyMatch(state -> !candidates(state, pattern, 1).isEmpty());
+                .allMatch(state -> inputs(state, 1).isEmpty());
+        return isMissing ? values.handled : null;
+    }
+
+    /** The messages that the event may have handled in a state; a single null if it handles none. */
+    private List<@Nullable PackedMessage> inputs(SpecState state, int limit) {
+        PackedMessage handled = values.handled;
+        return handled == null ? Collections.singletonList(null) : new ArrayList<>(candidates(state, handled, limit));
+    }
+
+    /** A pattern for all messages of a kind to a server. */
+    private PackedMessage anyOf(PackedMessage.Kind kind, int receiver) {
+        return cluster.pattern(kind, null).to(receiver);
     }
 
     /** The messages sent that agree with the known fields of a message, most recent first. */
@@ -174,15 +222,14 @@ final class Diagnosis {
     }
 
     private List<PackedMessage> candidates(SpecState state, PackedMessage pattern, int limit) {
-        List<PackedMessage> candidates = new ArrayList<>();
-        for (PackedMessage packet : state.onlyHere()) {
-            if (packet.agreesWith(pattern)) {
-                candidates.add(packet);
-            }
-        }
         // A completely known message occurs only once, so the search can stop at the first match.
-        sent(pattern).limit(pattern.isComplete() ? 1 : limit).forEach(candidates::add);
-        return candidates.subList(0, Math.min(limit, candidates.size()));
+        Stream<PackedMessage> everywhere = sent(pattern).limit(pattern.isComplete() ? 1 : limit);
+        Stream<PackedMessage> onlyHere = state.onlyHere().stream().filter(packet -> packet.agreesWith(pattern));
+        return Stream.concat(onlyHere, everywhere).limit(limit).toList();
+    }
+
+    private static <T> List<T> first(List<T> list, int count) {
+        return list.subList(0, Math.min(count, list.size()));
     }
 
     private TriedStep attempt(SpecState state, @Nullable PackedMessage packet) {
@@ -199,15 +246,12 @@ final class Diagnosis {
                     restartsInNextTerm(state) ? anySteps(state, null).others() : List.of();
             after = raised.isEmpty() ? spec.enumeratedSteps(event.action().label(), before) : raised;
         }
-        return new TriedStep(
-                spec, before, sentMessage(packet), after.subList(0, Math.min(MAX_STEPS, after.size())), any);
+        return new TriedStep(before, sentMessage(packet), first(after, MAX_STEPS), any);
     }
 
     /** Tries all steps of AnyRaft.tla for the event. */
     private AnySteps anySteps(SpecState state, @Nullable PackedMessage packet) {
-        RecordValue message = packet == null ? null : cluster.message(packet);
-        EventValues values = new EventValues(event, cluster);
-        AnySteps steps = new AnySteps(spec, agreement, values, state.vars(), message, true, (to, m) -> List.of());
+        AnySteps steps = new AnySteps(query(values, state, packet, (after, message) -> List.of()), true);
         steps.find();
         return steps;
     }
@@ -217,7 +261,7 @@ final class Diagnosis {
         return divergence.any()
                 && event.action().is(Action.RESTART)
                 && event.state().get("currentTerm") instanceof Long term
-                && term == Variables.numberAt(state.vars(), "currentTerm", cluster.name(event.node())) + 1;
+                && term == Variables.term(state.vars(), values.node) + 1;
     }
 
     private TLCState bind(TraceEvent step, TLCState state, @Nullable PackedMessage packet) {
@@ -237,34 +281,13 @@ final class Diagnosis {
         return new SentMessage(cluster.fields(packet), sentAt);
     }
 
-    /**
-     * The message of the same kind and recipient with the most fields in common; the most recent if there are several.
-     */
-    private @Nullable SentMessage nearest(PackedMessage pattern) {
-        PackedMessage all = cluster.pattern(pattern.kind, null).to(pattern.get(PackedMessage.TO));
-        PackedMessage nearest = null;
-        int most = 0;
-        for (PackedMessage packet : sent(all).toList()) {
-            int common = packet.fieldsInCommon(pattern);
-            if (common > most) {
-                most = common;
-                nearest = packet;
-            }
-        }
-        return sentMessage(nearest);
-    }
-
-    /** A step that a server may have taken without reporting it, and the state after it. */
-    private record PossibleStep(MissingStep step, TLCState after) {}
-
     /** The steps that {@code node} could have taken in a state of the spec. */
-    private List<PossibleStep> possibleSteps(String node, SpecState state) {
-        List<PossibleStep> steps = new ArrayList<>();
+    private List<MissingStep> possibleSteps(String node, SpecState state) {
+        List<MissingStep> steps = new ArrayList<>();
         for (Action action : Action.OF_RAFT) {
             PackedMessage.Kind kind = EventValues.handledBy(action);
             if (kind != null) {
-                PackedMessage all = cluster.pattern(kind, null).to(cluster.indexOf(node));
-                for (PackedMessage packet : candidates(state, all, MAX_MESSAGES)) {
+                for (PackedMessage packet : candidates(state, anyOf(kind, cluster.indexOf(node)), MAX_MESSAGES)) {
                     addSteps(steps, action, node, state, packet);
                 }
             }
@@ -275,51 +298,34 @@ final class Diagnosis {
     }
 
     private void addSteps(
-            List<PossibleStep> steps, Action action, String node, SpecState state, @Nullable PackedMessage packet) {
+            List<MissingStep> steps, Action action, String node, SpecState state, @Nullable PackedMessage packet) {
         TraceEvent unreported = new TraceEvent(action, node, null, null, null, Map.of());
         for (TLCState after : spec.enumeratedSteps(action.label(), bind(unreported, state.vars(), packet))) {
-            steps.add(new PossibleStep(new MissingStep(action.label(), node, sentMessage(packet)), after));
+            steps.add(new MissingStep(action, node, sentMessage(packet), after));
         }
     }
 
     /** Unreported steps of the event's node that would make the event valid. */
-    private List<MissingStep> missingAtNode() {
-        List<MissingStep> missing = new ArrayList<>();
+    private Stream<MissingStep> missingAtNode(SpecState state) {
         if (event.action().raft() == null) {
-            return missing;
+            return Stream.empty();
         }
-        SpecState state = divergence.states().get(0);
-        List<@Nullable PackedMessage> packets = new ArrayList<>();
-        if (handled == null) {
-            packets.add(null);
-        } else {
-            packets.addAll(candidates(state, handled, 5));
-        }
-        for (PossibleStep possible : possibleSteps(event.node(), state)) {
-            if (missing.size() == MAX_MISSING_STEPS) {
-                break;
-            }
-            if (wouldExplain(packets, possible)) {
-                missing.add(possible.step);
-            }
-        }
-        return missing;
+        List<@Nullable PackedMessage> packets = inputs(state, 5);
+        return possibleSteps(event.node(), state).stream().filter(step -> wouldExplain(packets, step));
     }
 
     /**
      * Whether the event is valid after this step. An event that omits a change would always be valid after a step that
      * handles the same message, so such steps are not considered.
      */
-    private boolean wouldExplain(List<@Nullable PackedMessage> packets, PossibleStep possible) {
+    private boolean wouldExplain(List<@Nullable PackedMessage> packets, MissingStep step) {
         for (PackedMessage packet : packets) {
-            if (packet != null && Objects.equals(sentMessage(packet), possible.step.handled())) {
+            if (packet != null && Objects.equals(sentMessage(packet), step.handled)) {
                 continue;
             }
-            TLCState before = bind(event, possible.after, packet);
+            TLCState before = bind(event, step.after, packet);
             for (TLCState after : spec.enumeratedSteps(event.action().label(), before)) {
-                TriedStep step = new TriedStep(spec, before, null, List.of(after), null);
-                if (Differences.of(event, step, after, divergence.observes(), divergence.any())
-                        .isEmpty()) {
+                if (Differences.of(divergence, before, after).isEmpty()) {
                     return true;
                 }
             }
@@ -328,30 +334,21 @@ final class Diagnosis {
     }
 
     /** Unreported steps of the sender that would have sent the message. */
-    private List<MissingStep> missingAtSender(PackedMessage pattern) {
-        List<MissingStep> missing = new ArrayList<>();
+    private Stream<MissingStep> missingAtSender(SpecState state, PackedMessage pattern) {
         if (pattern.get(PackedMessage.FROM) == PackedMessage.UNKNOWN) {
-            return missing;
+            return Stream.empty();
         }
-        SpecState state = divergence.states().get(0);
         String sender = cluster.servers().get(pattern.get(PackedMessage.FROM));
-        if (pattern.kind == PackedMessage.Kind.APPEND_ENTRIES
-                && pattern.isComplete()
-                && canSend(sender, state, pattern)) {
-            missing.add(new MissingStep(Action.SEND_APPEND_ENTRIES.label(), sender, null));
-        }
-        for (PossibleStep possible : possibleSteps(sender, state)) {
-            if (missing.size() == MAX_MISSING_STEPS) {
-                break;
-            }
-            if (cluster.packets(possible.after).stream().anyMatch(packet -> packet.agreesWith(pattern))) {
-                missing.add(possible.step);
-            }
-        }
-        return missing;
+        Stream<MissingStep> steps = possibleSteps(sender, state).stream()
+                .filter(step -> cluster.packets(step.after).stream().anyMatch(packet -> packet.agreesWith(pattern)));
+        MissingStep send = new MissingStep(Action.SEND_APPEND_ENTRIES, sender, null, state.vars());
+        return canSend(sender, state, pattern) ? Stream.concat(Stream.of(send), steps) : steps;
     }
 
     private boolean canSend(String sender, SpecState state, PackedMessage message) {
+        if (message.kind != PackedMessage.Kind.APPEND_ENTRIES || !message.isComplete()) {
+            return false;
+        }
         TraceEvent send =
                 new TraceEvent(Action.SEND_APPEND_ENTRIES, sender, cluster.fields(message), null, null, Map.of());
         TLCState before = bind(send, state.vars(), null);

@@ -35,6 +35,11 @@ public record Difference(String field, String spec, String trace) {
         return new Difference(field, spec, trace + " (not reported, so unchanged)");
     }
 
+    /** The state field or message field, without the server or index in its name. */
+    String baseField() {
+        return field.startsWith("matchIndex.") || field.startsWith("log") ? field.replaceAll("[.\\[].*", "") : field;
+    }
+
     @Override
     public String toString() {
         return field + ": spec " + spec + ", trace " + trace;

@@ -3,6 +3,7 @@ package dev.checkedraft.explain;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.tlc.Entries;
 import dev.checkedraft.tlc.Variables;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.RecordValue;
 import tlc2.value.impl.SetEnumValue;
@@ -23,110 +23,93 @@ import tlc2.value.impl.Value;
 
 /** Finds the fields in which a step of the spec differs from an event. */
 final class Differences {
+    private final Divergence divergence;
     private final TraceEvent event;
-    private final TriedStep attempt;
+    private final Value node;
     private final TLCState before;
     private final TLCState after;
-    private final Set<String> observes;
-    private final boolean any;
     private final List<Difference> found = new ArrayList<>();
 
-    private Differences(TraceEvent event, TriedStep attempt, TLCState after, Set<String> observes, boolean any) {
-        this.observes = observes;
-        this.any = any;
-        this.event = event;
-        this.attempt = attempt;
-        before = attempt.before();
+    private Differences(Divergence divergence, TLCState before, TLCState after) {
+        this.divergence = divergence;
+        this.before = before;
         this.after = after;
+        event = divergence.event();
+        node = divergence.spec().cluster().name(event.node());
     }
 
-    /**
-     * The fields in which the state after a step, or the message that it sent, differs from the event.
-     *
-     * @param observes the state fields that an event reports whenever they change
-     * @param any whether steps of AnyRaft.tla are allowed, too
-     */
-    static List<Difference> of(TraceEvent event, TriedStep attempt, TLCState after, Set<String> observes, boolean any) {
-        Differences differences = new Differences(event, attempt, after, observes, any);
-        for (String field : attempt.spec().disagreements(attempt.before(), after)) {
+    /** The fields in which the state after a step, or the message that it sent, differs from the divergent event. */
+    static List<Difference> of(Divergence divergence, TLCState before, TLCState after) {
+        return new Differences(divergence, before, after).find();
+    }
+
+    private List<Difference> find() {
+        for (String field : divergence.spec().disagreements(before, after)) {
             switch (field) {
-                case "log" -> {
-                    if (!(event.state().get("log") instanceof LogSize)) {
-                        differences.log();
-                    }
-                }
-                case "matchIndex" -> differences.matchIndex();
-                case "sent" -> differences.sent();
-                default -> differences.variable(field);
+                case "log" -> log();
+                case "matchIndex" -> matchIndex();
+                case "sent" -> sent();
+                default -> variable(field);
             }
         }
         // RaftTrace.tla compares only the messages that actions of Raft.tla send.
         if (event.action().isSend() && event.action().raft() == null) {
-            differences.sent();
+            sent();
         }
-        differences.summaries();
-        return List.copyOf(differences.found);
-    }
-
-    /**
-     * Compares what the trace reports only as a summary: the size of a log, the voters, and the index up to which the
-     * log is on disk.
-     */
-    private void summaries() {
+        // Nor does it compare summaries: the size of a log, the voters, and the index up to which the log is on disk.
         Value log = of(after, "log");
         if (event.state().get("log") instanceof LogSize size && !Entries.have(log, size)) {
-            found.add(new Difference("log", sizeOf(log).toString(), size.toString()));
+            add("log", sizeOf(log), size, true);
         }
         voters();
         stored(log);
+        return List.copyOf(found);
+    }
+
+    /** @param isReported false if the value in the trace is the one before the event, which omits the field */
+    private void add(String field, Object spec, Object trace, boolean isReported) {
+        Difference difference = new Difference(field, spec.toString(), trace.toString());
+        found.add(isReported ? difference : difference.unreported());
     }
 
     /** Whether an event that does not report a field thereby reports that it is unchanged. */
     private boolean isReportedUnchanged(String field) {
-        return observes.contains(field)
+        return divergence.observes().contains(field)
                 && !event.state().containsKey(field)
                 && !event.unknown().contains(field);
     }
 
     private void voters() {
-        Value node = attempt.spec().cluster().name(event.node());
-        Set<Voters> spec = attempt.spec().votersReported(after, node);
+        Set<Voters> spec = divergence.spec().votersReported(after, node);
         if (event.state().get(TraceEvent.VOTERS) instanceof Voters voters) {
             if (!spec.contains(voters)) {
-                found.add(new Difference(TraceEvent.VOTERS, oneOf(spec), voters.toString()));
+                add(TraceEvent.VOTERS, oneOf(spec), voters, true);
             }
         } else if (isReportedUnchanged(TraceEvent.VOTERS)) {
-            Set<Voters> old = attempt.spec().votersReported(before, node);
+            Set<Voters> old = divergence.spec().votersReported(before, node);
             if (Collections.disjoint(old, spec)) {
-                found.add(new Difference(TraceEvent.VOTERS, oneOf(spec), unchanged(oneOf(old))));
+                add(TraceEvent.VOTERS, oneOf(spec), oneOf(old), false);
             }
         }
     }
 
-    private static String oneOf(Set<Voters> configurations) {
+    static String oneOf(Set<Voters> configurations) {
         return configurations.stream().map(Voters::toString).collect(Collectors.joining(" or "));
     }
 
     private void stored(Value log) {
         Object reported = event.state().get(TraceEvent.STORED);
-        long index;
-        if (reported instanceof Long upTo) {
-            index = upTo;
-        } else if (isReportedUnchanged(TraceEvent.STORED)) {
-            index = LogValue.commonPrefix(of(before, "log"), of(before, "stored"));
-        } else {
+        if (reported == null && !isReportedUnchanged(TraceEvent.STORED)) {
             return;
         }
+        long index =
+                reported instanceof Long upTo ? upTo : LogValue.commonPrefix(of(before, "log"), of(before, "stored"));
         int stored = LogValue.commonPrefix(log, of(after, "stored"));
         boolean mayHaveMore = event.action().raft() != null && !event.action().is(Action.RESTART);
         long least = mayHaveMore ? Math.max(stored, acknowledged(event)) : stored;
         long most = mayHaveMore ? LogValue.length(log) : stored;
         if (index < least || index > most) {
-            String trace = Long.toString(index);
-            found.add(new Difference(
-                    TraceEvent.STORED,
-                    Long.toString(index < least ? least : most),
-                    reported == null ? unchanged(trace) : trace));
+            add(TraceEvent.STORED, index < least ? least : most, index, reported != null);
         }
     }
 
@@ -143,54 +126,49 @@ final class Differences {
     }
 
     private Value of(TLCState state, String variable) {
-        return Variables.valueAt(state, variable, attempt.spec().cluster().name(event.node()));
+        return Variables.valueAt(state, variable, node);
     }
 
     private void variable(String field) {
         Object reported = event.state().get(field);
-        String trace = reported == null ? unchanged(ValueText.of(of(before, field))) : ValueText.of(reported);
+        String trace = reported == null ? ValueText.of(of(before, field)) : ValueText.of(reported);
         String spec = ValueText.of(of(after, field));
-        if (any && field.equals("commitIndex") && event.action().is(Action.RESTART)) {
-            int most = Math.min(
-                    Variables.numberAt(before, field, attempt.spec().cluster().name(event.node())),
-                    LogValue.length(of(after, "log")));
+        if (divergence.any() && field.equals("commitIndex") && event.action().is(Action.RESTART)) {
+            int most = Math.min(Variables.commitIndex(before, node), LogValue.length(of(after, "log")));
             spec = most == 0 ? spec : spec + " to " + most;
         }
-        found.add(new Difference(field, spec, trace));
-    }
-
-    private static String unchanged(String value) {
-        return value + " (not reported, so unchanged)";
+        add(field, spec, trace, reported != null);
     }
 
     private void matchIndex() {
         Map<?, ?> reported = event.state().get("matchIndex") instanceof Map<?, ?> map ? map : Map.of();
-        for (String peer : attempt.servers()) {
+        for (String peer :
+                divergence.spec().cluster().servers().stream().sorted().toList()) {
             String spec = ValueText.of(Variables.at(of(after, "matchIndex"), peer));
-            String old = ValueText.of(Variables.at(of(before, "matchIndex"), peer));
-            Object trace = reported.get(peer);
-            if (trace != null && !spec.equals(ValueText.of(trace))) {
-                found.add(new Difference("matchIndex." + peer, spec, ValueText.of(trace)));
-            } else if (trace == null && !spec.equals(old)) {
-                found.add(new Difference("matchIndex." + peer, spec, unchanged(old)));
+            Object index = reported.get(peer);
+            String trace =
+                    index == null ? ValueText.of(Variables.at(of(before, "matchIndex"), peer)) : ValueText.of(index);
+            if (!spec.equals(trace)) {
+                add("matchIndex." + peer, spec, trace, index != null);
             }
         }
     }
 
     private void log() {
+        if (event.state().get("log") instanceof LogSize) {
+            return;
+        }
         Value old = of(before, "log");
         Value spec = of(after, "log");
         Value trace = old;
         int kept = LogValue.length(old);
         if (event.state().get("log") instanceof LogChange change) {
             if (change.from() > kept + 1) {
-                found.add(new Difference(
-                        "log.from", "a log of " + kept + " entries before", "a change from index " + change.from()));
+                add("log.from", "a log of " + kept + " entries before", "a change from index " + change.from(), true);
                 return;
             }
             kept = (int) change.from() - 1;
-            trace = LogValue.concat(
-                    LogValue.subSeq(old, IntValue.gen(1), IntValue.gen(kept)), Entries.of(change.entries()));
+            trace = LogValue.concat(LogValue.prefix(old, kept), Entries.of(change.entries()));
         }
         int same = LogValue.commonPrefix(trace, spec);
         if (same < Math.min(LogValue.length(trace), LogValue.length(spec))) {
@@ -201,8 +179,7 @@ final class Differences {
             found.add(same < kept ? entry.unreported() : entry);
             return;
         }
-        String reported = size(trace);
-        found.add(new Difference("log", size(spec), event.state().containsKey("log") ? reported : unchanged(reported)));
+        add("log", size(spec), size(trace), event.state().containsKey("log"));
     }
 
     private static String size(Value log) {
@@ -224,26 +201,22 @@ final class Differences {
                 return;
             }
         }
-        found.add(new Difference("sent", "nothing", ValueText.of(reported)));
+        add("sent", "nothing", ValueText.of(reported), true);
     }
 
     private void compare(String prefix, RecordValue message, Map<String, Object> reported) {
         reported.forEach((name, value) -> {
-            if (!Variables.hasField(message, name)) {
-                found.add(new Difference(prefix + name, "no such field", ValueText.of(value)));
-                return;
-            }
-            Value field = Variables.field(message, name);
-            if (value instanceof LogSize size) {
-                if (!Entries.have(field, size)) {
-                    found.add(new Difference(prefix + name, sizeOf(field).toString(), size.toString()));
+            Value field = Variables.hasField(message, name) ? Variables.field(message, name) : null;
+            if (field == null) {
+                add(prefix + name, "no such field", ValueText.of(value), true);
+            } else if (!(value instanceof LogSize size)) {
+                String spec = name.equals("entries") ? ValueText.whole(Entries.list(field)) : ValueText.of(field);
+                String trace = ValueText.whole(value);
+                if (!spec.equals(trace)) {
+                    found.add(Difference.between(prefix + name, spec, trace));
                 }
-                return;
-            }
-            String spec = name.equals("entries") ? ValueText.whole(Entries.list(field)) : ValueText.of(field);
-            String trace = ValueText.whole(value);
-            if (!spec.equals(trace)) {
-                found.add(Difference.between(prefix + name, spec, trace));
+            } else if (!Entries.have(field, size)) {
+                add(prefix + name, sizeOf(field), size, true);
             }
         });
     }

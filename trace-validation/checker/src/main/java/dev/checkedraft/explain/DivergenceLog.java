@@ -88,13 +88,8 @@ public final class DivergenceLog {
         TraceLocation after = cause(event, why);
         String name = why.name();
         boolean isKnown = known.contains(name);
-        findings.add(new Finding(
-                name,
-                1,
-                divergence.where().toString(),
-                why.headline(),
-                isKnown,
-                after == null ? null : after.toString()));
+        String cause = after == null ? null : after.toString();
+        findings.add(new Finding(name, 1, divergence.where().toString(), why.headline(), isKnown, cause));
         boolean isNew = !isKnown && after == null;
         if (first == null && isNew) {
             first = divergence;
@@ -120,8 +115,7 @@ public final class DivergenceLog {
         if (own != null) {
             kinds.add(own);
         }
-        if (why.reasons().get(0).differences().stream()
-                .anyMatch(difference -> Explanation.field(difference.field()).equals("log"))) {
+        if (why.reasons().get(0).differsIn("log")) {
             kinds.add(TraceMessage.APPEND_ENTRIES);
             kinds.add(TraceMessage.REQUEST_VOTE);
         }
@@ -139,18 +133,15 @@ public final class DivergenceLog {
             return sender != null && mayFollow ? sender.where : null;
         }
         Reason reason = why.reasons().get(0);
-        FalseGuard guard = reason.falseGuard();
-        String condition = guard == null ? "" : guard.text();
-        if (divergedElection != null && condition.contains("role[i] # Leader")) {
+        if (divergedElection != null && reason.condition().contains("role[i] # Leader")) {
             return divergedElection;
         }
         Uncertainty own = uncertain.get(event.node());
         if (own == null) {
             return null;
         }
-        boolean isUncertain = reason.differences().stream()
-                        .anyMatch(difference -> own.fields.contains(Explanation.field(difference.field())))
-                || own.fields.stream().anyMatch(field -> condition.contains(field + "["));
+        boolean isUncertain = own.fields.stream()
+                .anyMatch(field -> reason.differsIn(field) || reason.condition().contains(field + "["));
         return isUncertain ? own.where : null;
     }
 }

@@ -1,9 +1,10 @@
 package dev.checkedraft.explain;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.core.Action;
+import dev.checkedraft.explain.Diagnosis.MissingStep;
+import dev.checkedraft.explain.Diagnosis.TriedStep;
 import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.tlc.Entries;
@@ -16,6 +17,8 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
@@ -30,55 +33,43 @@ public final class Explanation {
     /** The maximum number of lines of {@link #text}, unless verbose. */
     public static final int LINES = 20;
 
-    private static final JsonMapper JSON = new JsonMapper();
-
     private final Divergence divergence;
     private final Diagnosis diagnosis;
     private final TraceEvent event;
-    private final List<TriedStep> attempts;
     private final @Nullable SentMessage nearest;
 
-    /** The events that may be missing before this one; null until first needed. */
+    /** The events that may be missing before this one; null until first needed, unless the trace is complete. */
     private @Nullable List<MissingStep> missing;
 
     private final List<Reason> reasons = new ArrayList<>();
+
+    /** The most likely reason, and its attempt. */
+    private final Reason best;
+
     private final TriedStep likeliest;
     private final String rule;
     private final boolean neverSent;
 
-    /** Whether the trace is known to have an event for each input. */
-    private final boolean isComplete;
-
+    /** @param isComplete whether the trace is known to have an event for each input */
     private Explanation(Divergence divergence, boolean isComplete) {
-        this.isComplete = isComplete;
         this.divergence = divergence;
+        missing = isComplete ? List.of() : null;
         event = divergence.event();
         diagnosis = new Diagnosis(divergence);
-        attempts = diagnosis.attempts();
+        List<TriedStep> attempts = diagnosis.attempts();
         nearest = diagnosis.nearest();
         Map<Reason, TriedStep> byReason = new LinkedHashMap<>();
         String ruleText = "";
         for (TriedStep attempt : attempts) {
-            StepWalk walk = new StepWalk(attempt, event.action().label());
+            StepWalk walk = new StepWalk(divergence.spec(), attempt, event.action());
             if (ruleText.isEmpty()) {
                 ruleText = walk.rule();
             }
             if (attempt.after().isEmpty()) {
-                byReason.put(
-                        new Reason(
-                                attempt.handled(),
-                                walk.falseGuard(),
-                                List.of(),
-                                walk.definitions(),
-                                walk.linesNotTaken()),
-                        attempt);
+                byReason.put(walk.reason(List.of()), attempt);
             }
             for (TLCState after : attempt.after()) {
-                List<Difference> differences =
-                        Differences.of(event, attempt, after, divergence.observes(), divergence.any());
-                byReason.put(
-                        new Reason(attempt.handled(), null, differences, walk.definitions(), walk.linesNotTaken()),
-                        attempt);
+                byReason.put(walk.reason(Differences.of(divergence, attempt.before(), after)), attempt);
             }
         }
         reasons.addAll(byReason.keySet());
@@ -86,19 +77,18 @@ public final class Explanation {
         reasons.sort(Comparator.comparingInt(reason -> reason.differences().isEmpty()
                 ? Integer.MAX_VALUE
                 : reason.differences().size()));
-        TriedStep first = byReason.get(reasons.get(0));
-        likeliest = first == null ? attempts.get(0) : first;
+        likeliest = byReason.getOrDefault(reasons.get(0), attempts.get(0));
         reasons.replaceAll(reason -> new Reason(
                 reason.handled(),
                 reason.falseGuard(),
                 diagnosis.decisive(reason.differences()),
                 reason.definitions(),
                 reason.left()));
-        neverSent = handlesMessage(event) && attempts.stream().allMatch(attempt -> attempt.handled() == null);
+        best = reasons.get(0);
+        neverSent = event.action().label().startsWith("Handle")
+                && attempts.stream().allMatch(attempt -> attempt.handled() == null);
         // The rule of an Ignore is about newer terms.
-        boolean staysInTerm = event.action() == TraceAction.IGNORE
-                && reasons.get(0).differences().stream()
-                        .noneMatch(each -> each.field().equals("currentTerm"));
+        boolean staysInTerm = event.action() == TraceAction.IGNORE && !best.differsIn("currentTerm");
         rule = neverSent || staysInTerm ? "" : ruleText;
     }
 
@@ -113,16 +103,10 @@ public final class Explanation {
     }
 
     private List<MissingStep> missing() {
-        List<MissingStep> steps = missing;
-        if (steps == null) {
-            steps = isComplete ? List.of() : diagnosis.missing();
-            missing = steps;
+        if (missing == null) {
+            missing = diagnosis.missing();
         }
-        return steps;
-    }
-
-    private static boolean handlesMessage(TraceEvent event) {
-        return event.action().label().startsWith("Handle");
+        return missing;
     }
 
     // ---------------------------------------------------------------------------------------------------------- text
@@ -134,7 +118,7 @@ public final class Explanation {
 
     /** The most likely reason, on one line. */
     public String why() {
-        return reason(reasons.get(0));
+        return reason(best);
     }
 
     /**
@@ -142,23 +126,12 @@ public final class Explanation {
      * example, {@code HandleAppendEntriesResponse: matchIndex}.
      */
     public String name() {
-        Reason reason = reasons.get(0);
-        String what = reason.differences().isEmpty()
-                ? neverSent ? "never sent" : "not allowed"
-                : String.join(
-                        ", ",
-                        reason.differences().stream()
-                                .map(difference -> field(difference.field()))
-                                .distinct()
-                                .toList());
+        String fields = best.differences().stream()
+                .map(Difference::baseField)
+                .distinct()
+                .collect(Collectors.joining(", "));
+        String what = !fields.isEmpty() ? fields : neverSent ? "never sent" : "not allowed";
         return event.action().label() + ": " + what;
-    }
-
-    /** The state field or message field of a difference, without the server or index in its name. */
-    static String field(String difference) {
-        return difference.startsWith("matchIndex.") || difference.startsWith("log")
-                ? difference.replaceAll("[.\\[].*", "")
-                : difference;
     }
 
     /** Whether the event handled a message that was never sent, so that there is no step of its action to examine. */
@@ -183,7 +156,7 @@ public final class Explanation {
 
     private String reason(Reason reason) {
         if (!reason.differences().isEmpty()) {
-            return joined(reason.differences());
+            return reason.differences().stream().map(Difference::toString).collect(Collectors.joining("; "));
         }
         if (neverSent) {
             return "no such message was sent" + (event.msg() == null ? "" : ": " + ValueText.of(event.msg()));
@@ -195,10 +168,6 @@ public final class Explanation {
         Map<String, String> values = new LinkedHashMap<>(guard.values());
         values.remove(guard.text());
         return "requires " + guard.text() + (values.isEmpty() ? ", which is false" : ", but " + values(values));
-    }
-
-    private static String joined(List<Difference> differences) {
-        return String.join("; ", differences.stream().map(Difference::toString).toList());
     }
 
     private static String values(Map<String, String> values) {
@@ -219,7 +188,7 @@ public final class Explanation {
                 && msg.get("from") instanceof String from
                 && divergence.silent().contains(from)) {
             causes.add("the trace has no earlier event of " + from
-                    + ". It must contain the events of all servers; --merge" + " combines their files");
+                    + ". It must contain the events of all servers; --merge combines their files");
         }
         if (nearest != null && msg != null) {
             List<String> differing = new ArrayList<>();
@@ -231,17 +200,15 @@ public final class Explanation {
             }
             causes.add("the most similar message, sent in " + line(nearest) + ", has " + String.join("; ", differing));
         }
-        causes.addAll(Hints.facts(event, likeliest, reasons.get(0), divergence.any()));
-        List<String> choices = new ArrayList<>(Hints.choices(event, likeliest, reasons.get(0)));
-        if (divergence.observes().contains(TraceEvent.STORED)) {
-            choices.addAll(0, Hints.unflushedCommit(event, likeliest, reasons.get(0)));
-        }
+        Hints hints = new Hints(divergence, diagnosis.values, likeliest, best);
+        causes.addAll(hints.facts());
+        List<String> choices = hints.choices();
         causes.addAll(choices);
         for (MissingStep step : choices.isEmpty() ? missing() : List.<MissingStep>of()) {
             SentMessage handled = step.handled();
-            String missingEvent = step.action() + " event of " + step.node()
+            String missingEvent = step.action().label() + " event of " + step.node()
                     + (handled == null ? "" : " for the message sent in " + line(handled));
-            if (neverSent && step.action().equals(Action.SEND_APPEND_ENTRIES.label())) {
+            if (neverSent && step.action() == Action.SEND_APPEND_ENTRIES) {
                 causes.add("a SendAppendEntries event of " + step.node()
                         + " is missing: it could have sent this message here");
             } else if (neverSent) {
@@ -266,14 +233,13 @@ public final class Explanation {
             lines.add(
                     "  AnyRaft.tla, which allows more design choices than Raft.tla, does not allow this event either");
         }
-        Reason best = reasons.get(0);
-        for (String cause : causes()) {
-            lines.add("  likely: " + cause);
-        }
+        causes().forEach(cause -> lines.add("  likely: " + cause));
         SentMessage handled = best.handled();
         if (handled != null) {
+            int term = Variables.term(likeliest.before(), diagnosis.values.node);
+            boolean isOtherTerm = handled.fields().get("term") instanceof Long its && its != term;
             lines.add("  message (sent in " + line(handled) + "): " + ValueText.of(handled.fields())
-                    + Hints.terms(likeliest, event, handled.fields()));
+                    + (isOtherTerm ? "; " + event.node() + " is in term " + term : ""));
         }
         FalseGuard guard = best.falseGuard();
         if (guard != null && !neverSent) {
@@ -317,7 +283,7 @@ public final class Explanation {
     private Map<String, String> state(boolean verbose) {
         Map<String, String> states = new LinkedHashMap<>();
         states.put(event.node(), state(event.node()));
-        for (String server : likeliest.servers()) {
+        for (String server : servers()) {
             if (verbose || states.size() < 5) {
                 states.putIfAbsent(server, state(server));
             }
@@ -325,44 +291,34 @@ public final class Explanation {
         return states;
     }
 
-    private Value value(String variable, String server) {
-        return Variables.at(Variables.value(likeliest.before(), variable), server);
+    private List<String> servers() {
+        return divergence.spec().cluster().servers().stream().sorted().toList();
     }
 
     private String state(String server) {
-        StringBuilder state = new StringBuilder()
-                .append(ValueText.of(value("role", server)))
-                .append(", term ")
-                .append(ValueText.of(value("currentTerm", server)))
-                .append(", votedFor ")
-                .append(ValueText.of(value("votedFor", server)))
-                .append(", commitIndex ")
-                .append(ValueText.of(value("commitIndex", server)));
-        Value log = value("log", server);
+        Value name = divergence.spec().cluster().name(server);
+        TLCState before = likeliest.before();
+        Value log = Variables.log(before, name);
         int length = LogValue.length(log);
-        state.append(", log of ").append(Plurals.of(length, "entries"));
-        if (length > 0) {
-            state.append(" ending in ").append(ValueText.of(Entries.get(log, length)));
+        String state = ValueText.of(Variables.role(before, name)) + ", term " + Variables.term(before, name)
+                + variables(name, "votedFor", "commitIndex") + ", log of " + Plurals.of(length, "entries")
+                + (length == 0 ? "" : " ending in " + ValueText.of(Entries.get(log, length)));
+        if (Variables.leads(before, name)) {
+            Value match = Variables.valueAt(before, "matchIndex", name);
+            return servers().stream()
+                    .filter(peer -> !peer.equals(server))
+                    .map(peer -> peer + " " + ValueText.of(Variables.at(match, peer)))
+                    .collect(Collectors.joining(", ", state + ", matchIndex ", ""));
         }
-        switch (ValueText.of(value("role", server))) {
-            case "Candidate" ->
-                state.append(", votesGranted ")
-                        .append(ValueText.of(value("votesGranted", server)))
-                        .append(", votesRefused ")
-                        .append(ValueText.of(value("votesRefused", server)));
-            case "Leader" -> {
-                Value match = value("matchIndex", server);
-                List<String> indexes = new ArrayList<>();
-                for (String peer : likeliest.servers()) {
-                    if (!peer.equals(server)) {
-                        indexes.add(peer + " " + ValueText.of(Variables.at(match, peer)));
-                    }
-                }
-                state.append(", matchIndex ").append(String.join(", ", indexes));
-            }
-            default -> {}
-        }
-        return state.toString();
+        boolean isCandidate = Variables.role(before, name).equals(Variables.CANDIDATE);
+        return isCandidate ? state + variables(name, "votesGranted", "votesRefused") : state;
+    }
+
+    /** A server's variables before the event, each as ", name value". */
+    private String variables(Value server, String... names) {
+        return Stream.of(names)
+                .map(name -> ", " + name + " " + ValueText.of(Variables.valueAt(likeliest.before(), name, server)))
+                .collect(Collectors.joining());
     }
 
     @Override
@@ -387,11 +343,7 @@ public final class Explanation {
         if (!rule.isEmpty()) {
             json.put("rule", rule);
         }
-        try {
-            return JSON.writeValueAsString(json);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return JsonWriter.text(json);
     }
 
     private Map<String, Object> fields(Reason reason) {

@@ -1,9 +1,12 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.explain.Diagnosis.TriedStep;
+import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.tlc.Entries;
+import dev.checkedraft.tlc.EventValues;
+import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Membership;
@@ -17,10 +20,8 @@ import java.util.Set;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tlc2.tool.TLCState;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -28,80 +29,62 @@ import tlc2.value.impl.Value;
  * and design choices that the trace may have to report differently.
  */
 final class Hints {
+    private final Divergence divergence;
+    private final SpecEvaluator spec;
+    private final EventValues values;
     private final TraceEvent event;
     private final TriedStep attempt;
     private final Reason reason;
-    private final Value node;
-    private final List<String> texts = new ArrayList<>();
 
-    private Hints(TraceEvent event, TriedStep attempt, Reason reason) {
-        this.event = event;
+    /** The name of the event's server. */
+    private final String node;
+
+    /** The hints found by the current call of {@link #facts} or {@link #choices}. */
+    private List<String> texts = new ArrayList<>();
+
+    Hints(Divergence divergence, EventValues values, TriedStep attempt, Reason reason) {
+        this.divergence = divergence;
+        this.values = values;
         this.attempt = attempt;
         this.reason = reason;
-        node = attempt.spec().cluster().name(event.node());
+        spec = divergence.spec();
+        event = values.event;
+        node = event.node();
     }
 
-    /**
-     * Facts about the state before that explain the divergence, one per line; may be empty.
-     *
-     * @param any whether steps of AnyRaft.tla, which alone models disks, are allowed
-     */
-    static List<String> facts(TraceEvent event, TriedStep attempt, Reason reason, boolean any) {
-        Hints hints = new Hints(event, attempt, reason);
-        hints.quorum();
-        hints.isNotLeader();
-        hints.leaderRemoves();
-        hints.singleServer();
-        hints.responseMatchIndex();
-        if (any) {
-            hints.lostEntries();
-            hints.lostTermOrVote();
+    /** Facts about the state before that explain the divergence, one per line; may be empty. */
+    List<String> facts() {
+        texts = new ArrayList<>();
+        quorum();
+        isNotLeader();
+        leaderRemoves();
+        singleServer();
+        responseMatchIndex();
+        // Only AnyRaft.tla models disks.
+        if (divergence.any() && event.action().is(Action.RESTART)) {
+            lostEntries();
+            lostTermOrVote();
         }
-        return hints.texts;
-    }
-
-    /**
-     * A leader that counts itself for an entry that it has not written to disk. Needs a trace that reports
-     * {@code stored}.
-     */
-    static List<String> unflushedCommit(TraceEvent event, TriedStep attempt, Reason reason) {
-        Hints hints = new Hints(event, attempt, reason);
-        if (!hints.at("role").equals(new StringValue("Leader"))
-                || !attempt.spec().isFixed()
-                || !(event.state().get("commitIndex") instanceof Long commit)
-                || commit <= hints.number("commitIndex")) {
-            return List.of();
-        }
-        long stored = event.state().get(TraceEvent.STORED) instanceof Long reported
-                ? reported
-                : LogValue.commonPrefix(hints.at("log"), hints.at("stored"));
-        Value match = hints.at("matchIndex");
-        long others = attempt.spec().cluster().servers().stream()
-                .filter(server ->
-                        !server.equals(event.node()) && ((IntValue) Variables.at(match, server)).val >= commit)
-                .count();
-        return stored < commit && others + 1 == attempt.spec().quorums().commit()
-                ? List.of(event.node() + " counts itself among the servers that hold index " + commit
-                        + ", but its disk has the" + " log only up to index " + stored)
-                : List.of();
+        return texts;
     }
 
     /** Design choices that may explain the divergence. If there is one, no event is missing. May be empty. */
-    static List<String> choices(TraceEvent event, TriedStep attempt, Reason reason) {
-        Hints hints = new Hints(event, attempt, reason);
-        hints.stepsDown();
-        hints.staysCandidate();
-        hints.noOp();
-        hints.commitIndexGoesBack();
-        hints.acknowledgedBeforeStored();
-        hints.electionQuorum();
-        hints.quorumsDoNotOverlap();
-        hints.pendingChange();
-        hints.removedVoters();
-        hints.entriesSent();
-        hints.commitIndexInIgnore();
-        hints.matchIndexGoesBack();
-        return hints.texts;
+    List<String> choices() {
+        texts = new ArrayList<>();
+        unflushedCommit();
+        stepsDown();
+        staysCandidate();
+        noOp();
+        commitIndexGoesBack();
+        acknowledgedBeforeStored();
+        electionQuorum();
+        quorumsDoNotOverlap();
+        pendingChange();
+        removedVoters();
+        entriesSent();
+        commitIndexInIgnore();
+        matchIndexGoesBack();
+        return texts;
     }
 
     private @Nullable Difference difference(String field) {
@@ -112,24 +95,61 @@ final class Hints {
     }
 
     private Value at(String variable) {
-        return Variables.valueAt(attempt.before(), variable, node);
+        return Variables.valueAt(attempt.before(), variable, values.node);
+    }
+
+    /** The variable's value after the spec's step or, if there is none, before it. */
+    private Value after(String variable) {
+        return attempt.after().isEmpty()
+                ? at(variable)
+                : Variables.valueAt(attempt.after().get(0), variable, values.node);
     }
 
     private int number(String variable) {
-        return Variables.numberAt(attempt.before(), variable, node);
+        return ((IntValue) at(variable)).val;
+    }
+
+    private int logLength() {
+        return LogValue.length(at("log"));
+    }
+
+    /** The configurations that the server may be using before the event. */
+    private Set<Voters> votersInUse() {
+        return spec.votersInUse(attempt.before(), values.node);
     }
 
     // ---------------------------------------------------------------------------------------------------------- commit
 
+    /** A leader that counts itself for an entry that it has not written to disk. */
+    private void unflushedCommit() {
+        if (!divergence.observes().contains(TraceEvent.STORED)
+                || !at("role").equals(Variables.LEADER)
+                || !spec.isFixed()
+                || !(event.state().get("commitIndex") instanceof Long commit)
+                || commit <= number("commitIndex")) {
+            return;
+        }
+        long stored = event.state().get(TraceEvent.STORED) instanceof Long reported
+                ? reported
+                : LogValue.commonPrefix(at("log"), at("stored"));
+        long others = spec.cluster().servers().stream()
+                .filter(server ->
+                        !server.equals(node) && ((IntValue) Variables.at(at("matchIndex"), server)).val >= commit)
+                .count();
+        if (stored < commit && others + 1 == spec.quorums().commit()) {
+            texts.add(node + " counts itself among the servers that hold index " + commit
+                    + ", but its disk has the log only up to index " + stored);
+        }
+    }
+
     /** The servers that hold the entry which a leader commits. */
     private void quorum() {
-        FalseGuard guard = reason.falseGuard();
-        boolean isAboutCommit = difference("commitIndex") != null
-                || (guard != null && guard.text().startsWith("MayCommit"));
+        boolean isAboutCommit =
+                difference("commitIndex") != null || reason.condition().startsWith("MayCommit");
         if (!isAboutCommit
                 || !(event.state().get("commitIndex") instanceof Long index)
                 || index == 0
-                || !(after("role").equals(new StringValue("Leader")) || event.action() == TraceAction.LEAD)) {
+                || !(after("role").equals(Variables.LEADER) || event.action() == TraceAction.LEAD)) {
             return;
         }
         int commit = index.intValue();
@@ -144,46 +164,38 @@ final class Hints {
         Value match = after("matchIndex");
         List<String> held = new ArrayList<>();
         List<String> holders = new ArrayList<>();
-        for (String server : attempt.spec().cluster().servers()) {
-            boolean itself = server.equals(event.node());
+        for (String server : spec.cluster().servers()) {
+            boolean itself = server.equals(node);
             int upTo = itself ? LogValue.length(log) : ((IntValue) Variables.at(match, server)).val;
             held.add(server + (itself ? " itself " : " ") + upTo);
             if (upTo >= commit) {
                 holders.add(server);
             }
         }
-        if (!attempt.spec().isFixed()) {
-            texts.add("index " + commit + " can be committed once " + needed(Quorums::commit) + " hold it; "
-                    + event.node() + " knows of " + String.join(", ", holders) + " (matchIndex: "
-                    + String.join(", ", held) + ")");
-            return;
-        }
-        int needed = attempt.spec().quorums().commit();
+        String text =
+                "index " + commit + " can be committed once " + needed(Quorums::commit, null) + " hold it; " + node
+                        + " knows of " + (spec.isFixed() ? holders.size() : String.join(", ", holders))
+                        + " (matchIndex: " + String.join(", ", held) + ")";
         int term = number("currentTerm");
-        int entryTerm = term(log, commit);
-        texts.add("index " + commit + " can be committed once " + needed + " of " + held.size() + " servers hold it; "
-                + event.node() + " knows of " + holders.size() + " (matchIndex: " + String.join(", ", held) + ")"
-                + (entryTerm == term
-                        ? ""
-                        : ". Its entry is of term " + entryTerm + ", not of the leader's term " + term
-                                + ", so it is committed only together with a later entry of term " + term
-                                + " (5.4.2)"));
+        long entryTerm = Entries.get(log, commit).term();
+        if (spec.isFixed() && entryTerm != term) {
+            text += ". Its entry is of term " + entryTerm + ", not of the leader's term " + term
+                    + ", so it is committed only together with a later entry of term " + term + " (5.4.2)";
+        }
+        texts.add(text);
     }
 
     /** Explains why a leader cannot commit an entry that it appends in this step; returns whether it does so. */
     private boolean appendedNow(int commit) {
         boolean appends = attempt.after().isEmpty()
-                && commit > LogValue.length(at("log"))
+                && commit > logLength()
                 && (event.action() == TraceAction.CHANGE_VOTERS
                         || event.action() == TraceAction.LEAD
                         || event.action().is(Action.PROPOSE)
                         || event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE));
         if (appends) {
-            String quorum = attempt.spec().isFixed()
-                    ? attempt.spec().quorums().commit() + " of "
-                            + attempt.spec().cluster().servers().size() + " servers"
-                    : needed(votersAfterChange(), Quorums::commit);
-            texts.add(event.node() + " appends the entry at index " + commit
+            String quorum = needed(Quorums::commit, event.voters());
+            texts.add(node + " appends the entry at index " + commit
                     + " in this step, so no other server has it yet; it can be committed once " + quorum + " hold it");
         }
         return appends;
@@ -191,15 +203,9 @@ final class Hints {
 
     /** A leader that removes entries from its log. */
     private void leaderRemoves() {
-        Object log = event.state().get("log");
-        long length = log instanceof LogSize size
-                ? size.length()
-                : log instanceof LogChange change
-                        ? change.from() - 1 + change.entries().size()
-                        : Long.MAX_VALUE;
-        if (at("role").equals(new StringValue("Leader")) && length < LogValue.length(at("log"))) {
-            texts.add(event.node() + " leads term " + number("currentTerm")
-                    + " and removes entries from its log: a leader"
+        Integer length = values.logLength();
+        if (at("role").equals(Variables.LEADER) && length != null && length < logLength()) {
+            texts.add(node + " leads term " + number("currentTerm") + " and removes entries from its log: a leader"
                     + " only appends (5.3), because followers may have the entries and commit them later");
         }
     }
@@ -207,11 +213,10 @@ final class Hints {
     /** In a cluster of one server, its own vote and its own log are a majority. */
     private void singleServer() {
         if ((event.action().is(Action.START_ELECTION) || event.action().is(Action.PROPOSE))
-                && attempt.spec().cluster().servers().size() == 1
+                && spec.cluster().servers().size() == 1
                 && !reason.differences().isEmpty()) {
-            texts.add(
-                    event.node() + " is the only server, so it is a majority by itself: it becomes leader as soon as it"
-                            + " starts an election, and commits each entry when it appends it");
+            texts.add(node + " is the only server, so it is a majority by itself: it becomes leader as soon as it"
+                    + " starts an election, and commits each entry when it appends it");
         }
     }
 
@@ -241,16 +246,16 @@ final class Hints {
                 || !(msg.get("entries") instanceof LogSize size)) {
             return;
         }
-        Value log = at("log");
         long last = previous + size.length();
-        if (last > LogValue.length(log)) {
-            texts.add("the entries sent go up to index " + last + ", but the log of " + event.node() + " ends at index "
-                    + LogValue.length(log));
-        } else if (size.length() > 0
-                && size.lastTerm() != LogSize.UNKNOWN
-                && term(log, (int) last) != size.lastTerm()) {
-            texts.add("the last entry sent is of term " + size.lastTerm() + ", but the entry of " + event.node()
-                    + " at index " + last + " is of term " + term(log, (int) last));
+        if (last > logLength()) {
+            texts.add("the entries sent go up to index " + last + ", but the log of " + node + " ends at index "
+                    + logLength());
+        } else if (size.length() > 0 && size.lastTerm() != LogSize.UNKNOWN) {
+            long term = Entries.get(at("log"), (int) last).term();
+            if (term != size.lastTerm()) {
+                texts.add("the last entry sent is of term " + size.lastTerm() + ", but the entry of " + node
+                        + " at index " + last + " is of term " + term);
+            }
         }
     }
 
@@ -265,83 +270,68 @@ final class Hints {
     /** How to report that a leader lowers {@code matchIndex} on purpose. */
     private void matchIndexGoesBack() {
         SentMessage handled = reason.handled();
-        for (Difference each : reason.differences()) {
-            if (handled != null
-                    && event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE)
-                    && each.field().equals("matchIndex." + handled.fields().get("from"))
-                    && isLess(each)) {
-                texts.add(
-                        "a response never lowers matchIndex. If this leader lowers it on purpose, which is safe, report"
-                                + " that in a separate Ignore event");
-            }
+        Difference match = handled == null
+                ? null
+                : difference("matchIndex." + handled.fields().get("from"));
+        if (match != null && event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE) && isLess(match)) {
+            texts.add("a response never lowers matchIndex. If this leader lowers it on purpose, which is safe, report"
+                    + " that in a separate Ignore event");
         }
     }
 
     private void commitIndexGoesBack() {
         int before = number("commitIndex");
-        boolean isRestart = event.action().is(Action.RESTART);
-        if (event.state().get("commitIndex") instanceof Long index && index < before && !isRestart) {
-            SentMessage handled = reason.handled();
-            boolean isLeaders = handled != null && index.equals(handled.fields().get("leaderCommit"));
-            boolean isCovered = handled != null && event.action().is(Action.HANDLE_APPEND_ENTRIES);
-            texts.add(
-                    event.node() + " knew that index " + before + " is committed, but now reports commitIndex " + index
-                            + (isLeaders
-                                    ? ", the leaderCommit of the message. A new leader may know of fewer commits; that"
-                                            + " must not lower the commitIndex of a follower"
-                                    : isCovered && attempt.spec().isFixed()
-                                            ? ". A message may cover fewer entries than are committed; that must not"
-                                                    + " lower commitIndex"
-                                            : ". Only a restart may lower it; a Restart event may be missing"));
+        if (!(event.state().get("commitIndex") instanceof Long index)
+                || index >= before
+                || event.action().is(Action.RESTART)) {
+            return;
         }
+        SentMessage handled = reason.handled();
+        String why = ". Only a restart may lower it; a Restart event may be missing";
+        if (handled != null && index.equals(handled.fields().get("leaderCommit"))) {
+            why = ", the leaderCommit of the message. A new leader may know of fewer commits; that must not lower the"
+                    + " commitIndex of a follower";
+        } else if (handled != null && event.action().is(Action.HANDLE_APPEND_ENTRIES) && spec.isFixed()) {
+            why = ". A message may cover fewer entries than are committed; that must not lower commitIndex";
+        }
+        texts.add(node + " knew that index " + before + " is committed, but now reports commitIndex " + index + why);
     }
 
     /** A server that acknowledges entries which are not on its disk, so that a crash can lose them. */
     private void acknowledgedBeforeStored() {
         long acknowledged = Differences.acknowledged(event);
         if (event.state().get(TraceEvent.STORED) instanceof Long stored && stored < acknowledged) {
-            texts.add(event.node() + " acknowledged the log up to index " + acknowledged
-                    + ", but its disk has it only up to" + " index " + stored);
+            texts.add(node + " acknowledged the log up to index " + acknowledged
+                    + ", but its disk has it only up to index " + stored);
         }
     }
 
     private void electionQuorum() {
-        FalseGuard guard = reason.falseGuard();
         boolean leadsTooEarly = difference("role") != null
                 && "Leader".equals(event.state().get("role"))
-                && after("role").equals(new StringValue("Candidate"));
-        if (!leadsTooEarly && (guard == null || !guard.text().startsWith("MayLead"))) {
+                && after("role").equals(Variables.CANDIDATE);
+        if (!leadsTooEarly && !reason.condition().startsWith("MayLead")) {
             return;
         }
         Value granted = after("votesGranted");
         String votes = ValueText.of(granted).replaceAll("[\\[\\]]", "");
-        if (!attempt.spec().isFixed()) {
-            texts.add(event.node() + " needs the votes of " + needed(Quorums::election) + " to lead; it has those of "
-                    + votes);
-            return;
+        texts.add(node + " needs the votes of " + needed(Quorums::election, null) + " to lead; it has those of " + votes
+                + (spec.isFixed() && granted.size() > 1 ? ". The header may list servers that do not vote" : ""));
+    }
+
+    /**
+     * The quorum, such as "2 of 3 servers" or, if the voters can change, that of each configuration that the server may
+     * be using, such as "2 of {a,b,c} and 2 of {a,b,d}".
+     *
+     * @param appended the configuration that the server appends; null if none
+     */
+    private String needed(ToIntFunction<Quorums> quorum, @Nullable Voters appended) {
+        if (spec.isFixed()) {
+            return quorum.applyAsInt(spec.quorums()) + " of "
+                    + spec.cluster().servers().size() + " servers";
         }
-        int servers = attempt.spec().cluster().servers().size();
-        texts.add(
-                event.node() + " needs the votes of " + attempt.spec().quorums().election() + " of " + servers
-                        + " servers to lead; it has those of " + votes
-                        + (granted.size() > 1 ? ". The header may list servers that do not vote" : ""));
-    }
-
-    /** The quorums of each configuration that the server may be using, such as "2 of {a,b,c} and 2 of {a,b,d}". */
-    private String needed(ToIntFunction<Quorums> quorum) {
-        return needed(attempt.spec().votersInUse(attempt.before(), node), quorum);
-    }
-
-    /** The configurations that the server may be using after this event, which may append one. */
-    private Set<Voters> votersAfterChange() {
-        Voters next = event.voters();
-        return next != null && attempt.spec().membership().onAppend()
-                ? Set.of(next)
-                : attempt.spec().votersInUse(attempt.before(), node);
-    }
-
-    private String needed(Set<Voters> inUse, ToIntFunction<Quorums> quorum) {
-        Membership membership = attempt.spec().membership();
+        Membership membership = spec.membership();
+        Set<Voters> inUse = appended != null && membership.onAppend() ? Set.of(appended) : votersInUse();
         return inUse.stream()
                 .map(voters -> voters.sets().stream()
                         .map(set -> quorum.applyAsInt(membership.quorums(set.size())) + " of {" + String.join(",", set)
@@ -351,14 +341,9 @@ final class Hints {
     }
 
     private void quorumsDoNotOverlap() {
-        FalseGuard guard = reason.falseGuard();
-        Voters next = event.voters();
-        if (next != null && guard != null && guard.text().startsWith("Overlap")) {
-            String last = attempt.spec().votersInUse(attempt.before(), node).stream()
-                    .map(Voters::toString)
-                    .collect(Collectors.joining(" or "));
-            texts.add("a quorum of the new voters " + next + " and a quorum of the current voters " + last
-                    + " may have no server in common");
+        if (event.voters() != null && reason.condition().startsWith("Overlap")) {
+            texts.add("a quorum of the new voters " + event.voters() + " and a quorum of the current voters "
+                    + Differences.oneOf(votersInUse()) + " may have no server in common");
         }
     }
 
@@ -367,9 +352,9 @@ final class Hints {
         Difference voters = difference(TraceEvent.VOTERS);
         if (voters != null
                 && event.state().get(TraceEvent.VOTERS) instanceof Voters reported
-                && attempt.spec().votersInUse(attempt.before(), node).contains(reported)
-                && LogValue.commonPrefix(at("log"), after("log")) < LogValue.length(at("log"))) {
-            texts.add("this event removes the entry with the voters " + reported + " from the log of " + event.node()
+                && votersInUse().contains(reported)
+                && LogValue.commonPrefix(at("log"), after("log")) < logLength()) {
+            texts.add("this event removes the entry with the voters " + reported + " from the log of " + node
                     + ", which must go back to " + voters.spec());
         }
     }
@@ -379,45 +364,30 @@ final class Hints {
         FalseGuard guard = reason.falseGuard();
         if (guard != null && guard.text().equals("last <= commitIndex[i]")) {
             texts.add(
-                    "the previous change of voters, at index " + guard.values().get("last") + ", is not committed yet:"
-                            + " the commitIndex of " + event.node() + " is " + number("commitIndex"));
+                    "the previous change of voters, at index " + guard.values().get("last")
+                            + ", is not committed yet: the commitIndex of " + node + " is " + number("commitIndex"));
         }
-    }
-
-    /** The variable's value after the spec's step or, if there is none, before it. */
-    private Value after(String variable) {
-        TLCState state =
-                attempt.after().isEmpty() ? attempt.before() : attempt.after().get(0);
-        return Variables.valueAt(state, variable, node);
-    }
-
-    private static int term(Value log, int index) {
-        return Entries.lastTerm(LogValue.subSeq(log, IntValue.gen(index), IntValue.gen(index)));
     }
 
     /** The part of the log that a crash must not lose. */
     private void lostEntries() {
-        if (event.action().is(Action.RESTART) && difference("log") != null) {
-            int durable = LogValue.length(Variables.stored(attempt.before(), node));
-            texts.add(event.node() + " acknowledged its log up to index " + durable
+        if (difference("log") != null) {
+            int durable = LogValue.length(at("stored"));
+            texts.add(node + " acknowledged its log up to index " + durable
                     + ", or counted itself for it as leader: a crash may lose only later entries");
         }
     }
 
     /** A crash that loses a term or vote on which messages already depend, or leaves a vote that was never given. */
     private void lostTermOrVote() {
-        if (!event.action().is(Action.RESTART)) {
-            return;
-        }
         long term = event.state().get("currentTerm") instanceof Long reported ? reported : number("currentTerm");
         Difference vote = difference("votedFor");
         boolean lostTerm = term < number("currentTerm");
         if (lostTerm || (vote != null && vote.trace().equals("null"))) {
-            texts.add(event.node() + " lost its " + (lostTerm ? "term" : "vote")
-                    + " in the restart, after sending messages"
+            texts.add(node + " lost its " + (lostTerm ? "term" : "vote") + " in the restart, after sending messages"
                     + " that depend on it: term and vote must be synced to disk before such a message is sent");
         } else if (vote != null) {
-            texts.add(event.node() + " restarts with a vote that it did not give in term " + term
+            texts.add(node + " restarts with a vote that it did not give in term " + term
                     + ": a crash must not leave the term of one write with the vote of another");
         }
     }
@@ -425,16 +395,15 @@ final class Hints {
     // ------------------------------------------------------------------------------------------------------ leadership
 
     private void isNotLeader() {
-        FalseGuard guard = reason.falseGuard();
         Map<String, Object> msg = event.msg();
         if (event.action().isSend()
                 && msg != null
                 && msg.get("term") instanceof Long term
                 && term < number("currentTerm")) {
-            texts.add(event.node() + " is in term " + number("currentTerm") + ", and may send a late message of term "
-                    + term + " only with the entries and the commit index that it had as the leader of that term");
-        } else if (guard != null && guard.text().equals("role[i] = Leader")) {
-            texts.add(event.node() + " is not the leader of term " + ValueText.of(at("currentTerm"))
+            texts.add(node + " is in term " + number("currentTerm") + ", and may send a late message of term " + term
+                    + " only with the entries and the commit index that it had as the leader of that term");
+        } else if (reason.condition().equals("role[i] = Leader")) {
+            texts.add(node + " is not the leader of term " + number("currentTerm")
                     + " at this point: either it has stepped down, or events of its election are missing");
         }
     }
@@ -442,7 +411,7 @@ final class Hints {
     private void stepsDown() {
         Difference role = difference("role");
         if (role != null && role.spec().equals("Leader") && role.trace().startsWith("Follower")) {
-            texts.add(event.node() + " is the leader of term " + ValueText.of(at("currentTerm"))
+            texts.add(node + " is the leader of term " + number("currentTerm")
                     + " at this point; if it has stepped down, the trace needs a StepDown event");
         }
     }
@@ -457,25 +426,17 @@ final class Hints {
                 && at("role").equals(Variables.CANDIDATE)
                 && sent != null
                 && Boolean.TRUE.equals(sent.get("success"))) {
-            texts.add(event.node() + " accepts a leader, so its own election must end: with that leader's entries, it"
+            texts.add(node + " accepts a leader, so its own election must end: with that leader's entries, it"
                     + " could win the same term. If it cannot win any more, report it as a Follower");
         }
     }
 
     private void noOp() {
-        if (!event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE) || difference("log") == null) {
-            return;
-        }
-        if (LogValue.length(after("log")) == LogValue.length(at("log")) + 1) {
+        if (event.action().is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
+                && difference("log") != null
+                && LogValue.length(after("log")) == logLength() + 1) {
             texts.add("the leader of Raft.tla appends a no-op entry when it is elected; if yours does not, validate"
                     + " without --strict");
         }
-    }
-
-    /** A note on the server's term if the message handled has another one; otherwise empty. */
-    static String terms(TriedStep attempt, TraceEvent event, Map<String, Object> message) {
-        int term = Variables.numberAt(
-                attempt.before(), "currentTerm", attempt.spec().cluster().name(event.node()));
-        return message.get("term") instanceof Long of && of != term ? "; " + event.node() + " is in term " + term : "";
     }
 }

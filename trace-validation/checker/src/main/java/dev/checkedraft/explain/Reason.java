@@ -20,4 +20,14 @@ public record Reason(
         @Nullable FalseGuard falseGuard,
         List<Difference> differences,
         Map<String, String> definitions,
-        Set<Integer> left) {}
+        Set<Integer> left) {
+    /** The text of the condition that does not hold; empty if there is none. */
+    String condition() {
+        return falseGuard == null ? "" : falseGuard.text();
+    }
+
+    /** Whether the step differs from the event in this field, or in a part of it. */
+    boolean differsIn(String field) {
+        return differences.stream().anyMatch(each -> each.baseField().equals(field));
+    }
+}

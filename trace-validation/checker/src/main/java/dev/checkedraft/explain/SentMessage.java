@@ -1,8 +1,6 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.trace.TraceLocation;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -11,8 +9,4 @@ import java.util.Map;
  * @param fields its fields by name, with values as in {@code TraceEvent}
  * @param sentAt the location of the event that first sent it
  */
-public record SentMessage(Map<String, Object> fields, TraceLocation sentAt) {
-    public SentMessage {
-        fields = Collections.unmodifiableMap(new LinkedHashMap<>(fields));
-    }
-}
+public record SentMessage(Map<String, Object> fields, TraceLocation sentAt) {}

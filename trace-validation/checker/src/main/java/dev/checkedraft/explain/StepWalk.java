@@ -1,6 +1,7 @@
 package dev.checkedraft.explain;
 
-import dev.checkedraft.judge.AnyAction;
+import dev.checkedraft.explain.Diagnosis.TriedStep;
+import dev.checkedraft.judge.AnySteps.AnyAction;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceAction;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ExprOrOpArgNode;
 import tla2sany.semantic.FormalParamNode;
@@ -41,7 +43,6 @@ import tlc2.value.impl.LogValue;
 import tlc2.value.impl.StringValue;
 import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
-import util.UniqueString;
 
 /**
  * Evaluates an action from one state in the order in which TLC does, up to the first false condition, and records the
@@ -52,8 +53,11 @@ final class StepWalk {
     private static final int SHORT_SEQUENCE = 3;
 
     private final ReplayTool tool;
+    private final TriedStep attempt;
     private final TLCState before;
     private final Map<String, String> definitions = new LinkedHashMap<>();
+
+    /** The lines of Raft.tla in branches that were not taken. */
     private final Set<Integer> notTaken = new TreeSet<>();
 
     /** The text of each definition, by its name. */
@@ -63,12 +67,15 @@ final class StepWalk {
     private final StringBuilder evaluated = new StringBuilder();
 
     private @Nullable OpDefNode action;
+
+    /** The first condition that does not hold; null if the action has a step. */
     private final @Nullable FalseGuard falseGuard;
 
-    StepWalk(TriedStep attempt, String event) {
-        tool = attempt.spec().tool();
+    StepWalk(SpecEvaluator spec, TriedStep attempt, TraceAction event) {
+        this.attempt = attempt;
+        tool = spec.tool();
         before = attempt.before();
-        falseGuard = walk(attempt, event);
+        falseGuard = walk(spec, event);
         removeUnusedDefinitions();
     }
 
@@ -85,14 +92,14 @@ final class StepWalk {
         }
     }
 
-    private @Nullable FalseGuard walk(TriedStep attempt, String event) {
+    private @Nullable FalseGuard walk(SpecEvaluator spec, TraceAction event) {
         AnyAction any = attempt.any();
         if (any == null) {
-            boolean isRafts =
-                    TraceAction.OF_RAFT.stream().anyMatch(each -> each.label().equals(event));
-            return isRafts ? walk(attempt.spec().definition(event + "Step").getBody(), Context.Empty) : null;
+            return event.raft() == null
+                    ? null
+                    : walk(spec.definition(event.label() + "Step").getBody(), Context.Empty);
         }
-        OpDefNode definition = attempt.spec().definition("AnyRaft!" + any.name());
+        OpDefNode definition = spec.definition("AnyRaft!" + any.name());
         action = definition;
         Context context = Context.Empty;
         FormalParamNode[] parameters = definition.getParams();
@@ -102,21 +109,38 @@ final class StepWalk {
         return walk(definition.getBody(), context);
     }
 
-    /** The first condition that does not hold; null if the action has a step. */
-    @Nullable
-    FalseGuard falseGuard() {
-        return falseGuard;
-    }
-
-    /** The action's local definitions, such as {@code granted}, with their values. */
-    Map<String, String> definitions() {
-        return definitions;
+    /** Why the attempt failed: by these differences of one of its steps or, if it has none, by a false condition. */
+    Reason reason(List<Difference> differences) {
+        FalseGuard guard = attempt.after().isEmpty() ? falseGuard : null;
+        return new Reason(attempt.handled(), guard, differences, definitions, notTaken);
     }
 
     /** The comment above the action, on one line; empty if there is none. */
     String rule() {
         OpDefNode definition = action;
-        return definition == null ? "" : commentAbove(textOf(definition));
+        if (definition == null) {
+            return "";
+        }
+        Location at = definition.getBody() instanceof SubstInNode instance
+                ? instance.getBody().getLocation()
+                : definition.getLocation();
+        List<String> lines = SpecEvaluator.source(at.source());
+        // Of an action in an instantiated module, only the body's location is known, so search for its name above.
+        String name = definition.getName().toString();
+        String start = name.substring(name.indexOf('!') + 1) + "(";
+        boolean isInstantiated = definition.getBody() instanceof SubstInNode;
+        int head = at.beginLine() - 1;
+        while (isInstantiated && head > 0 && !lines.get(head).startsWith(start)) {
+            head--;
+        }
+        int first = head;
+        while (first > 0 && lines.get(first - 1).startsWith("\\*")) {
+            first--;
+        }
+        return lines.subList(first, head).stream()
+                .map(line -> line.substring(2).strip())
+                .collect(Collectors.joining(" "))
+                .strip();
     }
 
     private @Nullable FalseGuard walk(SemanticNode node, Context context) {
@@ -206,11 +230,6 @@ final class StepWalk {
         }
     }
 
-    /** The lines of Raft.tla in branches that were not taken. */
-    Set<Integer> linesNotTaken() {
-        return notTaken;
-    }
-
     /**
      * The context for an instantiated module, whose constants and variables are replaced by those of the instantiating
      * one.
@@ -294,10 +313,10 @@ final class StepWalk {
         if (definition.getArity() == 0 && isCondition(definition) && isRaft(definition.getLocation())) {
             Value value = eval(definition.getBody(), context);
             if (value != null && isShort(value)) {
-                definitions.put(definition.getName().toString(), shown(value));
+                String name = definition.getName().toString();
+                definitions.put(name, shown(value));
                 definitionTexts.put(
-                        definition.getName().toString(),
-                        SpecEvaluator.text(definition.getBody().getLocation()));
+                        name, SpecEvaluator.text(definition.getBody().getLocation()));
             }
         }
     }
@@ -323,38 +342,7 @@ final class StepWalk {
                 || value.toString().length() <= 60;
     }
 
-    // ---------------------------------------------------------------------------------------------------------- text
-
     private static boolean isRaft(Location at) {
         return at.source().equals("Raft") || at.source().equals("AnyRaft");
-    }
-
-    /** The location of an action's definition, which may be in an instantiated module. */
-    private static Location textOf(OpDefNode definition) {
-        if (!(definition.getBody() instanceof SubstInNode instance)) {
-            return definition.getLocation();
-        }
-        Location body = instance.getBody().getLocation();
-        List<String> lines = SpecEvaluator.source(body.source());
-        String name = definition.getName().toString();
-        String start = name.substring(name.indexOf('!') + 1) + "(";
-        int line = body.beginLine();
-        while (line > 1 && !lines.get(line - 1).startsWith(start)) {
-            line--;
-        }
-        return new Location(UniqueString.uniqueStringOf(body.source()), line, 1, line, 1);
-    }
-
-    private static String commentAbove(Location at) {
-        List<String> lines = SpecEvaluator.source(at.source());
-        int first = at.beginLine() - 1;
-        while (first > 0 && lines.get(first - 1).startsWith("\\*")) {
-            first--;
-        }
-        StringBuilder comment = new StringBuilder();
-        for (String line : lines.subList(first, at.beginLine() - 1)) {
-            comment.append(line.substring(2).strip()).append(' ');
-        }
-        return comment.toString().strip();
     }
 }

@@ -83,11 +83,9 @@ final class ValueText {
         if (value instanceof RecordValue record) {
             Map<String, String> fields = new TreeMap<>();
             for (int k = 0; k < record.names.length; k++) {
-                fields.put(record.names[k].toString(), of(record.values[k]));
+                fields.put(record.names[k].toString(), record.names[k] + " " + of(record.values[k]));
             }
-            List<String> shown = new ArrayList<>();
-            fields.forEach((name, field) -> shown.add(name + " " + field));
-            return String.join(", ", shown);
+            return String.join(", ", fields.values());
         }
         return value.toString();
     }

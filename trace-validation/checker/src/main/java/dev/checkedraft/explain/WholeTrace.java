@@ -96,7 +96,6 @@ public final class WholeTrace {
         if (!goesOn && run.verdict() instanceof Verdict.Diverged last) {
             return result(new Verdict.Undecided(last.divergence().where(), SEVERAL_ORDERS, evidence));
         }
-        evidence = evidence.plus(run.verdict().evidence());
         return result(withAllEvidence(run.verdict()));
     }
 
@@ -116,7 +115,6 @@ public final class WholeTrace {
             }
             log.markReported(event.node(), List.copyOf(event.state().keySet()));
         }
-        evidence = evidence.plus(validator.verdict().evidence());
         return result(withAllEvidence(validator.verdict()));
     }
 
@@ -129,8 +127,9 @@ public final class WholeTrace {
         return new Result(verdict, Finding.grouped(log.findings()), stopped);
     }
 
-    /** The verdict on the events after the last divergence, with the evidence of all. */
+    /** Adds the evidence for the events after the last divergence, and returns their verdict with the total. */
     private Verdict withAllEvidence(Verdict last) {
+        evidence = evidence.plus(last.evidence());
         if (last instanceof Verdict.Diverged oneMore) {
             String limit = "more than " + MAX_DIVERGENCES + " events diverge";
             return new Verdict.Undecided(oneMore.divergence().where(), limit, evidence);

@@ -8,7 +8,6 @@ import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -28,7 +27,7 @@ import tlc2.value.impl.Value;
  */
 public final class Ambiguity {
     /** The actions that can change a commit index. */
-    private static final Set<TraceAction> MAY_COMMIT = Collections.unmodifiableSet(EnumSet.of(
+    private static final Set<TraceAction> MAY_COMMIT = EnumSet.of(
             TraceAction.LEAD,
             TraceAction.PROPOSE,
             TraceAction.CHANGE_VOTERS,
@@ -37,7 +36,7 @@ public final class Ambiguity {
             TraceAction.HANDLE_APPEND_ENTRIES_RESPONSE,
             TraceAction.ADVANCE_COMMIT_INDEX,
             TraceAction.FLUSH,
-            TraceAction.RESTART));
+            TraceAction.RESTART);
 
     private final Agreement agreement;
     private final int servers;
@@ -89,8 +88,7 @@ public final class Ambiguity {
         }
         record(values, values.event.action() == TraceAction.HANDLE_REQUEST_VOTE_RESPONSE && leads(values, before));
         if (mayHaveReplaced(values, before)) {
-            omitted.computeIfAbsent(values.event.action().label(), action -> new LinkedHashSet<>())
-                    .add("lastTerm of the log");
+            add(values, "lastTerm of the log");
         }
     }
 
@@ -131,69 +129,60 @@ public final class Ambiguity {
         return isCommitUnknown && isCommitReported;
     }
 
+    /** @param leads whether the server becomes leader in this event */
     private void record(EventValues values, boolean leads) {
-        List<String> fields = omitted(values, leads);
-        if (!fields.isEmpty()) {
-            omitted.computeIfAbsent(values.event.action().label(), action -> new LinkedHashSet<>())
-                    .addAll(fields);
-        }
-    }
-
-    private List<String> omitted(EventValues values, boolean leads) {
-        List<String> fields = new ArrayList<>();
         switch (values.event.action()) {
-            case START_ELECTION -> addUnreported(fields, values, servers > 1 ? null : "log");
-            case LEAD -> addUnreported(fields, values, "log");
+            case START_ELECTION -> addUnreported(values, "log", servers <= 1);
+            case LEAD -> addUnreported(values, "log", true);
             case RESTART -> {
-                addUnreported(fields, values, "log");
-                addLate(fields, values, "currentTerm", "role");
+                addUnreported(values, "log", true);
+                addLate(values, "currentTerm");
+                addLate(values, "role");
             }
-            case IGNORE -> addLate(fields, values, "currentTerm");
-            case HANDLE_APPEND_ENTRIES_RESPONSE -> addLate(fields, values, "role");
+            case IGNORE -> addLate(values, "currentTerm");
+            case HANDLE_APPEND_ENTRIES_RESPONSE -> addLate(values, "role");
             case HANDLE_REQUEST_VOTE -> {
-                addUnreported(fields, values, "currentTerm");
+                addUnreported(values, "currentTerm", true);
                 if (!isKnown(values, "votedFor")) {
-                    addUnreportedReply(fields, values, "voteGranted");
+                    addUnreportedReply(values, "voteGranted");
                 }
             }
             case HANDLE_REQUEST_VOTE_RESPONSE -> {
-                addUnreported(fields, values, "role");
-                addUnreported(fields, values, leads ? "log" : null);
+                addUnreported(values, "role", true);
+                addUnreported(values, "log", leads);
             }
-            case HANDLE_APPEND_ENTRIES -> {
-                addUnreported(fields, values, "currentTerm");
-                addUnreportedReply(fields, values, "success");
-                addUnreportedReply(fields, values, "matchIndex");
-                addUnreported(fields, values, isAppendKnown(values) ? null : "log");
+            case HANDLE_APPEND_ENTRIES, HANDLE_HEARTBEAT -> {
+                addUnreported(values, "currentTerm", true);
+                addUnreportedReply(values, "success");
+                addUnreportedReply(values, "matchIndex");
+                boolean hasEntries = values.event.action().is(Action.HANDLE_APPEND_ENTRIES);
+                addUnreported(values, "log", hasEntries && !isAppendKnown(values));
             }
-            case HANDLE_HEARTBEAT -> {
-                addUnreported(fields, values, "currentTerm");
-                addUnreportedReply(fields, values, "success");
-                addUnreportedReply(fields, values, "matchIndex");
-            }
-            case SEND_APPEND_ENTRIES -> addUnknown(fields, values.sent);
+            case SEND_APPEND_ENTRIES -> unknownFields(values.sent).forEach(field -> add(values, field));
             default -> {}
         }
-        return fields;
     }
 
-    private void addUnreported(List<String> fields, EventValues values, @Nullable String field) {
-        if (field != null && !isKnown(values, field)) {
-            fields.add(field);
+    private void add(EventValues values, String field) {
+        omitted.computeIfAbsent(values.event.action().label(), action -> new LinkedHashSet<>())
+                .add(field);
+    }
+
+    private void addUnreported(EventValues values, String field, boolean isNeeded) {
+        if (isNeeded && !isKnown(values, field)) {
+            add(values, field);
         }
     }
 
-    /** Adds fields that are read late, so that the event may not show their change. */
-    private void addLate(List<String> fields, EventValues values, String... names) {
-        for (String name : names) {
-            addUnreported(fields, values, late.contains(name) ? name : null);
-        }
+    /** Adds a field if it is read late, so that the event may not show its change. */
+    private void addLate(EventValues values, String field) {
+        addUnreported(values, field, late.contains(field));
     }
 
-    private static void addUnreportedReply(List<String> fields, EventValues values, String field) {
+    private void addUnreportedReply(EventValues values, String field) {
         Map<String, Object> sent = values.event.sent();
         if (sent == null || !sent.containsKey(field)) {
-            fields.add("sent." + field);
+            add(values, "sent." + field);
         }
     }
 
@@ -207,9 +196,7 @@ public final class Ambiguity {
     }
 
     private static boolean reachesEnd(PackedMessage handled, @Nullable Object matches) {
-        Value entries = handled.entries;
-        LogSize size = handled.size();
-        long count = entries != null ? LogValue.length(entries) : size != null ? size.length() : PackedMessage.UNKNOWN;
+        int count = ParameterCandidates.entryCount(handled);
         int previous = handled.get(PackedMessage.PREV_LOG_INDEX);
         return count != PackedMessage.UNKNOWN
                 && previous != PackedMessage.UNKNOWN
@@ -223,19 +210,16 @@ public final class Ambiguity {
 
     private boolean leads(EventValues values, TLCState before) {
         Value role = agreement.known(values, before, "role");
-        return role != null
-                && role.equals(Variables.LEADER)
-                && !Variables.valueAt(before, "role", values.node).equals(role);
+        return role != null && role.equals(Variables.LEADER) && !Variables.leads(before, values.node);
     }
 
     /** Whether the event determines the AppendEntries that it sent, except for its commit index. */
     public static boolean isSendDetermined(EventValues values) {
-        List<String> unknown = new ArrayList<>();
-        addUnknown(unknown, values.sent);
-        return unknown.isEmpty();
+        return unknownFields(values.sent).isEmpty();
     }
 
-    private static void addUnknown(List<String> fields, @Nullable PackedMessage sent) {
+    private static List<String> unknownFields(@Nullable PackedMessage sent) {
+        List<String> fields = new ArrayList<>();
         if (sent == null || sent.get(PackedMessage.TO) == PackedMessage.UNKNOWN) {
             fields.add("to");
         }
@@ -245,5 +229,6 @@ public final class Ambiguity {
         if (sent == null || (sent.entries == null && sent.size() == null)) {
             fields.add("entries (or how many they are)");
         }
+        return fields;
     }
 }

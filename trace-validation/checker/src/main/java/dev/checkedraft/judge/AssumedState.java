@@ -10,6 +10,7 @@ import dev.checkedraft.tlc.TlcValues;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
@@ -31,8 +32,6 @@ import tlc2.value.impl.Value;
  * @param sent the messages sent, as far as they are known
  */
 public record AssumedState(TLCState state, List<PackedMessage> sent) {
-    private static final Value NO_SERVERS = SetEnumValue.EmptySet;
-
     /** The maximum number of unknown entries assumed in a log. A larger reported length is ignored. */
     private static final int MAX_UNKNOWN_ENTRIES = 1_000_000;
 
@@ -68,8 +67,8 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
             Variables.set(state, "currentTerm", node, IntValue.gen(1)); // the first term with an election
         }
         if (!role.equals(Variables.CANDIDATE)) {
-            Variables.set(state, "votesGranted", node, NO_SERVERS);
-            Variables.set(state, "votesRefused", node, NO_SERVERS);
+            Variables.set(state, "votesGranted", node, SetEnumValue.EmptySet);
+            Variables.set(state, "votesRefused", node, SetEnumValue.EmptySet);
         }
         putLog(state, agreement, values, before);
         putMatches(spec.cluster(), state, values, role.equals(Variables.LEADER));
@@ -127,7 +126,10 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
         int term =
                 size.lastTerm() == LogSize.UNKNOWN ? Math.max(1, Variables.term(state, node)) : (int) size.lastTerm();
         int kept = Math.min(length, LogValue.length(log));
-        if (kept == length && kept > 0 && size.lastTerm() != LogSize.UNKNOWN && !hasLastTerm(log, kept, term)) {
+        if (kept == length
+                && kept > 0
+                && size.lastTerm() != LogSize.UNKNOWN
+                && Entries.get(log, kept).term() != term) {
             kept--;
         }
         return length - kept > MAX_UNKNOWN_ENTRIES
@@ -135,26 +137,21 @@ public record AssumedState(TLCState state, List<PackedMessage> sent) {
                 : LogValue.extended(LogValue.prefix(log, kept), Entries.omitted(term), length - kept);
     }
 
-    private static boolean hasLastTerm(Value log, int length, int term) {
-        return Entries.lastTerm(LogValue.prefix(log, length)) == term;
-    }
-
     // -------------------------------------------------------------------------------------------------------- messages
 
     private static List<PackedMessage> sent(
             SpecEvaluator spec, TLCState state, EventValues values, @Nullable PackedMessage handled) {
         TlcValues cluster = spec.cluster();
-        TraceMessage kind = values.event.action().isSend()
-                ? values.event.action().told()
-                : values.event.action().sends();
-        Map<String, Object> reported = values.event.action().isSend() ? values.event.msg() : values.event.sent();
+        TraceAction action = values.event.action();
+        TraceMessage kind = action.isSend() ? action.told() : action.sends();
+        Map<String, Object> reported = action.isSend() ? values.event.msg() : values.event.sent();
         if (reported == null && kind == TraceMessage.REQUEST_VOTE) {
             reported = Map.of(); // the fields follow from the state
         }
         if (kind == null || reported == null) {
             return List.of();
         }
-        Map<String, Object> fields = new HashMap<>(derivedFields(kind, state, values));
+        Map<String, Object> fields = derivedFields(kind, state, values);
         fields.putAll(reported);
         if (kind == TraceMessage.APPEND_ENTRIES) {
             addEntries(fields, Variables.log(state, values.node));

@@ -60,8 +60,31 @@ public final class DiskVariables {
         if (!(values.event.state().get(TraceEvent.STORED) instanceof Long index)) {
             return after;
         }
-        TLCState flushed = AnySteps.flushed(spec, after, values.node, index.intValue());
+        TLCState flushed = flushed(spec, after, values.node, index.intValue());
         return flushed == null ? after : flushed;
+    }
+
+    /**
+     * The state after flushing a server's log up to an index; null if a flush cannot reach it. If the disk only lacks
+     * the end of the log, this repeats the definition of Flush in AnyRaft.tla, for speed. Otherwise it evaluates that
+     * definition.
+     */
+    static @Nullable TLCState flushed(SpecEvaluator spec, TLCState state, Value node, int index) {
+        Value log = Variables.log(state, node);
+        Value disk = Variables.stored(state, node);
+        int length = LogValue.length(log);
+        int same = log == disk ? length : LogValue.commonPrefix(log, disk);
+        if (index <= same) {
+            return state;
+        }
+        if (index > length) {
+            return null;
+        }
+        if (same == LogValue.length(disk)) {
+            return Variables.flush(state.copy(), node, LogValue.prefix(log, index));
+        }
+        return spec.anyRaftStep(
+                "Flush", state, null, node, IntValue.gen(index), Variables.valueAt(state, "commitIndex", node));
     }
 
     private static @Nullable TLCState withAcknowledgedFlush(
@@ -73,7 +96,7 @@ public final class DiskVariables {
         int matches = sent.get(0).get(PackedMessage.MATCH_INDEX);
         return LogValue.length(log) == matches
                 ? Variables.flush(after, node, log)
-                : AnySteps.flushed(spec, after, node, matches);
+                : flushed(spec, after, node, matches);
     }
 
     /** Flushes the committed entry if the leader must count itself to commit it. */
@@ -93,9 +116,6 @@ public final class DiskVariables {
                 return after;
             }
         }
-        if (!spec.hasMajorities()) {
-            return null;
-        }
-        return AnySteps.flushed(spec, after, node, commit);
+        return spec.hasMajorities() ? flushed(spec, after, node, commit) : null;
     }
 }

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.SetEnumValue;
@@ -22,7 +23,6 @@ import tlc2.value.impl.Value;
 
 /** Creates the initial state of a trace: that of the spec, changed as the trace's header says. */
 public final class InitialState {
-
     private InitialState() {}
 
     public static TLCState of(SpecEvaluator spec, TraceHeader header) {
@@ -54,14 +54,13 @@ public final class InitialState {
      * committed, and those that a leader knows it to hold. If the trace observes {@code stored}, all are by default.
      */
     private static int stored(TraceHeader header, String server) {
-        Map<String, Object> own = header.initial().getOrDefault(server, Map.of());
-        if (own.get(TraceEvent.STORED) instanceof Long reported) {
+        if (reported(header, server, TraceEvent.STORED) instanceof Long reported) {
             return reported.intValue();
         }
         if (header.observes().contains(TraceEvent.STORED)) {
             return Integer.MAX_VALUE;
         }
-        long known = own.get("commitIndex") instanceof Long commit ? commit : 0;
+        long known = reported(header, server, "commitIndex") instanceof Long commit ? commit : 0;
         for (Map<String, Object> leader : header.initial().values()) {
             if (leader.get("matchIndex") instanceof Map<?, ?> indexes && indexes.get(server) instanceof Long match) {
                 known = Math.max(known, match);
@@ -80,33 +79,27 @@ public final class InitialState {
      * their disk, unless the header reports what is.
      */
     public static TLCState leading(SpecEvaluator spec, TraceHeader header, TLCState before, String leader) {
-        Map<?, ?> reported =
-                header.initial().getOrDefault(leader, Map.of()).get("matchIndex") instanceof Map<?, ?> indexes
-                        ? indexes
-                        : Map.of();
+        Map<?, ?> reported = reported(header, leader, "matchIndex") instanceof Map<?, ?> indexes ? indexes : Map.of();
         TLCState state = before.copy();
         Value name = spec.cluster().name(leader);
         Value log = Variables.log(state, name);
         for (String server : spec.cluster().servers()) {
             Value other = spec.cluster().name(server);
-            if (!server.equals(leader)) {
-                int index;
-                if (reported.get(server) instanceof Long match) {
-                    index = match.intValue();
-                } else {
-                    Value theirs = Variables.log(state, other);
-                    int shared = LogValue.commonPrefix(log, theirs);
-                    Value disk = Variables.stored(state, other);
-                    boolean isReported =
-                            header.initial().getOrDefault(server, Map.of()).containsKey(TraceEvent.STORED);
-                    if (!isReported && LogValue.commonPrefix(theirs, disk) == LogValue.length(disk)) {
-                        disk = prefix(theirs, Math.max(shared, LogValue.length(disk)));
-                        Variables.flush(state, other, disk);
-                    }
-                    index = LogValue.commonPrefix(log, disk);
-                }
-                Variables.setMatchIndex(state, name, other, index);
+            if (server.equals(leader)) {
+                continue;
             }
+            if (reported.get(server) instanceof Long match) {
+                Variables.setMatchIndex(state, name, other, match.intValue());
+                continue;
+            }
+            Value theirs = Variables.log(state, other);
+            Value disk = Variables.stored(state, other);
+            if (reported(header, server, TraceEvent.STORED) == null
+                    && LogValue.commonPrefix(theirs, disk) == LogValue.length(disk)) {
+                disk = prefix(theirs, Math.max(LogValue.commonPrefix(log, theirs), LogValue.length(disk)));
+                Variables.flush(state, other, disk);
+            }
+            Variables.setMatchIndex(state, name, other, LogValue.commonPrefix(log, disk));
         }
         return Variables.set(state, "role", name, Variables.LEADER);
     }
@@ -132,24 +125,25 @@ public final class InitialState {
                 .thenComparingLong(server -> size(header, server).length()));
         Map<String, Value> logs = new LinkedHashMap<>();
         for (String server : servers) {
-            Object reported = header.initial().getOrDefault(server, Map.of()).get("log");
             logs.put(
                     server,
-                    reported instanceof LogChange change
+                    reported(header, server, "log") instanceof LogChange change
                             ? LogValue.concat(TupleValue.EmptyTuple, Entries.of(change.entries()))
                             : assumed(size(header, server), logs.values()));
         }
         return logs;
     }
 
+    private static @Nullable Object reported(TraceHeader header, String server, String field) {
+        return header.initial().getOrDefault(server, Map.of()).get(field);
+    }
+
     private static boolean isKnown(TraceHeader header, String server) {
-        return header.initial().getOrDefault(server, Map.of()).get("log") instanceof LogChange;
+        return reported(header, server, "log") instanceof LogChange;
     }
 
     private static LogSize size(TraceHeader header, String server) {
-        return header.initial().getOrDefault(server, Map.of()).get("log") instanceof LogSize size
-                ? size
-                : new LogSize(0, 0);
+        return reported(header, server, "log") instanceof LogSize size ? size : new LogSize(0, 0);
     }
 
     /** A log of this size that continues one of the others with entries of its last term. */

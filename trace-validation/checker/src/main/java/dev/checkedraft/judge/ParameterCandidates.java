@@ -1,30 +1,32 @@
 package dev.checkedraft.judge;
 
+import static dev.checkedraft.judge.AnySteps.FALSE;
+import static dev.checkedraft.judge.AnySteps.TRUE;
+import static dev.checkedraft.judge.AnySteps.number;
+import static dev.checkedraft.tlc.PackedMessage.UNKNOWN;
+
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.Entries;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
-import org.checkerframework.checker.nullness.qual.Nullable;
+import java.util.stream.Stream;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
-import tlc2.value.impl.RecordValue;
-import tlc2.value.impl.StringValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -33,74 +35,53 @@ import tlc2.value.impl.Value;
  * decides whether a value gives a step.
  */
 final class ParameterCandidates {
-    private static final List<Value> YES_FIRST = List.of(BoolValue.ValTrue, BoolValue.ValFalse);
-    private static final List<Value> NO_FIRST = List.of(BoolValue.ValFalse, BoolValue.ValTrue);
+    private static final List<Value> YES = List.of(TRUE);
+    private static final List<Value> NO = List.of(FALSE);
+    private static final List<Value> YES_FIRST = List.of(TRUE, FALSE);
+    private static final List<Value> NO_FIRST = List.of(FALSE, TRUE);
 
     /** Stands for a proposed value that the trace omits. */
     private static final Value UNKNOWN_VALUE = Entries.omitted();
 
     private static final Value NO_OP = Entries.text(Entry.NO_OP);
 
-    private final SpecEvaluator spec;
-    private final Agreement agreement;
+    private final StepQuery query;
     private final EventValues values;
     private final TLCState before;
-    private final @Nullable RecordValue message;
     private final Value node;
 
-    ParameterCandidates(
-            SpecEvaluator spec,
-            Agreement agreement,
-            EventValues values,
-            TLCState before,
-            @Nullable RecordValue message) {
-        this.spec = spec;
-        this.agreement = agreement;
-        this.values = values;
-        this.before = before;
-        this.message = message;
+    ParameterCandidates(StepQuery query) {
+        this.query = query;
+        values = query.values();
+        before = query.before();
         node = values.node;
     }
 
     // ------------------------------------------------------------------------------------------------------- elections
 
-    /** Whether the event determines that a field has this value after it. */
-    boolean isReported(String field, Value value) {
-        Value known = agreement.known(values, before, field);
-        return known != null && known.equals(value);
-    }
-
-    /** Possible values of a flag in the response. */
-    List<Value> responseFlags(String flag) {
-        Map<String, Object> sent = values.event.sent();
-        return sent != null && sent.get(flag) instanceof Boolean reported
-                ? List.of(reported ? BoolValue.ValTrue : BoolValue.ValFalse)
-                : YES_FIRST;
+    /** Possible values of {@code voteGranted} or {@code success} in the response. */
+    List<Value> responseFlags() {
+        int flag = sent(PackedMessage.FLAG, UNKNOWN);
+        return flag == UNKNOWN ? YES_FIRST : flag == 1 ? YES : NO;
     }
 
     /** Whether the follower appends the entries. It is tried last if the response refuses them. */
     List<Value> appendsEntries() {
-        return responseFlags("success").equals(List.of(BoolValue.ValFalse)) ? NO_FIRST : YES_FIRST;
+        return sent(PackedMessage.FLAG, UNKNOWN) == 0 ? NO_FIRST : YES_FIRST;
     }
 
     List<Value> adoptsTerm() {
-        return field("term") > current("currentTerm") ? YES_FIRST : List.of(BoolValue.ValTrue);
+        return query.field("term") > query.term() ? YES_FIRST : YES;
     }
 
     List<Value> becomesLeader() {
-        Value role = agreement.known(values, before, "role");
-        return role == null
-                ? YES_FIRST
-                : List.of(role.equals(Variables.LEADER) ? BoolValue.ValTrue : BoolValue.ValFalse);
+        Value role = query.known("role");
+        return role == null ? YES_FIRST : role.equals(Variables.LEADER) ? YES : NO;
     }
 
     List<Value> nextRoles() {
-        Value role = agreement.known(values, before, "role");
+        Value role = query.known("role");
         return role == null ? List.of(Variables.LEADER, Variables.CANDIDATE, Variables.FOLLOWER) : List.of(role);
-    }
-
-    List<Value> appendsNoOp() {
-        return YES_FIRST;
     }
 
     /**
@@ -108,11 +89,9 @@ final class ParameterCandidates {
      * a candidate.
      */
     List<Value> becomesFollower() {
-        Value role = agreement.known(values, before, "role");
-        boolean remains = field("term") == current("currentTerm")
-                && role != null
-                && role.equals(Variables.CANDIDATE)
-                && Variables.valueAt(before, "role", node).equals(Variables.CANDIDATE);
+        boolean remains = query.field("term") == query.term()
+                && query.isKnownAs("role", Variables.CANDIDATE)
+                && Variables.role(before, node).equals(Variables.CANDIDATE);
         return remains ? YES_FIRST : adoptsTerm();
     }
 
@@ -124,29 +103,27 @@ final class ParameterCandidates {
      * @param matches an index up to which another server's log is known to match after the event
      */
     Collection<Integer> commitIndexes(int matches) {
-        Value known = agreement.known(values, before, "commitIndex");
-        if (known != null) {
-            return List.of(((IntValue) known).val);
+        if (query.known("commitIndex") instanceof IntValue known) {
+            return List.of(known.val);
         }
-        int length = length();
-        Set<Integer> all = new TreeSet<>((a, b) -> b - a);
-        all.add(current("commitIndex"));
-        if (message != null && values.handled != null && has("leaderCommit")) {
-            int reported = field("leaderCommit");
+        int length = query.logLength();
+        int least = query.commitIndex();
+        Set<Integer> all = new TreeSet<>(Comparator.reverseOrder());
+        all.add(least);
+        if (query.message() != null && values.handled != null && has("leaderCommit")) {
+            int reported = query.field("leaderCommit");
             all.add(Math.min(reported, length));
             if (has("entries")) {
-                int covered = field("prevLogIndex") + LogValue.length(Variables.field(message, "entries"));
-                all.add(Math.min(reported, covered));
+                all.add(Math.min(reported, lastCovered()));
             }
         } else {
             all.add(length);
             all.add(length + 1);
             all.add(matches);
-            for (Value server : spec.cluster().names()) {
+            for (Value server : query.spec().cluster().names()) {
                 all.add(Variables.matchIndex(before, node, server));
             }
         }
-        int least = current("commitIndex");
         int most = Math.max(least, values.mostCommit);
         if (all.removeIf(index -> index > most)) {
             all.add(most);
@@ -156,21 +133,11 @@ final class ParameterCandidates {
     }
 
     Collection<Integer> commitIndexesAtRestart(Value entries) {
-        Value known = agreement.known(values, before, "commitIndex");
-        if (known != null) {
-            return List.of(((IntValue) known).val);
+        if (query.known("commitIndex") instanceof IntValue known) {
+            return List.of(known.val);
         }
-        int most = Math.min(current("commitIndex"), values.mostCommit);
+        int most = Math.min(query.commitIndex(), values.mostCommit);
         return new LinkedHashSet<>(List.of(0, most, Math.min(most, LogValue.length(entries))));
-    }
-
-    /** Possible commit indexes in a heartbeat. */
-    Collection<Integer> heartbeatCommits(PackedMessage reported, Value to) {
-        if (reported.get(PackedMessage.LEADER_COMMIT) != PackedMessage.UNKNOWN) {
-            return List.of(reported.get(PackedMessage.LEADER_COMMIT));
-        }
-        int match = ((IntValue) Variables.at(Variables.valueAt(before, "matchIndex", node), to)).val;
-        return List.of(Math.min(match, current("commitIndex")));
     }
 
     // ----------------------------------------------------------------------------------------------------------- logs
@@ -181,38 +148,38 @@ final class ParameterCandidates {
         return reported != null ? reported : values.event.value() == null ? UNKNOWN_VALUE : NO_OP;
     }
 
-    /** Possible arguments of SendAppendEntries; a single list if the trace determines them. */
+    /** Possible arguments of the event's SendAppendEntries or SendHeartbeat; one list if the trace determines them. */
     List<Value[]> sendArguments() {
-        PackedMessage reported = values.sent;
-        int to = reported == null ? PackedMessage.UNKNOWN : reported.get(PackedMessage.TO);
-        int previous = reported == null ? PackedMessage.UNKNOWN : reported.get(PackedMessage.PREV_LOG_INDEX);
-        int commit = reported == null ? PackedMessage.UNKNOWN : reported.get(PackedMessage.LEADER_COMMIT);
-        int length = length();
         List<Value[]> all = new ArrayList<>();
-        for (Value server :
-                to == PackedMessage.UNKNOWN ? others() : List.of(spec.cluster().name(to))) {
-            for (int prev : previous == PackedMessage.UNKNOWN ? downFrom(length) : List.of(previous)) {
-                for (int count : entryCounts(reported, length - prev)) {
-                    all.add(new Value[] {
-                        node,
-                        server,
-                        IntValue.gen(prev),
-                        IntValue.gen(count),
-                        // If unknown, assume the highest, which lets the receiver commit as much as possible.
-                        IntValue.gen(commit == PackedMessage.UNKNOWN ? current("commitIndex") : commit)
-                    });
+        if (values.event.action() == TraceAction.SEND_APPEND_ENTRIES) {
+            int previous = sent(PackedMessage.PREV_LOG_INDEX, UNKNOWN);
+            // If unknown, assume the highest, which lets the receiver commit as much as possible.
+            Value commit = number(sent(PackedMessage.LEADER_COMMIT, query.commitIndex()));
+            for (Value to : receivers()) {
+                for (int prev : previous == UNKNOWN ? downFrom(query.logLength()) : List.of(previous)) {
+                    for (int count : entryCounts(query.logLength() - prev)) {
+                        all.add(new Value[] {node, to, number(prev), number(count), commit});
+                    }
                 }
             }
+        } else if (sent(PackedMessage.TO, UNKNOWN) != UNKNOWN) {
+            Value to = receivers().get(0);
+            int highest = Math.min(Variables.matchIndex(before, node, to), query.commitIndex());
+            all.add(new Value[] {node, to, number(sent(PackedMessage.LEADER_COMMIT, highest))});
         }
         return all;
     }
 
-    private static List<Integer> entryCounts(@Nullable PackedMessage reported, int most) {
-        LogSize size = reported == null ? null : reported.size();
-        Value entries = reported == null ? null : reported.entries;
-        return entries != null
-                ? List.of(LogValue.length(entries))
-                : size != null ? List.of((int) size.length()) : downFrom(most);
+    private List<Integer> entryCounts(int most) {
+        int count = values.sent == null ? UNKNOWN : entryCount(values.sent);
+        return count == UNKNOWN ? downFrom(most) : List.of(count);
+    }
+
+    /** The number of entries in a message; {@link PackedMessage#UNKNOWN} if the trace does not report it. */
+    static int entryCount(PackedMessage message) {
+        Value entries = message.entries;
+        LogSize size = message.size();
+        return entries != null ? LogValue.length(entries) : size != null ? (int) size.length() : UNKNOWN;
     }
 
     /** The numbers from the highest down to 0. */
@@ -221,23 +188,21 @@ final class ParameterCandidates {
     }
 
     private List<Value> others() {
-        return spec.cluster().names().stream()
+        return query.spec().cluster().names().stream()
                 .filter(server -> !server.equals(node))
                 .toList();
     }
 
     /** Whether a leader remains one after an acknowledgement or, at a newer term, steps down only after adopting it. */
     List<Value> staysLeader() {
-        if (!Variables.valueAt(before, "role", node).equals(Variables.LEADER)) {
-            return List.of(BoolValue.ValTrue);
+        if (!Variables.leads(before, node)) {
+            return YES;
         }
-        if (field("term") > current("currentTerm")) {
+        Value role = query.known("role");
+        if (role == null || query.field("term") > query.term()) {
             return YES_FIRST;
         }
-        Value role = agreement.known(values, before, "role");
-        return role == null
-                ? YES_FIRST
-                : List.of(role.equals(Variables.FOLLOWER) ? BoolValue.ValFalse : BoolValue.ValTrue);
+        return role.equals(Variables.FOLLOWER) ? NO : YES;
     }
 
     /**
@@ -245,41 +210,33 @@ final class ParameterCandidates {
      * acknowledged index.
      */
     Collection<Integer> matchIndexes(Value stays) {
-        Set<Integer> all = new LinkedHashSet<>();
-        Value from = Variables.field(handled(), "from");
-        int known = ((IntValue) Variables.at(Variables.valueAt(before, "matchIndex", node), from)).val;
-        if (stays.equals(BoolValue.ValFalse)) {
-            all.add(Math.max(known, field("matchIndex")));
-            return all;
+        Value from = Variables.field(query.handled(), "from");
+        int known = Variables.matchIndex(before, node, from);
+        int highest = Math.max(known, query.field("matchIndex"));
+        if (stays.equals(FALSE)) {
+            return List.of(highest);
         }
         if (values.event.state().get("matchIndex") instanceof Map<?, ?> reported
-                && reported.get(((StringValue) from).val.toString()) instanceof Long index) {
-            all.add(index.intValue());
-            return all;
+                && reported.get(Variables.text(from)) instanceof Long index) {
+            return List.of(index.intValue());
         }
-        if (!agreement.knowsOmittedMatches(values)) {
-            all.add(Math.max(known, field("matchIndex")));
-        }
-        all.add(known);
-        return all;
+        return highest == known || query.agreement().knowsOmittedMatches(values)
+                ? List.of(known)
+                : List.of(highest, known);
     }
 
     /** Possible values of matchIndex in a response. */
     Collection<Integer> acknowledgedIndexes(Value success) {
-        Map<String, Object> sent = values.event.sent();
-        if (sent != null && sent.get("matchIndex") instanceof Long reported) {
-            return List.of(reported.intValue());
-        }
-        if (success.equals(BoolValue.ValFalse)) {
-            return List.of(0);
+        if (success.equals(FALSE) || sent(PackedMessage.MATCH_INDEX, UNKNOWN) != UNKNOWN) {
+            return List.of(sent(PackedMessage.MATCH_INDEX, 0));
         }
         Set<Integer> all = new LinkedHashSet<>();
         if (has("entries")) {
-            all.add(field("prevLogIndex") + LogValue.length(Variables.field(handled(), "entries")));
-            all.add(field("prevLogIndex"));
+            all.add(lastCovered());
+            all.add(query.field("prevLogIndex"));
         }
-        all.add(current("commitIndex"));
-        all.add(length());
+        all.add(query.commitIndex());
+        all.add(query.logLength());
         return all;
     }
 
@@ -288,31 +245,28 @@ final class ParameterCandidates {
      * next term of another server.
      */
     Collection<Value> raisedTerms() {
-        Value known = agreement.known(values, before, "currentTerm");
+        Value known = query.known("currentTerm");
         if (known != null) {
             return List.of(known);
         }
-        Set<Value> terms = new LinkedHashSet<>(List.of(IntValue.gen(current("currentTerm") + 1)));
+        Set<Value> terms = new LinkedHashSet<>(List.of(number(query.term() + 1)));
         for (Value server : others()) {
-            int term = Variables.numberAt(before, "currentTerm", server);
-            terms.add(IntValue.gen(term));
-            terms.add(IntValue.gen(term + 1));
+            int term = Variables.term(before, server);
+            terms.add(number(term));
+            terms.add(number(term + 1));
         }
         return terms;
     }
 
-    /** The servers to which a follower may have reported its log without a request. */
-    List<Value> reportReceivers() {
-        PackedMessage reported = values.sent;
-        int to = reported == null ? PackedMessage.UNKNOWN : reported.get(PackedMessage.TO);
-        return to == PackedMessage.UNKNOWN ? others() : List.of(spec.cluster().name(to));
+    /** The servers to which the event may have sent its message. */
+    List<Value> receivers() {
+        int to = sent(PackedMessage.TO, UNKNOWN);
+        return to == UNKNOWN ? others() : List.of(query.spec().cluster().name(to));
     }
 
-    /** The indexes up to which it may have reported its log. */
-    List<Integer> reportedIndexes() {
-        Map<String, Object> sent = values.event.sent();
-        return List.of(
-                sent != null && sent.get("matchIndex") instanceof Long reported ? reported.intValue() : length());
+    /** The index up to which a follower reports its log without a request. */
+    int reportedIndex() {
+        return sent(PackedMessage.MATCH_INDEX, query.logLength());
     }
 
     /**
@@ -321,35 +275,29 @@ final class ParameterCandidates {
      */
     List<Value[]> removeConflictArguments() {
         Integer left = values.logLength();
-        if (left == null || left >= length()) {
+        if (left == null || left >= query.logLength()) {
             return List.of();
         }
-        Map<String, Object> sent = values.event.sent();
-        int matches = sent != null && sent.get("matchIndex") instanceof Long index ? index.intValue() : 0;
-        int previous = field("prevLogIndex");
-        Value entries = Variables.field(handled(), "entries");
-        int last = Math.min(length(), previous + LogValue.length(entries));
-        Value here = LogValue.subSeq(Variables.log(before, node), IntValue.gen(previous + 1), IntValue.gen(last));
-        int conflict = previous + LogValue.commonPrefix(here, entries) + 1;
-        return List.of(previous, conflict).stream()
-                .map(index -> new Value[] {
-                    node, handled(), IntValue.gen(index), IntValue.gen(left), BoolValue.ValFalse, IntValue.gen(matches)
-                })
+        Value matches = number(sent(PackedMessage.MATCH_INDEX, 0));
+        int previous = query.field("prevLogIndex");
+        Value here =
+                LogValue.subSeq(Variables.log(before, node), previous + 1, Math.min(query.logLength(), lastCovered()));
+        int conflict = previous + LogValue.commonPrefix(here, Variables.field(query.handled(), "entries")) + 1;
+        return Stream.of(previous, conflict)
+                .map(index -> new Value[] {node, query.handled(), number(index), number(left), FALSE, matches})
                 .toList();
     }
 
     // ----------------------------------------------------------------------------------------------------------- disk
 
-    Collection<Integer> flushedIndexes() {
-        long reported = values.event.state().get(TraceEvent.STORED) instanceof Long index ? index : length();
-        return List.of((int) Math.min(reported, length()));
+    int flushedIndex() {
+        long reported = values.event.state().get(TraceEvent.STORED) instanceof Long index ? index : query.logLength();
+        return (int) Math.min(reported, query.logLength());
     }
 
     Collection<Value> termsAtRestart() {
-        Value known = agreement.known(values, before, "currentTerm");
-        return known == null
-                ? List.of(IntValue.gen(current("currentTerm")), IntValue.gen(current("currentTerm") + 1))
-                : List.of(known);
+        Value known = query.known("currentTerm");
+        return known == null ? List.of(number(query.term()), number(query.term() + 1)) : List.of(known);
     }
 
     /** Possible logs after a restart. */
@@ -371,35 +319,27 @@ final class ParameterCandidates {
             }
         } else {
             all.add(log);
-            if (!agreement.determines(values, "log")) {
+            if (!query.agreement().determines(values, "log")) {
                 all.add(disk);
             }
         }
         return all;
     }
 
-    // ---------------------------------------------------------------------------------------------------------- state
+    // ------------------------------------------------------------------------------------------------------- messages
 
-    private int current(String variable) {
-        return Variables.numberAt(before, variable, node);
-    }
-
-    private int length() {
-        return LogValue.length(Variables.log(before, node));
-    }
-
-    private RecordValue handled() {
-        if (message == null) {
-            throw new IllegalStateException(values.event.action().label() + " handles a message");
-        }
-        return message;
+    /** A field of the message sent, or {@code ifUnknown} if the event does not report it. */
+    private int sent(int slot, int ifUnknown) {
+        PackedMessage sent = values.sent;
+        return sent == null || sent.get(slot) == UNKNOWN ? ifUnknown : sent.get(slot);
     }
 
     private boolean has(String field) {
-        return Variables.hasField(handled(), field);
+        return Variables.hasField(query.handled(), field);
     }
 
-    private int field(String field) {
-        return ((IntValue) Variables.field(handled(), field)).val;
+    /** The last index that the AppendEntries handled covers. */
+    private int lastCovered() {
+        return query.field("prevLogIndex") + LogValue.length(Variables.field(query.handled(), "entries"));
     }
 }

@@ -1,8 +1,11 @@
 package dev.checkedraft.judge;
 
+import static dev.checkedraft.judge.AnySteps.FALSE;
+import static dev.checkedraft.judge.AnySteps.TRUE;
+import static dev.checkedraft.judge.AnySteps.number;
+
 import dev.checkedraft.core.Action;
 import dev.checkedraft.judge.AnySteps.AnyStep;
-import dev.checkedraft.judge.AnySteps.SentMessages;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
@@ -19,7 +22,6 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
-import tlc2.value.impl.BoolValue;
 import tlc2.value.impl.IntValue;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.RecordValue;
@@ -31,18 +33,12 @@ import tlc2.value.impl.Value;
  * have no event of their own: the state that the next event reports shows that the server took them just before.
  */
 public final class RareSteps {
-    private static final Value TRUE = BoolValue.ValTrue;
-    private static final Value FALSE = BoolValue.ValFalse;
-
-    /** How many entries after a commit index to search for one of the term whose acknowledgements count. */
-    private static final int MAX_LOOKAHEAD = 1000;
-
+    private final StepQuery query;
+    private final ParameterCandidates candidates;
     private final SpecEvaluator spec;
-    private final Agreement agreement;
     private final EventValues values;
     private final TLCState before;
     private final @Nullable RecordValue message;
-    private final SentMessages sent;
     private final EarlierStates earlier;
     private final IntFunction<List<RecordValue>> acknowledgements;
     private final Value node;
@@ -58,27 +54,18 @@ public final class RareSteps {
     /**
      * Prepares to find an event's steps from one state.
      *
-     * @param message the message assumed to have been handled; null if the event handles none
      * @param earlier the servers' earlier states
      * @param acknowledgements the acknowledgements sent to the event's server in a term, as records of the spec
      */
-    public RareSteps(
-            SpecEvaluator spec,
-            Agreement agreement,
-            EventValues values,
-            TLCState before,
-            @Nullable RecordValue message,
-            SentMessages sent,
-            EarlierStates earlier,
-            IntFunction<List<RecordValue>> acknowledgements) {
-        this.spec = spec;
-        this.agreement = agreement;
-        this.values = values;
-        this.before = before;
-        this.message = message;
-        this.sent = sent;
+    public RareSteps(StepQuery query, EarlierStates earlier, IntFunction<List<RecordValue>> acknowledgements) {
+        this.query = query;
         this.earlier = earlier;
         this.acknowledgements = acknowledgements;
+        candidates = new ParameterCandidates(query);
+        spec = query.spec();
+        values = query.values();
+        before = query.before();
+        message = query.message();
         node = values.node;
     }
 
@@ -113,15 +100,15 @@ public final class RareSteps {
     // ---------------------------------------------------------------------------------------------------------- votes
 
     private void changeVote() {
-        Value vote = agreement.known(values, before, "votedFor");
+        Value vote = query.known("votedFor");
         if (vote == null || vote.equals(Variables.valueAt(before, "votedFor", node))) {
             return;
         }
-        TLCState forgotten = step("ForgetVote", before, node);
+        TLCState forgotten = query.step("ForgetVote", before, node);
         if (forgotten != null) {
             tryAfter(forgotten, "a candidate steps down and forgets its vote for itself");
         } else if (vote.equals(node)) {
-            tryAfter(step("WithdrawVote", before, node), "a follower replaces its vote by one for itself");
+            tryAfter(query.step("WithdrawVote", before, node), "a follower replaces its vote by one for itself");
         }
     }
 
@@ -132,20 +119,20 @@ public final class RareSteps {
     private void standWithoutVote() {
         if (isRemoved()) {
             accept(
-                    step("StartElectionWithoutVote", before, node),
+                    query.step("StartElectionWithoutVote", before, node),
                     "a server that is not a voter becomes a candidate without a vote for itself");
         }
     }
 
     /** Tries an election that a sole voter wins at once, and in which it stores a no-op instead of its vote. */
     private void leadWithoutVote() {
-        for (int commit : new ParameterCandidates(spec, agreement, values, before, null).commitIndexes(0)) {
-            TLCState elected = step("StartElection", before, node, TRUE, TRUE, TRUE, IntValue.gen(commit));
+        for (int commit : candidates.commitIndexes(0)) {
+            TLCState elected = query.step("StartElection", before, node, TRUE, TRUE, TRUE, number(commit));
             if (elected == null) {
                 continue;
             }
             Value requests = Variables.messages(elected);
-            TLCState forgotten = step("ForgetVoteAsLeader", Variables.unbind(elected), node);
+            TLCState forgotten = query.step("ForgetVoteAsLeader", Variables.unbind(elected), node);
             accept(
                     forgotten == null ? null : Variables.bind(forgotten, Variables.NO_EVENT, requests),
                     "a sole voter stores a no-op instead of its vote");
@@ -165,18 +152,18 @@ public final class RareSteps {
             return;
         }
         TLCState reached = before;
-        if (message != null && number(message, "term") > Variables.numberAt(before, "currentTerm", node)) {
-            reached = step("RaiseTerm", before, node, Variables.field(message, "term"));
+        if (message != null && query.field("term") > query.term()) {
+            reached = query.step("RaiseTerm", before, node, Variables.field(message, "term"));
         }
         List<Value> senders = message != null
                 ? List.of(Variables.field(message, "from"))
                 : spec.cluster().names();
         for (Value sender : senders) {
             for (TLCState then : statesOf(sender)) {
-                RecordValue told = sentBy("SendCommitIndex", then, sender, node, IntValue.gen(commit));
-                if (reached != null && told != null && found.isEmpty()) {
+                RecordValue sent = sentBy("SendCommitIndex", then, sender, node, number(commit));
+                if (reached != null && sent != null && found.isEmpty()) {
                     tryAfter(
-                            spec.anyRaftStep("HandleCommitIndex", reached, told, node, told),
+                            spec.anyRaftStep("HandleCommitIndex", reached, sent, node, sent),
                             "a server learns the commit index from a vote");
                 }
             }
@@ -190,11 +177,11 @@ public final class RareSteps {
             return;
         }
         for (TLCState then : earlier.of(node)) {
-            int term = Variables.numberAt(then, "currentTerm", node);
-            if (!leads(then) || (message != null && number(message, "term") != term)) {
+            int term = Variables.term(then, node);
+            if (!Variables.leads(then, node) || (message != null && query.field("term") != term)) {
                 continue;
             }
-            int most = Math.min(LogValue.length(Variables.log(before, node)), commit + MAX_LOOKAHEAD);
+            int most = Math.min(query.logLength(), commit + AnySteps.MAX_LOOKAHEAD);
             for (int index = commit; index <= most && found.isEmpty(); index++) {
                 commitLate(then, term, index, commit);
             }
@@ -204,10 +191,9 @@ public final class RareSteps {
     private void commitLate(TLCState then, int term, int index, int commit) {
         List<Value> counted = new ArrayList<>(acknowledgements.apply(term));
         // The server counts itself if it flushed the entry while it led. A trace need not report that.
-        TLCState flushedThen = AnySteps.flushed(spec, then, node, index);
-        TLCState flushedNow = AnySteps.flushed(spec, before, node, index);
-        RecordValue own =
-                flushedThen == null ? null : sentBy("Acknowledge", flushedThen, node, node, IntValue.gen(index));
+        TLCState flushedThen = query.flushed(then, index);
+        TLCState flushedNow = query.flushed(before, index);
+        RecordValue own = sentBy("Acknowledge", flushedThen, node, node, number(index));
         if (own != null && flushedNow != null) {
             counted.add(own);
         }
@@ -216,9 +202,9 @@ public final class RareSteps {
                 own == null || flushedNow == null ? before : flushedNow,
                 new SetEnumValue(counted.toArray(Value[]::new), false),
                 node,
-                IntValue.gen(term),
-                IntValue.gen(index),
-                IntValue.gen(commit));
+                number(term),
+                number(index),
+                number(commit));
         if (committed != null) {
             accept(Variables.unbind(committed), "a former leader counts late acknowledgements");
         }
@@ -226,22 +212,21 @@ public final class RareSteps {
 
     /** Tries to commit by the voters before a leader removed itself, after any acknowledgement that the event handles. */
     private void commitByFormerVoters() {
-        if (!(agreement.known(values, before, "commitIndex") instanceof IntValue commit) || !isRemoved()) {
+        if (!(query.known("commitIndex") instanceof IntValue commit) || !isRemoved()) {
             return;
         }
-        ParameterCandidates candidates = new ParameterCandidates(spec, agreement, values, before, message);
-        boolean stepsDown = candidates.isReported("role", Variables.FOLLOWER);
-        for (TLCState counted : withAcknowledgement(candidates, stepsDown)) {
-            TLCState flushed = AnySteps.flushed(spec, counted, node, commit.val);
-            TLCState committed = flushed == null ? null : step("CommitByFormerVoters", flushed, node, commit, commit);
+        boolean stepsDown = query.isKnownAs("role", Variables.FOLLOWER);
+        for (TLCState counted : withAcknowledgement(stepsDown)) {
+            TLCState flushed = query.flushed(counted, commit.val);
+            TLCState committed = query.step("CommitByFormerVoters", flushed, node, commit, commit);
             accept(
-                    committed != null && stepsDown ? step("StepDown", committed, node) : committed,
+                    stepsDown ? query.step("StepDown", committed, node) : committed,
                     "a leader that has removed itself commits by the former voters");
         }
     }
 
     /** The states in which a leader has counted the acknowledgement that the event handles, and committed nothing. */
-    private List<TLCState> withAcknowledgement(ParameterCandidates candidates, boolean stepsDown) {
+    private List<TLCState> withAcknowledgement(boolean stepsDown) {
         if (message == null) {
             return List.of(before);
         }
@@ -249,7 +234,7 @@ public final class RareSteps {
         List<TLCState> states = new ArrayList<>();
         for (int matches : candidates.matchIndexes(stepsDown ? FALSE : TRUE)) {
             TLCState after =
-                    step("HandleAppendEntriesResponse", before, node, message, IntValue.gen(matches), commit, TRUE);
+                    query.step("HandleAppendEntriesResponse", before, node, message, number(matches), commit, TRUE);
             if (after != null) {
                 states.add(after);
             }
@@ -259,9 +244,9 @@ public final class RareSteps {
 
     /** The commit index that the event reports, if it is higher than before and the server does not lead; or null. */
     private @Nullable Integer raisedCommitIndex() {
-        return agreement.known(values, before, "commitIndex") instanceof IntValue commit
-                        && commit.val > Variables.numberAt(before, "commitIndex", node)
-                        && !leads(before)
+        return query.known("commitIndex") instanceof IntValue commit
+                        && commit.val > query.commitIndex()
+                        && !Variables.leads(before, node)
                 ? commit.val
                 : null;
     }
@@ -273,20 +258,16 @@ public final class RareSteps {
         if (message == null || length == null) {
             return;
         }
-        Value count = IntValue.gen(length - number(message, "prevLogIndex"));
-        ParameterCandidates candidates = new ParameterCandidates(spec, agreement, values, before, message);
-        for (Value success : candidates.responseFlags("success")) {
+        Value count = number(length - query.field("prevLogIndex"));
+        for (Value success : candidates.responseFlags()) {
             for (int matches : candidates.acknowledgedIndexes(success)) {
                 for (int commit : candidates.commitIndexes(0)) {
-                    Value[] stored = {node, message, count, FALSE, IntValue.gen(commit), FALSE, IntValue.gen(0)};
-                    TLCState after = step("HandleFirstEntries", before, stored);
-                    TLCState flushed = after == null ? null : AnySteps.flushed(spec, after, node, matches);
+                    Value[] stored = {node, message, count, FALSE, number(commit), FALSE, number(0)};
+                    TLCState flushed = query.flushed(query.step("HandleFirstEntries", before, stored), matches);
                     if (flushed != null && found.isEmpty()) {
-                        Value[] answered = {
-                            node, message, count, FALSE, IntValue.gen(commit), success, IntValue.gen(matches)
-                        };
+                        Value[] answered = {node, message, count, FALSE, number(commit), success, number(matches)};
                         accept(
-                                spec.anyRaftStep("HandleFirstEntries", flushed, message, answered),
+                                query.step("HandleFirstEntries", flushed, answered),
                                 "a follower stores only the first entries of a message");
                     }
                 }
@@ -296,35 +277,32 @@ public final class RareSteps {
 
     private void removeExtraEntries() {
         Integer length = values.logLength();
-        if (message == null || length == null || length >= LogValue.length(Variables.log(before, node))) {
+        if (message == null || length == null || length >= query.logLength()) {
             return;
         }
         Value commit = Variables.valueAt(before, "commitIndex", node);
-        Value[] follow = {node, message, TRUE, FALSE, FALSE, commit, FALSE, IntValue.gen(0)};
-        TLCState follows = step("HandleAppendEntries", before, follow);
-        if (follows != null) {
-            tryAfter(
-                    step("RemoveExtra", follows, node, Variables.field(message, "from"), IntValue.gen(length), FALSE),
-                    "a follower removes entries that its leader lacks");
-        }
+        Value[] follow = {node, message, TRUE, FALSE, FALSE, commit, FALSE, number(0)};
+        TLCState follows = query.step("HandleAppendEntries", before, follow);
+        Value leader = Variables.field(message, "from");
+        tryAfter(
+                query.step("RemoveExtra", follows, node, leader, number(length), FALSE),
+                "a follower removes entries that its leader lacks");
     }
 
     /** Tries to count the entry that a refusal names as acknowledged, if the leader has the same entry. */
     private void countNamedEntry() {
         if (message == null
-                || !leads(before)
+                || !Variables.leads(before, node)
                 || Variables.field(message, "success").equals(TRUE)) {
             return;
         }
         Value from = Variables.field(message, "from");
-        int named = number(message, "matchIndex");
+        int named = query.field("matchIndex");
         for (TLCState then : statesOf(from)) {
             // What the follower acknowledges was on its disk, and still is.
-            TLCState flushedThen = AnySteps.flushed(spec, then, from, named);
-            TLCState flushedNow = AnySteps.flushed(spec, before, from, named);
-            RecordValue acknowledged = flushedThen == null
-                    ? null
-                    : sentBy("AcknowledgeByTerm", flushedThen, from, node, IntValue.gen(named));
+            TLCState flushedThen = DiskVariables.flushed(spec, then, from, named);
+            TLCState flushedNow = DiskVariables.flushed(spec, before, from, named);
+            RecordValue acknowledged = sentBy("AcknowledgeByTerm", flushedThen, from, node, number(named));
             if (acknowledged != null && found.isEmpty()) {
                 tryHandling(
                         acknowledged,
@@ -343,9 +321,9 @@ public final class RareSteps {
             return;
         }
         for (TLCState then : earlier.of(node)) {
-            if (leads(then) && found.isEmpty()) {
-                for (Value[] arguments : sendArguments(then, reported)) {
-                    TLCState late = step(values.event.action().label(), then, arguments);
+            if (Variables.leads(then, node) && found.isEmpty()) {
+                for (Value[] arguments : new ParameterCandidates(query.with(then, null)).sendArguments()) {
+                    TLCState late = query.step(values.event.action().label(), then, arguments);
                     if (late != null) {
                         accept(
                                 Variables.bind(before, Variables.NO_EVENT, Variables.messages(late)),
@@ -366,7 +344,7 @@ public final class RareSteps {
             return;
         }
         int term = reported.get(PackedMessage.TERM);
-        if (term == PackedMessage.UNKNOWN || term >= Variables.numberAt(before, "currentTerm", node)) {
+        if (term == PackedMessage.UNKNOWN || term >= query.term()) {
             return;
         }
         TraceEvent event = values.event;
@@ -375,13 +353,14 @@ public final class RareSteps {
                 spec.cluster());
         Agreement unchanged = new Agreement(spec.cluster(), Set.copyOf(StateField.NAMES));
         for (TLCState then : earlier.of(node)) {
-            if (Variables.numberAt(then, "currentTerm", node) != term) {
+            if (Variables.term(then, node) != term) {
                 continue;
             }
-            for (AnyStep step : new AnySteps(spec, unchanged, response, then, message, false, sent).find()) {
+            StepQuery earlierQuery = new StepQuery(spec, unchanged, response, then, message, query.sent());
+            for (AnyStep step : new AnySteps(earlierQuery, false).find()) {
                 // What the response acknowledges is on the disk, as far as the log still has it.
                 int stored = LogValue.commonPrefix(Variables.stored(step.after(), node), Variables.log(before, node));
-                TLCState flushed = AnySteps.flushed(spec, before, node, stored);
+                TLCState flushed = query.flushed(before, stored);
                 Value[] responses =
                         step.sent().stream().map(spec.cluster()::message).toArray(Value[]::new);
                 accept(
@@ -393,29 +372,11 @@ public final class RareSteps {
         }
     }
 
-    private List<Value[]> sendArguments(TLCState then, PackedMessage reported) {
-        ParameterCandidates candidates = new ParameterCandidates(spec, agreement, values, then, null);
-        if (values.event.action().is(Action.SEND_APPEND_ENTRIES)) {
-            return candidates.sendArguments();
-        }
-        if (reported.get(PackedMessage.TO) == PackedMessage.UNKNOWN) {
-            return List.of();
-        }
-        Value to = spec.cluster().name(reported.get(PackedMessage.TO));
-        return candidates.heartbeatCommits(reported, to).stream()
-                .map(commit -> new Value[] {node, to, IntValue.gen(commit)})
-                .toList();
-    }
-
     // --------------------------------------------------------------------------------------------------------- trying
 
     /** The current state, and the earlier states of a server. */
     private List<TLCState> statesOf(Value server) {
         return Stream.concat(Stream.of(before), earlier.of(server).stream()).toList();
-    }
-
-    private boolean leads(TLCState state) {
-        return Variables.valueAt(state, "role", node).equals(Variables.LEADER);
     }
 
     /** Whether the server is missing from a configuration that it may be using. */
@@ -424,17 +385,9 @@ public final class RareSteps {
                 && spec.votersInUse(before, node).stream().anyMatch(voters -> !voters.include(values.event.node()));
     }
 
-    private static int number(RecordValue record, String field) {
-        return ((IntValue) Variables.field(record, field)).val;
-    }
-
-    private @Nullable TLCState step(String action, TLCState from, Value... arguments) {
-        return spec.anyRaftStep(action, from, message, arguments);
-    }
-
-    /** The message that an action without input sends; null if the action is not enabled. */
-    private @Nullable RecordValue sentBy(String action, TLCState from, Value... arguments) {
-        TLCState after = spec.anyRaftStep(action, from, null, arguments);
+    /** The message that an action without input sends; null if it is not enabled, or there is no state before it. */
+    private @Nullable RecordValue sentBy(String action, @Nullable TLCState from, Value... arguments) {
+        TLCState after = from == null ? null : spec.anyRaftStep(action, from, null, arguments);
         return after == null
                 ? null
                 : (RecordValue) Variables.messages(after).elems.elementAt(0);
@@ -454,19 +407,13 @@ public final class RareSteps {
     }
 
     private void tryHandling(@Nullable RecordValue handled, TLCState from, String choice) {
-        for (AnyStep step : steps(handled, from).find()) {
+        for (AnyStep step : new AnySteps(query.with(before, handled), from, false).find()) {
             found.add(new RareStep(step, choice));
         }
     }
 
-    private AnySteps steps(@Nullable RecordValue handled, TLCState from) {
-        return new AnySteps(spec, agreement, values, before, from, handled, false, sent);
-    }
-
     private void accept(@Nullable TLCState after, String choice) {
-        AnyStep step = after == null || !found.isEmpty()
-                ? null
-                : steps(message, before).agreeing(after);
+        AnyStep step = after == null || !found.isEmpty() ? null : query.agreeing(after);
         if (step != null) {
             found.add(new RareStep(step, choice));
         }

@@ -39,13 +39,8 @@ public final class UnknownValues {
                     ? "Leader".equals(state.get("role"))
                     : Optional.of(server).equals(state.get("votedFor"));
             if (leads && state.get("currentTerm") instanceof Long term) {
-                leaderLogLengths.put(
-                        term,
-                        log instanceof LogSize size
-                                ? size.length()
-                                : log instanceof LogChange change
-                                        ? (long) change.entries().size()
-                                        : 0L);
+                long listed = log instanceof LogChange change ? change.entries().size() : 0;
+                leaderLogLengths.put(term, log instanceof LogSize size ? size.length() : listed);
             }
         });
     }

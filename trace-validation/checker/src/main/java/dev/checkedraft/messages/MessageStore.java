@@ -265,10 +265,7 @@ public final class MessageStore {
     /** Removes a message, and moves the messages that it had displaced. */
     private void remove(PackedMessage packet) {
         int mask = table.length - 1;
-        int hole = packet.hashCode() & mask;
-        while (!packet.equals(table[hole])) {
-            hole = (hole + 1) & mask;
-        }
+        int hole = slot(packet);
         int k = hole;
         while (true) {
             k = (k + 1) & mask;

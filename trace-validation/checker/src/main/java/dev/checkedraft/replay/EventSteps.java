@@ -7,6 +7,7 @@ import dev.checkedraft.judge.ChoiceText;
 import dev.checkedraft.judge.DiskVariables;
 import dev.checkedraft.judge.EarlierStates;
 import dev.checkedraft.judge.RareSteps;
+import dev.checkedraft.judge.StepQuery;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
@@ -100,7 +101,7 @@ final class EventSteps {
     }
 
     List<AnyStep> byAnyRaft(EventValues values, TLCState from, @Nullable RecordValue message) {
-        AnySteps any = new AnySteps(spec, agreement, values, from, message, all, this::sent);
+        AnySteps any = new AnySteps(new StepQuery(spec, agreement, values, from, message, this::sent), all);
         List<AnyStep> steps = any.find();
         compared |= !steps.isEmpty() || !any.others().isEmpty();
         if (!steps.isEmpty() && choice == null) {
@@ -121,8 +122,8 @@ final class EventSteps {
             EarlierStates earlier,
             IntFunction<List<RecordValue>> acknowledgements) {
         List<AnyStep> explained = new ArrayList<>();
-        for (RareSteps.RareStep rare :
-                new RareSteps(spec, agreement, values, from, message, this::sent, earlier, acknowledgements).find()) {
+        StepQuery query = new StepQuery(spec, agreement, values, from, message, this::sent);
+        for (RareSteps.RareStep rare : new RareSteps(query, earlier, acknowledgements).find()) {
             choice = choice == null ? rare.choice() : choice;
             explained.add(rare.step());
         }

@@ -46,15 +46,9 @@ class AnyStepsTest {
             EventValues values = new EventValues(event, spec.cluster());
             PackedMessage handled = values.handled;
             RecordValue message = handled == null ? null : spec.cluster().message(handled);
-            List<AnySteps.AnyStep> steps = new AnySteps(
-                            spec,
-                            agreement,
-                            values,
-                            state,
-                            message,
-                            false,
-                            (after, of) -> sent(spec.cluster(), after, of))
-                    .find();
+            StepQuery query = new StepQuery(
+                    spec, agreement, values, state, message, (after, of) -> sent(spec.cluster(), after, of));
+            List<AnySteps.AnyStep> steps = new AnySteps(query, false).find();
             assertFalse(steps.isEmpty(), () -> "no step of AnyRaft.tla: " + event);
             state = steps.get(0).after();
         }
@@ -248,10 +242,10 @@ class AnyStepsTest {
             state = Variables.unbind(actual);
         }
 
-        /** Compares the definition of Flush in {@link AnySteps#flushed} with that of the spec. */
+        /** Compares the definition of Flush in {@link DiskVariables#flushed} with that of the spec. */
         private void compareFlush(Value i, int last) {
             int index = random.nextInt(last);
-            TLCState shortcut = AnySteps.flushed(spec, state, i, index);
+            TLCState shortcut = DiskVariables.flushed(spec, state, i, index);
             TLCState after = spec.anyRaftStep(
                     "Flush", state, null, i, number(index), Variables.valueAt(state, "commitIndex", i));
             if (shortcut != null && shortcut != state) {
