@@ -83,7 +83,6 @@
             <configuration>
               <excludes>
                 <exclude>junit-platform.properties</exclude>
-                <exclude>META-INF/services/**</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -109,82 +108,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
-          <!-- A Raft that others wrote, traced and judged. -->
-          <groupId>io.microraft</groupId>
-          <artifactId>microraft</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.hazelcast</groupId>
-          <artifactId>hazelcast</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.github.spotbugs</groupId>
-          <artifactId>spotbugs-annotations</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.jgroups</groupId>
-          <artifactId>jgroups-raft</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>com.alipay.sofa</groupId>
-          <artifactId>jraft-core</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.ratis</groupId>
-          <artifactId>ratis-server</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.ratis</groupId>
-          <artifactId>ratis-metrics-default</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka-raft</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
-          <groupId>org.apache.kafka</groupId>
-          <artifactId>kafka-raft</artifactId>
-          <classifier>test-fixtures</classifier>
-          <scope>test</scope>
-        </dependency>
-        <dependency>
           <!-- Answers the validator's search for a logger. -->
           <groupId>org.slf4j</groupId>
           <artifactId>slf4j-nop</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>
-      <build>
-        <plugins>
-          <plugin>
-            <!-- Tests in Kafka's package: only from there does its client take an inbox. -->
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>build-helper-maven-plugin</artifactId>
-            <version>${build-helper-maven-plugin.version}</version>
-            <executions>
-              <execution>
-                <id>kafka</id>
-                <goals>
-                  <goal>add-test-source</goal>
-                </goals>
-                <configuration>
-                  <sources>
-                    <source>src/kafka/java</source>
-                  </sources>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
     </profile>
   </profiles>
 </project>
