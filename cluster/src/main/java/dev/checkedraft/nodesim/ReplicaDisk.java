@@ -23,7 +23,6 @@ import dev.checkedraft.replica.Transport;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.snapshot.MemoryLimits;
 import dev.checkedraft.snapshot.SnapshotMessage;
-import dev.checkedraft.threads.Machine;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
