@@ -202,7 +202,7 @@ public record Answer(
     }
 
     private Answer persisting(Persist all) {
-        return new Answer(saysAction, action, all, send, apply, state, error, reuse, numbered, protocol, with, reads);
+        return copy(all, send, apply, state, reads);
     }
 
     /** Adds that these messages were sent, once everything was persisted. */
@@ -213,14 +213,12 @@ public record Answer(
 
     /** Adds that these entries were handed to the state machine. */
     public Answer applying(LogChange applied) {
-        return new Answer(
-                saysAction, action, persist, send, applied, state, error, reuse, numbered, protocol, with, reads);
+        return copy(persist, send, applied, state, reads);
     }
 
     /** Adds the server's current state. */
     public Answer state(StateFields now) {
-        return new Answer(
-                saysAction, action, persist, send, apply, now.map(), error, reuse, numbered, protocol, with, reads);
+        return copy(persist, send, apply, now.map(), reads);
     }
 
     /** This answer without the server's own entry in its matchIndex, which is never checked. */
@@ -236,8 +234,7 @@ public record Answer(
         });
         Map<String, Object> rest = new LinkedHashMap<>(state);
         rest.put("matchIndex", others);
-        return new Answer(
-                saysAction, action, persist, send, apply, rest, error, reuse, numbered, protocol, with, reads);
+        return copy(persist, send, apply, rest, reads);
     }
 
     /** Adds {@linkplain OptionMessages messages of optional features}, after the others. */
@@ -248,14 +245,35 @@ public record Answer(
     }
 
     private Answer sendingAll(List<Map<String, Object>> all) {
-        return new Answer(
-                saysAction, action, persist, all, apply, state, error, reuse, numbered, protocol, with, reads);
+        return copy(persist, all, apply, state, reads);
     }
 
     /** Adds that these reads are answered now. */
     public Answer reading(List<Long> answered) {
+        return copy(persist, send, apply, state, answered);
+    }
+
+    /** This answer with other effects. */
+    private Answer copy(
+            Persist persist,
+            List<Map<String, Object>> send,
+            @Nullable LogChange apply,
+            Map<String, Object> state,
+            List<Long> reads) {
         return new Answer(
-                saysAction, action, persist, send, apply, state, error, reuse, numbered, protocol, with, answered);
+                saysAction,
+                action,
+                persist,
+                send,
+                apply,
+                state,
+                error,
+                reuse,
+                numbered,
+                protocol,
+                with,
+                reads,
+                refuses);
     }
 
     /** Adds that the process can be started again, and the optional features that it supports. */
@@ -341,8 +359,7 @@ public record Answer(
 
     /** Whether another answer differs only in the order of the messages sent. */
     public boolean isReordered(Answer other) {
-        Answer same = new Answer(
-                saysAction, action, persist, other.send, apply, state, error, reuse, numbered, protocol, with, reads);
+        Answer same = copy(persist, other.send, apply, state, reads);
         return same.equals(other)
                 && send.size() == other.send.size()
                 && send.containsAll(other.send)

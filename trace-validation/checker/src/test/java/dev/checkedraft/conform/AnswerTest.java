@@ -9,6 +9,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.trace.StateFields;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,19 @@ class AnswerTest {
                 Answer.read(answer.replace("%s", "1000"), SERVERS), Answer.read(answer.replace("%s", "1e3"), SERVERS));
         assertEquals(
                 Answer.read(answer.replace("%s", "7"), SERVERS), Answer.read(answer.replace("%s", "7.0"), SERVERS));
+    }
+
+    /** Otherwise a port that reports its own matchIndex would fail when it refuses a proposal. */
+    @Test
+    void changedAnswerStillAllowsRefusals() throws ProtocolException {
+        Answer answer = Answer.read("{\"refuses\":true,\"state\":{\"matchIndex\":{\"n1\":0,\"n2\":0}}}", SERVERS);
+        assertTrue(answer.withoutOwnMatchIndex("n1").refuses());
+        assertTrue(answer.persisting(new LogChange(1, List.of())).refuses());
+        assertTrue(answer.applying(new LogChange(1, List.of())).refuses());
+        assertTrue(answer.sending(List.of()).refuses());
+        assertTrue(answer.reading(List.of()).refuses());
+        assertTrue(answer.state(new StateFields()).refuses());
+        assertTrue(answer.isReordered(answer));
     }
 
     @Test
