@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -56,39 +57,19 @@ public final class Emitter {
     private @Nullable Map<String, Object> reported = null;
     private final List<PendingMessage> pending = new ArrayList<>();
 
-    /** The term and vote persisted in this step; null if none. */
-    private @Nullable TermAndVote persisted = null;
+    /** The fields of the state that were persisted in this step. */
+    private final Map<String, Object> persisted = new LinkedHashMap<>();
 
-    /** The commit index persisted in this step; null if none. */
-    private @Nullable Long persistedCommit = null;
+    private record PendingMessage(MessageFields message, Runnable transmit) {}
 
-    /** Unlike the core's HardState, this may have a vote in term 0: some Rafts store one when they ask for PreVotes. */
-    private record TermAndVote(long currentTerm, @Nullable String votedFor) {}
-
-    private record PendingMessage(MessageFields message, Runnable transmit) {
-        boolean isResponse() {
-            return message.kind() == TraceMessage.REQUEST_VOTE_RESPONSE
-                    || message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE;
-        }
-
-        /** Whether a server in this state may send this message; always false for a response. */
-        boolean maySendIn(Map<String, Object> state) {
-            String role = ReportedState.role(state);
-            boolean isSender = message.kind() == TraceMessage.REQUEST_VOTE
-                    ? !role.equals("Follower")
-                    : !isResponse() && role.equals("Leader");
-            return isSender && isOfTerm(state);
-        }
-
-        private boolean isOfTerm(Map<String, Object> state) {
-            return ReportedState.term(state) == message.term();
-        }
-
-        /** Whether a server could send this message before a step, but not after it. */
-        boolean belongsBefore(Map<String, Object> before, Map<String, Object> after) {
-            return isResponse() ? isOfTerm(before) && !isOfTerm(after) : maySendIn(before) && !maySendIn(after);
-        }
-    }
+    /**
+     * A step to be traced, and the state after it.
+     *
+     * @param message the message handled; null if none
+     * @param logEnd the index up to which the event reports changes to the log; {@link ReportedLog#NO_LOG_CHANGE} if it
+     *     reports none
+     */
+    record Step(TraceAction action, @Nullable MessageFields message, Map<String, Object> after, int logEnd) {}
 
     /** Creates an emitter for a server that has never run, or starts from the header's {@code initial} state. */
     public Emitter(String node, TraceHeader header, TraceSink sink) {
@@ -143,13 +124,14 @@ public final class Emitter {
 
     /** Reports that this term and vote (null if none) are on disk. */
     public void persisted(long term, @Nullable String vote) {
-        persisted = new TermAndVote(term, vote);
+        persisted.put(ReportedState.TERM, term);
+        persisted.put(ReportedState.VOTE, Optional.ofNullable(vote));
     }
 
     /** Reports that this term, vote (null if none) and commit index are on disk. */
     public void persisted(long term, @Nullable String vote, long commitIndex) {
         persisted(term, vote);
-        persistedCommit = commitIndex;
+        persisted.put(ReportedState.COMMIT, commitIndex);
     }
 
     /** Begins a step for an input that is not a message: a timer, a proposal or an internal task. */
@@ -197,25 +179,20 @@ public final class Emitter {
         MessageFields response = performed == null ? null : sentBy(performed);
         Map<String, Object> before = new LinkedHashMap<>(last.fields());
         List<TraceEvent> events = new ArrayList<>();
-        for (PendingMessage message : pending) {
-            if (message.belongsBefore(before, after)) {
-                addSend(events, message.message, before);
-                addResponse(events, message, response);
+        for (PendingMessage sent : pending) {
+            if (sent.message.belongsBefore(before, after)) {
+                addSent(events, sent.message, before, response);
             }
         }
         if (performed != null) {
-            events.addAll(events(performed, response, after, log.length()));
+            events.addAll(events(new Step(performed, input, after, log.length()), response));
         }
-        for (PendingMessage message : pending) {
-            if (!message.belongsBefore(before, after)) {
-                addSend(events, message.message, after);
-                addResponse(events, message, response);
+        for (PendingMessage sent : pending) {
+            if (!sent.message.belongsBefore(before, after)) {
+                addSent(events, sent.message, after, response);
             }
         }
-        List<PendingMessage> toSend = List.copyOf(pending);
-        close();
-        write(events);
-        toSend.forEach(message -> message.transmit.run());
+        endStep(events, List.copyOf(pending));
     }
 
     /**
@@ -231,58 +208,55 @@ public final class Emitter {
         if (!open) {
             begin();
         }
-        MessageFields received = input;
-        if (received != null && received.kind() == TraceMessage.APPEND_ENTRIES) {
-            lastAppend = received;
+        MessageFields unhandled = input;
+        if (unhandled != null && unhandled.kind() == TraceMessage.APPEND_ENTRIES) {
+            lastAppend = unhandled;
         }
         StateSnapshot snapshot = new StateSnapshot(node, last, log, ReportedState.normalize(fields));
         List<TraceEvent> events = new ArrayList<>();
         List<PendingMessage> toSend = new ArrayList<>(
-                pending.stream().filter(PendingMessage::isResponse).toList());
+                pending.stream().filter(sent -> sent.message.isResponse()).toList());
         MessageFields response = toSend.isEmpty() ? null : toSend.get(0).message;
         while (true) {
-            StateSnapshot.Step step = snapshot.next(input, response, lastAppend);
+            Step step = snapshot.next(unhandled, response, lastAppend);
             Map<String, Object> next = step == null ? Map.of() : step.after();
-            for (PendingMessage message : List.copyOf(pending)) {
-                if (message.maySendIn(last.fields()) && !message.maySendIn(next)) {
-                    pending.remove(message);
-                    toSend.add(message);
-                    addSend(events, message.message, last.fields());
+            for (PendingMessage sent : List.copyOf(pending)) {
+                if (sent.message.maySendIn(last.fields()) && !sent.message.maySendIn(next)) {
+                    pending.remove(sent);
+                    toSend.add(sent);
+                    addSent(events, sent.message, last.fields(), null);
                 }
             }
             if (step == null) {
                 break;
             }
-            MessageFields unhandled = input;
-            input = step.message();
-            boolean handlesInput = input != null && input == unhandled;
+            boolean handlesInput = unhandled != null && unhandled == step.message();
             MessageFields sent = handlesInput ? response : findVoteRequest(step);
-            events.addAll(events(step.action(), sent, step.after(), step.logEnd()));
-            input = handlesInput ? null : unhandled;
+            events.addAll(events(step, sent));
+            unhandled = handlesInput ? null : unhandled;
         }
-        close();
-        write(events);
-        toSend.forEach(message -> message.transmit.run());
+        endStep(events, toSend);
     }
 
     /** The RequestVote sent by a step that starts an election; null if there is none. */
-    private @Nullable MessageFields findVoteRequest(StateSnapshot.Step step) {
-        return step.action() != TraceAction.START_ELECTION
-                ? null
-                : pending.stream()
-                        .filter(message -> message.maySendIn(step.after()))
-                        .map(PendingMessage::message)
-                        .findFirst()
-                        .orElse(null);
+    private @Nullable MessageFields findVoteRequest(Step step) {
+        for (PendingMessage sent : pending) {
+            if (step.action() == TraceAction.START_ELECTION && sent.message.maySendIn(step.after())) {
+                return sent.message;
+            }
+        }
+        return null;
     }
 
-    private void close() {
+    /** Writes the events of the step, and then transmits these messages. */
+    private void endStep(List<TraceEvent> events, List<PendingMessage> toSend) {
         open = false;
         input = null;
         reported = null;
-        persisted = null;
-        persistedCommit = null;
+        persisted.clear();
         pending.clear();
+        write(events);
+        toSend.forEach(message -> message.transmit.run());
     }
 
     private void write(List<TraceEvent> events) {
@@ -312,50 +286,49 @@ public final class Emitter {
      * durable is traced as that step, without a response; the rest of its state is unknown.
      */
     public void crash() {
+        Map<String, Object> after = new LinkedHashMap<>(last.fields());
+        after.keySet().retainAll(Set.of(ReportedState.TERM, ReportedState.VOTE));
+        after.putIfAbsent(ReportedState.TERM, 0L);
+        after.putAll(persisted);
         MessageFields handled = input;
-        TermAndVote hardState = persisted;
-        long term = hardState == null ? last.term() : hardState.currentTerm();
-        Object vote = hardState == null ? last.vote() : Optional.ofNullable(hardState.votedFor());
-        boolean voted = term != last.term() || (vote != null && !vote.equals(last.vote()));
-        Long commit = persistedCommit;
-        boolean committed = commit != null && commit != last.commit();
         boolean stored = log.hasUntracedOnDisk();
-        pending.clear();
         log.crash();
-        if (open && (stored || voted || committed)) {
-            TraceAction performed = null;
-            if (handled != null) {
-                performed = handlerOf(handled.kind());
-            } else if (stored && last.role().equals("Leader")) {
-                performed = TraceAction.PROPOSE;
-            } else if (term == last.term() + 1) {
-                // If the vote was not persisted, the Restart event is enough to report the term.
-                performed = Optional.of(node).equals(vote) ? TraceAction.START_ELECTION : null;
-            } else if (term != last.term()) {
-                performed = TraceAction.HANDLE_REQUEST_VOTE;
-            } else if (committed) {
-                performed = TraceAction.ADVANCE_COMMIT_INDEX;
+        List<TraceEvent> events = List.of();
+        TraceAction performed = open ? interruptedAction(after, stored) : null;
+        if (performed != null) {
+            if (stored && handled != null) {
+                // Conflicting entries may have been removed before the message's own entries were stored.
+                log.append(handled.entriesBeyond(log.length()));
             }
-            if (performed != null) {
-                Map<String, Object> after = new LinkedHashMap<>();
-                after.put(ReportedState.TERM, term);
-                Optional.ofNullable(vote).ifPresent(known -> after.put(ReportedState.VOTE, known));
-                Optional.ofNullable(commit).ifPresent(known -> after.put(ReportedState.COMMIT, known));
-                if (stored && handled != null) {
-                    // Conflicting entries may have been removed before the message's own entries were stored.
-                    log.append(handled.entriesBeyond(log.length()));
-                }
-                write(events(performed, sentBy(performed), after, log.length()));
-                log.crash();
-            }
+            events = events(new Step(performed, handled, after, log.length()), null);
+            log.crash();
         }
-        close();
+        endStep(events, List.of());
+    }
+
+    /** Derives the action of a step that a crash has interrupted; null if there is nothing to trace. */
+    private @Nullable TraceAction interruptedAction(Map<String, Object> durable, boolean hasStoredEntries) {
+        long term = ReportedState.term(durable);
+        Object vote = durable.get(ReportedState.VOTE);
+        boolean voted = term != last.term() || !Objects.equals(vote, last.vote());
+        boolean committed = durable.get(ReportedState.COMMIT) instanceof Long commit && commit != last.commit();
+        if (input != null) {
+            return hasStoredEntries || voted || committed ? handlerOf(input.kind()) : null;
+        } else if (hasStoredEntries && last.role().equals("Leader")) {
+            return TraceAction.PROPOSE;
+        } else if (term == last.term() + 1) {
+            // If the vote was not persisted, the Restart event is enough to report the term.
+            return Optional.of(node).equals(vote) ? TraceAction.START_ELECTION : null;
+        } else if (term != last.term()) {
+            return TraceAction.HANDLE_REQUEST_VOTE;
+        }
+        return committed ? TraceAction.ADVANCE_COMMIT_INDEX : null;
     }
 
     /** Reports that the server has restarted with this state, and with the log that was on disk. */
     public void restarted(StateFields fields) {
         crash();
-        write(List.of(event(TraceAction.RESTART, null, ReportedState.normalize(fields), log.length())));
+        write(List.of(event(new Step(TraceAction.RESTART, null, ReportedState.normalize(fields), log.length()), null)));
     }
 
     // ------------------------------------------------------------------------------------------------------ events
@@ -412,12 +385,10 @@ public final class Emitter {
     private @Nullable MessageFields sentBy(TraceAction action) {
         MessageFields handled = input;
         MessageFields sent = null;
-        for (PendingMessage pendingMessage : pending) {
-            MessageFields message = pendingMessage.message;
+        for (PendingMessage each : pending) {
+            MessageFields message = each.message;
             boolean isNext = sent == null
-                    || (pendingMessage.isResponse()
-                            && handled != null
-                            && message.to().equals(handled.from()));
+                    || (message.isResponse() && handled != null && message.to().equals(handled.from()));
             if (message.kind() == action.sends() && isNext) {
                 sent = message;
             }
@@ -426,21 +397,19 @@ public final class Emitter {
     }
 
     /** The events of an action: one, or one for each entry proposed, the last of which has the state. */
-    private List<TraceEvent> events(
-            TraceAction performed, @Nullable MessageFields sent, Map<String, Object> after, int logEnd) {
-        List<TraceEvent> events = new ArrayList<>();
-        if ((performed != TraceAction.PROPOSE && performed != TraceAction.CHANGE_VOTERS)
-                || log.tracedLength() >= logEnd) {
-            events.add(event(performed, sent, after, logEnd));
-            return events;
+    private List<TraceEvent> events(Step step, @Nullable MessageFields sent) {
+        boolean proposes = step.action == TraceAction.PROPOSE || step.action == TraceAction.CHANGE_VOTERS;
+        if (!proposes || log.tracedLength() >= step.logEnd) {
+            return List.of(event(step, sent));
         }
-        for (int index = log.tracedLength() + 1; index < logEnd; index++) {
+        List<TraceEvent> events = new ArrayList<>();
+        for (int index = log.tracedLength() + 1; index < step.logEnd; index++) {
             Object change = log.takeChange(index);
             Map<String, Object> state = change == null ? Map.of() : Map.of(ReportedState.LOG, change);
             events.add(proposal(log.at(index), state, Set.of()));
         }
-        TraceEvent whole = event(performed, null, after, logEnd);
-        events.add(proposal(log.at(logEnd), whole.state(), whole.unknown()));
+        TraceEvent whole = event(step, null);
+        events.add(proposal(log.at(step.logEnd), whole.state(), whole.unknown()));
         return events;
     }
 
@@ -451,9 +420,9 @@ public final class Emitter {
                 : new TraceEvent(TraceAction.CHANGE_VOTERS, node, null, null, null, voters, state, unknown);
     }
 
-    private TraceEvent event(TraceAction action, @Nullable MessageFields sent, Map<String, Object> after, int logEnd) {
-        Map<String, Object> state = last.changes(after);
-        Object change = log.takeChange(logEnd);
+    private TraceEvent event(Step step, @Nullable MessageFields sent) {
+        Map<String, Object> state = last.changes(step.after);
+        Object change = log.takeChange(step.logEnd);
         if (change != null) {
             state.put(ReportedState.LOG, change);
         }
@@ -461,40 +430,37 @@ public final class Emitter {
             lastStored = log.stored();
             state.put(TraceEvent.STORED, lastStored);
         }
-        last.record(after);
-        MessageFields handled = input;
+        last.record(step.after);
+        TraceAction action = step.action;
+        MessageFields handled = step.message;
         boolean includesMessage = handled != null
                 && (action == TraceAction.IGNORE || (action.told() == handled.kind() && !action.isSend()));
         Map<String, Object> msg = includesMessage && handled != null ? handled.map() : null;
         Map<String, Object> common = sent == null ? null : sent.common();
-        return new TraceEvent(action, node, msg, common, null, state, last.unknown(after));
-    }
-
-    /** Adds the event of a message that a leader sends on its own. */
-    private void addSend(List<TraceEvent> events, MessageFields message, Map<String, Object> after) {
-        TraceAction action = message.kind() == TraceMessage.APPEND_ENTRIES
-                ? TraceAction.SEND_APPEND_ENTRIES
-                : message.kind() == TraceMessage.HEARTBEAT ? TraceAction.SEND_HEARTBEAT : null;
-        if (action != null) {
-            events.add(new TraceEvent(action, node, message.map(), null, null, Map.of(), last.unknown(after)));
-        }
+        return new TraceEvent(action, node, msg, common, null, state, last.unknown(step.after));
     }
 
     /**
-     * Adds an event for a response to an earlier message.
+     * Adds an event for a message that needs its own: one that a leader sends, or a response to an earlier message.
      *
+     * @param state the state in which it is sent
      * @param traced the response that the step's own event contains; null if it contains none
      */
-    private void addResponse(List<TraceEvent> events, PendingMessage pendingMessage, @Nullable MessageFields traced) {
-        MessageFields response = pendingMessage.message;
-        boolean isTraced = traced != null && response.map().equals(traced.map());
+    private void addSent(
+            List<TraceEvent> events, MessageFields message, Map<String, Object> state, @Nullable MessageFields traced) {
+        if (message.isFromLeader()) {
+            boolean isHeartbeat = message.kind() == TraceMessage.HEARTBEAT;
+            TraceAction action = isHeartbeat ? TraceAction.SEND_HEARTBEAT : TraceAction.SEND_APPEND_ENTRIES;
+            events.add(new TraceEvent(action, node, message.map(), null, null, Map.of(), last.unknown(state)));
+            return;
+        }
+        boolean isTraced = traced != null && message.map().equals(traced.map());
         // A response of an older term repeats one that was sent before.
-        if (pendingMessage.isResponse() && !isTraced && pendingMessage.isOfTerm(last.fields())) {
-            Map<String, Object> sent = response.common();
-            sent.put("to", response.to());
-            TraceAction handler = response.kind() == TraceMessage.REQUEST_VOTE_RESPONSE
-                    ? TraceAction.HANDLE_REQUEST_VOTE
-                    : TraceAction.HANDLE_APPEND_ENTRIES;
+        if (message.isResponse() && !isTraced && message.term() == last.term()) {
+            Map<String, Object> sent = message.common();
+            sent.put("to", message.to());
+            boolean isVote = message.kind() == TraceMessage.REQUEST_VOTE_RESPONSE;
+            TraceAction handler = isVote ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
             events.add(new TraceEvent(handler, node, null, sent, null, Map.of(), last.unknown(last.fields())));
         }
     }

@@ -98,6 +98,28 @@ public final class MessageFields {
         return String.valueOf(fields.get("to"));
     }
 
+    boolean isResponse() {
+        return kind == TraceMessage.REQUEST_VOTE_RESPONSE || kind == TraceMessage.APPEND_ENTRIES_RESPONSE;
+    }
+
+    boolean isFromLeader() {
+        return kind == TraceMessage.APPEND_ENTRIES || kind == TraceMessage.HEARTBEAT;
+    }
+
+    /** Whether a server in this state may send this message; always false for a response. */
+    boolean maySendIn(Map<String, Object> state) {
+        String role = ReportedState.role(state);
+        boolean isSender = isFromLeader() ? role.equals("Leader") : !isResponse() && !role.equals("Follower");
+        return isSender && ReportedState.term(state) == term();
+    }
+
+    /** Whether a server could send this message before a step, but not after it. */
+    boolean belongsBefore(Map<String, Object> before, Map<String, Object> after) {
+        return isResponse()
+                ? ReportedState.term(before) == term() && ReportedState.term(after) != term()
+                : maySendIn(before) && !maySendIn(after);
+    }
+
     boolean grantsVote() {
         return Boolean.TRUE.equals(fields.get("voteGranted"));
     }

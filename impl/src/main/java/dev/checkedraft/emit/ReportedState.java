@@ -93,10 +93,6 @@ final class ReportedState {
     }
 
     /** The leader's {@code matchIndex} by peer, without zeros. */
-    Map<String, Long> matches() {
-        return matches(fields);
-    }
-
     static Map<String, Long> matches(Map<String, Object> state) {
         return indexes(state.get(MATCH));
     }
@@ -121,11 +117,7 @@ final class ReportedState {
             Object was = fields.get(field);
             if (is != null && (!is.equals(was) || late.contains(field))) {
                 boolean onlyChanged = field.equals(MATCH) && !late.contains(field);
-                changes.put(
-                        field,
-                        !onlyChanged
-                                ? is
-                                : was == null ? allIndexes(indexes(is)) : changedIndexes(indexes(is), indexes(was)));
+                changes.put(field, onlyChanged ? changedIndexes(indexes(is), was) : is);
             }
         }
         return changes;
@@ -147,21 +139,17 @@ final class ReportedState {
         return unknown;
     }
 
-    /** All indexes with zeros, for a {@code matchIndex} that was unknown before: any of them may have changed. */
-    private Map<String, Long> allIndexes(Map<String, Long> is) {
-        Map<String, Long> all = new LinkedHashMap<>();
-        peers.forEach(server -> all.put(server, is.getOrDefault(server, 0L)));
-        return all;
-    }
-
-    private static Map<String, Long> changedIndexes(Map<String, Long> is, Map<String, Long> was) {
+    /** The indexes that differ from those before, with zeros; all of them if those before are unknown. */
+    private Map<String, Long> changedIndexes(Map<String, Long> is, @Nullable Object before) {
         Map<String, Long> changed = new LinkedHashMap<>();
-        is.forEach((server, index) -> {
-            if (!index.equals(was.getOrDefault(server, 0L))) {
-                changed.put(server, index);
-            }
-        });
-        was.keySet().stream().filter(server -> !is.containsKey(server)).forEach(server -> changed.put(server, 0L));
+        if (before == null) {
+            peers.forEach(server -> changed.put(server, is.getOrDefault(server, 0L)));
+            return changed;
+        }
+        Map<String, Long> was = indexes(before);
+        changed.putAll(is);
+        was.keySet().forEach(server -> changed.putIfAbsent(server, 0L));
+        changed.entrySet().removeAll(was.entrySet());
         return changed;
     }
 

@@ -1,5 +1,6 @@
 package dev.checkedraft.emit;
 
+import dev.checkedraft.emit.Emitter.Step;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.LinkedHashMap;
@@ -34,15 +35,6 @@ final class StateSnapshot {
 
     /** Whether the server started the election of its term since the last event. */
     private final boolean startedElection;
-
-    /**
-     * A step towards the observed state.
-     *
-     * @param message the message handled; null if none
-     * @param logEnd the index up to which the event reports changes to the log; {@link ReportedLog#NO_LOG_CHANGE} if it
-     *     reports none
-     */
-    record Step(TraceAction action, @Nullable MessageFields message, Map<String, Object> after, int logEnd) {}
 
     private Step step(TraceAction action, @Nullable MessageFields message, Map<String, Object> after, int logEnd) {
         // Once these fields have their observed values, the event can report all others as well.
@@ -129,7 +121,7 @@ final class StateSnapshot {
             return step(TraceAction.PROPOSE, null, after, proposed);
         }
         String responder = kind == TraceMessage.APPEND_ENTRIES_RESPONSE && message != null ? message.from() : "";
-        Map<String, Long> before = traced.matches();
+        Map<String, Long> before = ReportedState.matches(traced.fields());
         Set<String> peers = new TreeSet<>(matches.keySet());
         peers.addAll(before.keySet());
         for (String peer : peers) {
@@ -142,7 +134,7 @@ final class StateSnapshot {
             }
         }
         // A deposed leader may have learned of later commits from its successor.
-        boolean hearsNewLeader = kind == TraceMessage.APPEND_ENTRIES || kind == TraceMessage.HEARTBEAT;
+        boolean hearsNewLeader = message != null && message.isFromLeader();
         if (observedCommit() != traced.commit() && (leadsNow ? responder.isEmpty() : !hearsNewLeader)) {
             after.put(ReportedState.COMMIT, observedCommit());
             return step(TraceAction.ADVANCE_COMMIT_INDEX, after);
@@ -157,9 +149,10 @@ final class StateSnapshot {
         Object vote = grants
                 ? Optional.of(message.from())
                 : next == term && !startedElection ? observed.get(ReportedState.VOTE) : old;
-        boolean isOfLeader = message.kind() == TraceMessage.APPEND_ENTRIES || message.kind() == TraceMessage.HEARTBEAT;
         boolean follows = next > tracedTerm
-                || (isOfLeader && next == message.term() && traced.role().equals(CANDIDATE));
+                || (message.isFromLeader()
+                        && next == message.term()
+                        && traced.role().equals(CANDIDATE));
         String role = traced.role();
         if (follows) {
             role = FOLLOWER;
@@ -170,7 +163,7 @@ final class StateSnapshot {
         if (role.equals(LEADER) && !traced.role().equals(LEADER)) {
             return step(action, message, after, log.endOfNoOp(next));
         }
-        if (isOfLeader && !role.equals(LEADER)) {
+        if (message.isFromLeader() && !role.equals(LEADER)) {
             after.put(ReportedState.COMMIT, observedCommit());
             return step(action, message, after, log.length());
         }
@@ -198,7 +191,7 @@ final class StateSnapshot {
         }
         if (observed.containsKey(ReportedState.MATCH)) {
             boolean leadsOn = role.equals(LEADER) && traced.role().equals(LEADER);
-            after.put(ReportedState.MATCH, leadsOn ? traced.matches() : Map.of());
+            after.put(ReportedState.MATCH, leadsOn ? ReportedState.matches(traced.fields()) : Map.of());
         }
         return after;
     }
