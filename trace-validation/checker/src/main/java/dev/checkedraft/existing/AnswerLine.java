@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -144,8 +143,7 @@ final class AnswerLine {
     }
 
     private @Nullable String server(JsonFields fields, String name) throws ProtocolException {
-        Optional<String> value = fields.optionalString(name);
-        return value.isPresent() ? fields.oneOf(name, servers) : null;
+        return fields.stringOrNull(name) == null ? null : fields.oneOf(name, servers);
     }
 
     // ------------------------------------------------------------------------------------------------------------- did
@@ -192,7 +190,7 @@ final class AnswerLine {
             deed.only(List.of("send", "to", "is", "tell"));
             String to = deed.oneOf("to", servers);
             MessageFields is = deed.has("is") ? message(deed.object("is"), to) : null;
-            actions.add(new Deeds.Sent(nativeText, to, is, deed.has("tell") && deed.flag("tell")));
+            actions.add(new Deeds.Sent(nativeText, to, is, deed.isTrue("tell")));
         } else if (deed.has("handles") && nativeText != null) {
             deed.only(List.of("handles"));
             actions.handles(nativeText);

@@ -98,24 +98,13 @@ public record Answer(
 
         Map<String, @Nullable Object> fields() {
             Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-            if (currentTerm != null) {
-                fields.put("currentTerm", currentTerm);
-            }
-            if (saysVote) {
-                fields.put("votedFor", votedFor);
-            }
-            if (log != null) {
-                fields.put("log", log);
-            }
-            if (snapshot != null) {
-                fields.put("snapshot", snapshot);
-            }
+            putIf(currentTerm != null, fields, "currentTerm", currentTerm);
+            putIf(saysVote, fields, "votedFor", votedFor);
+            putIf(log != null, fields, "log", log);
+            putIf(snapshot != null, fields, "snapshot", snapshot);
             return fields;
         }
     }
-
-    private static final Answer SILENT =
-            new Answer(false, null, Persist.NOTHING, List.of(), null, Map.of(), null, false, false, 1);
 
     /** An answer of a port that speaks version 1 of the protocol. */
     public Answer(
@@ -170,17 +159,17 @@ public record Answer(
      * heartbeat.
      */
     public static Answer did(@Nullable Action action) {
-        return new Answer(true, action, Persist.NOTHING, List.of(), null, Map.of(), null, false, false, 1);
+        return new Answer(true, action, Persist.NOTHING, List.of(), null, Map.of(), null, false, false);
     }
 
     /** An answer that the input was refused and nothing has changed. */
     public static Answer refused(String why) {
-        return new Answer(false, null, Persist.NOTHING, List.of(), null, Map.of(), why, false, false, 1);
+        return new Answer(false, null, Persist.NOTHING, List.of(), null, Map.of(), why, false, false);
     }
 
     /** An answer that does not name the action, which then follows from the input. */
     public static Answer silent() {
-        return SILENT;
+        return new Answer(false, null, Persist.NOTHING, List.of(), null, Map.of(), null, false, false);
     }
 
     /** Adds that term and vote were persisted. */
@@ -207,8 +196,7 @@ public record Answer(
 
     /** Adds that these messages were sent, once everything was persisted. */
     public Answer sending(List<? extends Message> messages) {
-        List<Map<String, Object>> sent = messages.stream().map(Message::fields).toList();
-        return sendingAll(sent);
+        return copy(persist, messages.stream().map(Message::fields).toList(), apply, state, reads);
     }
 
     /** Adds that these entries were handed to the state machine. */
@@ -241,10 +229,6 @@ public record Answer(
     public Answer advising(List<Map<String, Object>> optionMessages) {
         List<Map<String, Object>> all = new ArrayList<>(send);
         all.addAll(optionMessages);
-        return sendingAll(all);
-    }
-
-    private Answer sendingAll(List<Map<String, Object>> all) {
         return copy(persist, all, apply, state, reads);
     }
 
@@ -276,64 +260,40 @@ public record Answer(
                 refuses);
     }
 
-    /** Adds that the process can be started again, and the optional features that it supports. */
+    /** Adds that the process can be started again, and the optional features that it supports, unless it refused. */
     Answer reusable(Set<Extra> extras) {
+        if (error != null) {
+            return this;
+        }
         return new Answer(
-                saysAction,
-                action,
-                persist,
-                send,
-                apply,
-                state,
-                error,
-                error == null,
-                error == null,
-                error == null ? PROTOCOL : 1,
-                error == null ? extras : Set.of(),
-                reads,
-                refuses);
+                saysAction, action, persist, send, apply, state, null, true, true, PROTOCOL, extras, reads, refuses);
     }
 
     /** The answer's fields, as in the protocol. */
     Map<String, @Nullable Object> fields() {
         Map<String, @Nullable Object> fields = new LinkedHashMap<>();
-        if (saysAction) {
-            fields.put("action", action == null ? null : action.label());
-        }
-        if (!persist.isNothing()) {
-            fields.put("persist", persist.fields());
-        }
-        if (!send.isEmpty()) {
-            fields.put("send", send);
-        }
-        if (apply != null) {
-            fields.put("apply", apply);
-        }
-        if (!reads.isEmpty()) {
-            fields.put("reads", reads);
-        }
-        if (!state.isEmpty()) {
-            fields.put("state", state);
-        }
-        if (error != null) {
-            fields.put("error", error);
-        }
-        if (reuse) {
-            fields.put("reuse", true);
-        }
-        if (numbered) {
-            fields.put("numbered", true);
-        }
-        if (protocol > 1) {
-            fields.put("protocol", protocol);
-        }
+        putIf(saysAction, fields, "action", action == null ? null : action.label());
+        putIf(!persist.isNothing(), fields, "persist", persist.fields());
+        putIf(!send.isEmpty(), fields, "send", send);
+        putIf(apply != null, fields, "apply", apply);
+        putIf(!reads.isEmpty(), fields, "reads", reads);
+        putIf(!state.isEmpty(), fields, "state", state);
+        putIf(error != null, fields, "error", error);
+        putIf(reuse, fields, "reuse", true);
+        putIf(numbered, fields, "numbered", true);
+        putIf(protocol > 1, fields, "protocol", protocol);
         if (!with.isEmpty()) {
             fields.put("with", Extra.names(with));
         }
-        if (refuses) {
-            fields.put("refuses", true);
-        }
+        putIf(refuses, fields, "refuses", true);
         return fields;
+    }
+
+    private static void putIf(
+            boolean present, Map<String, @Nullable Object> fields, String name, @Nullable Object value) {
+        if (present) {
+            fields.put(name, value);
+        }
     }
 
     /** The messages sent that are part of the algorithm. */
@@ -359,8 +319,7 @@ public record Answer(
 
     /** Whether another answer differs only in the order of the messages sent. */
     public boolean isReordered(Answer other) {
-        Answer same = copy(persist, other.send, apply, state, reads);
-        return same.equals(other)
+        return copy(persist, other.send, apply, state, reads).equals(other)
                 && send.size() == other.send.size()
                 && send.containsAll(other.send)
                 && other.send.containsAll(send);
@@ -398,29 +357,30 @@ public record Answer(
         if (number > 0 && answer.integer("number") != number) {
             throw new ProtocolException("number must be " + number + ", not " + answer.integer("number"));
         }
-        boolean hasAction = answer.has("action");
-        String action = hasAction ? answer.optionalString("action").orElse(null) : null;
+        String action = answer.has("action") ? answer.stringOrNull("action") : null;
         String error = answer.has("error") ? answer.string("error") : null;
         List<Map<String, Object>> send = new ArrayList<>();
         if (answer.has("send")) {
             for (JsonFields message : answer.objects("send")) {
-                send.add(message(message, servers));
+                send.add(Messages.read(message));
+                message.oneOf("from", servers);
+                message.oneOf("to", servers);
             }
         }
         return new Answer(
-                hasAction,
+                answer.has("action"),
                 action == null ? null : action(action),
                 answer.has("persist") ? persist(answer.object("persist"), servers) : Persist.NOTHING,
                 List.copyOf(send),
                 answer.has("apply") ? answer.logChange("apply") : null,
                 answer.has("state") ? state(answer.object("state"), servers) : Map.of(),
                 error,
-                answer.has("reuse") && answer.flag("reuse"),
-                answer.has("numbered") && answer.flag("numbered"),
-                answer.has("protocol") ? answer.upTo("protocol", PROTOCOL) : 1,
+                answer.isTrue("reuse"),
+                answer.isTrue("numbered"),
+                answer.has("protocol") ? (int) answer.number("protocol", 1, PROTOCOL) : 1,
                 answer.has("with") ? extras(answer.strings("with")) : Set.of(),
                 answer.has("reads") ? answer.numbers("reads") : List.of(),
-                answer.has("refuses") && answer.flag("refuses"));
+                answer.isTrue("refuses"));
     }
 
     private static Set<Extra> extras(List<String> names) throws ProtocolException {
@@ -441,19 +401,12 @@ public record Answer(
                 "action must be null or an action of the spec, not " + PortJson.write(JsonFields.shorten(label)));
     }
 
-    private static Map<String, Object> message(JsonFields fields, List<String> servers) throws ProtocolException {
-        Map<String, Object> message = Messages.read(fields);
-        fields.oneOf("from", servers);
-        fields.oneOf("to", servers);
-        return message;
-    }
-
     private static Persist persist(JsonFields persist, List<String> servers) throws ProtocolException {
         persist.only(List.of("currentTerm", "votedFor", "log", "snapshot"));
         return new Persist(
                 persist.has("currentTerm") ? (Long) persist.number("currentTerm", 0) : null,
                 persist.has("votedFor"),
-                persist.has("votedFor") ? vote(persist, "votedFor", servers).orElse(null) : null,
+                vote(persist, "votedFor", servers).orElse(null),
                 persist.has("log") ? persist.logChange("log") : null,
                 persist.has("snapshot") ? persist.snapshot("snapshot") : null);
     }

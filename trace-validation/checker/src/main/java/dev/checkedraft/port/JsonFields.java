@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -70,10 +69,6 @@ public final class JsonFields {
         return object.get(name) != null || (NULLABLE_FIELDS.contains(name) && object.containsKey(name));
     }
 
-    public boolean isNull(String name) {
-        return object.get(name) == null;
-    }
-
     public JsonFields object(String name) throws ProtocolException {
         return of(value(name), path(name));
     }
@@ -93,11 +88,6 @@ public final class JsonFields {
         return (int) number(name, 1, Integer.MAX_VALUE);
     }
 
-    /** A number from 1 to the given one. */
-    int upTo(String name, int most) throws ProtocolException {
-        return (int) number(name, 1, most);
-    }
-
     public long number(String name, int least, long most) throws ProtocolException {
         if (value(name) instanceof Long number && number >= least && number <= most) {
             return number;
@@ -107,24 +97,20 @@ public final class JsonFields {
 
     /** A 64-bit integer. */
     public long integer(String name) throws ProtocolException {
-        if (value(name) instanceof Long number) {
-            return number;
-        }
-        throw wrong(name, "a whole number");
+        return value(name, Long.class, "a whole number");
     }
 
     public boolean flag(String name) throws ProtocolException {
-        if (value(name) instanceof Boolean flag) {
-            return flag;
-        }
-        throw wrong(name, "true or false");
+        return value(name, Boolean.class, "true or false");
+    }
+
+    /** A flag that is false if it is missing. */
+    public boolean isTrue(String name) throws ProtocolException {
+        return has(name) && flag(name);
     }
 
     public String string(String name) throws ProtocolException {
-        if (value(name) instanceof String string) {
-            return string;
-        }
-        throw wrong(name, "a string");
+        return value(name, String.class, "a string");
     }
 
     /** A string that UTF-8 can encode; null if the field is missing. */
@@ -145,44 +131,45 @@ public final class JsonFields {
         return string;
     }
 
-    /** A string, or null. */
-    public Optional<String> optionalString(String name) throws ProtocolException {
+    /** A string, or null if that is the field's value. */
+    public @Nullable String stringOrNull(String name) throws ProtocolException {
         if (!has(name)) {
             throw missing(name);
         }
-        Object value = object.get(name);
-        if (value == null) {
-            return Optional.empty();
-        }
-        if (value instanceof String string) {
-            return Optional.of(string);
-        }
-        throw wrong(name, "a string or null");
+        return isNull(name) ? null : value(name, String.class, "a string or null");
+    }
+
+    boolean isNull(String name) {
+        return object.get(name) == null;
     }
 
     public List<String> strings(String name) throws ProtocolException {
-        List<String> strings = new ArrayList<>();
-        for (Object element : list(name)) {
-            if (!(element instanceof String string)) {
-                throw wrong(name, "an array of strings");
-            }
-            strings.add(string);
-        }
-        return strings;
+        return list(name, String.class, "an array of strings");
+    }
+
+    List<Long> numbers(String name) throws ProtocolException {
+        return list(name, Long.class, "an array of whole numbers");
     }
 
     List<?> list(String name) throws ProtocolException {
-        if (value(name) instanceof List<?> list) {
-            return list;
+        return value(name, List.class, "an array");
+    }
+
+    private <T> List<T> list(String name, Class<T> type, String expected) throws ProtocolException {
+        List<T> elements = new ArrayList<>();
+        for (Object element : list(name)) {
+            if (!type.isInstance(element)) {
+                throw wrong(name, expected);
+            }
+            elements.add(type.cast(element));
         }
-        throw wrong(name, "an array");
+        return elements;
     }
 
     public List<JsonFields> objects(String name) throws ProtocolException {
         List<JsonFields> objects = new ArrayList<>();
-        int k = 0;
         for (Object element : list(name)) {
-            objects.add(of(element, path(name) + "[" + k++ + "]"));
+            objects.add(of(element, path(name) + "[" + objects.size() + "]"));
         }
         return objects;
     }
@@ -221,17 +208,6 @@ public final class JsonFields {
         }
     }
 
-    List<Long> numbers(String name) throws ProtocolException {
-        List<Long> numbers = new ArrayList<>();
-        for (Object element : list(name)) {
-            if (!(element instanceof Long number)) {
-                throw wrong(name, "an array of whole numbers");
-            }
-            numbers.add(number);
-        }
-        return numbers;
-    }
-
     /** The snapshot at the beginning of a log, in place of discarded entries. */
     Snapshot snapshot(String name) throws ProtocolException {
         JsonFields snapshot = object(name).only(List.of("index", "term", "voters"));
@@ -251,6 +227,14 @@ public final class JsonFields {
             throw object.containsKey(name) ? new ProtocolException(path(name) + " must not be null") : missing(name);
         }
         return value;
+    }
+
+    private <T> T value(String name, Class<T> type, String expected) throws ProtocolException {
+        Object value = value(name);
+        if (!type.isInstance(value)) {
+            throw wrong(name, expected);
+        }
+        return type.cast(value);
     }
 
     private ProtocolException missing(String name) {

@@ -6,6 +6,9 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.NamedFields;
 import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.options.PreVoting.PreVote;
+import dev.checkedraft.options.PreVoting.PreVoteResponse;
+import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.text.JsonWriter;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,13 +23,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * entries from the beginning of the log up to the snapshot's index.
  */
 public final class Messages {
-    private static final String INSTALL_SNAPSHOT = "InstallSnapshot";
-
     private static final List<String> SNAPSHOT_FIELDS = NamedFields.names("snapshot", "leaderCommit");
 
     private static final List<String> TYPES = Stream.of(
                     Stream.of(MessageKind.values()).map(MessageKind::label),
-                    Stream.of(INSTALL_SNAPSHOT),
+                    Stream.of("InstallSnapshot"),
                     Stream.of(OptionMessages.values()).map(OptionMessages::label))
             .flatMap(labels -> labels)
             .toList();
@@ -57,29 +58,34 @@ public final class Messages {
     }
 
     /**
-     * Parses a message for the Java core.
+     * Parses a message for a port in Java; the inverse of {@link #fields}.
      *
      * @throws ProtocolException if it is malformed, or no Raft server could send it
      */
-    static Message toCore(MessageKind kind, JsonFields m) throws ProtocolException {
+    static Object toRecord(JsonFields m) throws ProtocolException {
+        Map<String, Object> fields = read(m);
+        String type = m.string("type");
+        MessageKind kind = MessageKind.named(type);
+        OptionMessages optionMessage = OptionMessages.named(type);
+        long term = m.number("term", 0);
+        String from = m.string("from");
+        String to = m.string("to");
         try {
-            return Message.of(kind, read(m));
+            if (kind != null) {
+                return Message.of(kind, fields);
+            } else if (optionMessage == null) {
+                return new InstallSnapshot(term, from, to, m.snapshot("snapshot"), m.number("leaderCommit", 0));
+            }
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }
-    }
-
-    /** Parses an InstallSnapshot for the Java core; returns null if the message is of another type. */
-    static @Nullable InstallSnapshot toInstallSnapshot(JsonFields m) throws ProtocolException {
-        if (!m.string("type").equals(INSTALL_SNAPSHOT) || !(read(m).get("snapshot") instanceof Snapshot snapshot)) {
-            return null;
-        }
-        try {
-            return new InstallSnapshot(
-                    m.number("term", 0), m.string("from"), m.string("to"), snapshot, m.number("leaderCommit", 0));
-        } catch (IllegalArgumentException e) {
-            throw new ProtocolException(String.valueOf(e.getMessage()));
-        }
+        return switch (optionMessage) {
+            case PRE_VOTE -> new PreVote(term, from, to, m.number("lastLogIndex", 0), m.number("lastLogTerm", 0));
+            case PRE_VOTE_RESPONSE -> new PreVoteResponse(term, from, to, m.flag("voteGranted"));
+            case TIMEOUT_NOW -> new TimeoutNow(term, from, to);
+            case CONFIRM -> new Confirm(term, from, to, m.number("round", 0), false);
+            case CONFIRM_RESPONSE -> new Confirm(term, from, to, m.number("round", 0), true);
+        };
     }
 
     /** The fields of a message as in the protocol. It is a record with the name of its type, or a {@link Confirm}. */

@@ -1,6 +1,7 @@
 package dev.checkedraft.port;
 
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The capabilities that a port of protocol version 3 reports in its first answer. Such a port wraps an existing Raft
@@ -23,14 +24,8 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     public static final String SLICES = "slices";
 
     /** All names that {@link #with} may contain. */
-    public static final List<String> NAMES = List.of(
-            MEMBERS,
-            Extra.PRE_VOTE.label(),
-            Extra.CHECK_QUORUM.label(),
-            Extra.TRANSFER.label(),
-            Extra.READS.label(),
-            Extra.SNAPSHOTS.label(),
-            SLICES);
+    public static final List<String> NAMES =
+            Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES)).toList();
 
     public PortCapabilities {
         for (String name : with) {
@@ -81,9 +76,9 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
                         .equals("appended");
         boolean ordered =
                 fields.has("links") && fields.oneOf("links", List.of("ordered")).equals("ordered");
-        boolean many = fields.has("many") && fields.flag("many");
+        boolean many = fields.isTrue("many");
+        boolean reuse = many || fields.isTrue("reuse");
         try {
-            boolean reuse = many || (fields.has("reuse") && fields.flag("reuse"));
             throw new Found(new PortCapabilities(with, reuse, many, onAppend, ordered));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));

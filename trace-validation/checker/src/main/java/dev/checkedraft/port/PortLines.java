@@ -4,20 +4,20 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.InstallSnapshot;
-import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.options.PreVoting;
-import dev.checkedraft.options.Transfer;
+import dev.checkedraft.options.Transfer.TimeoutNow;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Speaks the line protocol for a port in Java: parses each input and formats its answer. */
@@ -90,36 +90,20 @@ public final class PortLines {
         };
     }
 
-    private static Answer message(Port node, JsonFields m) throws ProtocolException {
-        String type = m.string("type");
-        MessageKind kind = MessageKind.named(type);
-        if (kind != null) {
-            return node.receive(Messages.toCore(kind, m));
+    private static Answer message(Port node, JsonFields fields) throws ProtocolException {
+        Object message = Messages.toRecord(fields);
+        if (message instanceof Message m) {
+            return node.receive(m);
         }
-        InstallSnapshot install = Messages.toInstallSnapshot(m);
-        if (install != null && node instanceof FullPort full) {
-            return full.receive(install);
+        if (!(node instanceof FullPort full)) {
+            throw new ProtocolException("this port does not support " + fields.string("type") + " messages");
         }
-        Map<String, Object> read = Messages.read(m);
-        OptionMessages optionMessage = OptionMessages.named(type);
-        if (optionMessage == null || !(node instanceof FullPort full)) {
-            throw new ProtocolException("this port does not support " + type + " messages");
+        if (message instanceof InstallSnapshot m) {
+            return full.receive(m);
+        } else if (message instanceof PreVoting.Message m) {
+            return full.receive(m);
         }
-        long term = m.number("term", 0);
-        String from = m.string("from");
-        String to = m.string("to");
-        return switch (optionMessage) {
-            case PRE_VOTE ->
-                full.receive(
-                        new PreVoting.PreVote(term, from, to, m.number("lastLogIndex", 0), m.number("lastLogTerm", 0)));
-            case PRE_VOTE_RESPONSE ->
-                full.receive(
-                        new PreVoting.PreVoteResponse(term, from, to, Boolean.TRUE.equals(read.get("voteGranted"))));
-            case TIMEOUT_NOW -> full.receive(new Transfer.TimeoutNow(term, from, to));
-            case CONFIRM, CONFIRM_RESPONSE ->
-                full.receive(new Confirm(
-                        term, from, to, m.number("round", 0), optionMessage == OptionMessages.CONFIRM_RESPONSE));
-        };
+        return message instanceof TimeoutNow m ? full.receive(m) : full.receive((Confirm) message);
     }
 
     private static Answer optionInput(Port node, String kind, JsonFields input) throws ProtocolException {
@@ -153,9 +137,7 @@ public final class PortLines {
                     start.integer("seed"),
                     start.has("voters") ? start.voters("voters") : Voters.of(start.strings("servers")));
             state = new DurableState(
-                    new HardState(
-                            durable.number("currentTerm", 0),
-                            durable.optionalString("votedFor").orElse(null)),
+                    new HardState(durable.number("currentTerm", 0), durable.stringOrNull("votedFor")),
                     durable.has("snapshot") ? durable.snapshot("snapshot") : null,
                     durable.entries("log"));
         } catch (IllegalArgumentException e) {
@@ -187,21 +169,15 @@ public final class PortLines {
             try {
                 return lines.answer(input);
             } catch (RuntimeException | AssertionError | StackOverflowError e) {
-                lastWords = stackTrace(e);
+                lastWords = Stream.of(e.getStackTrace())
+                        .limit(MAX_STACK_FRAMES)
+                        .map(frame -> "at " + frame)
+                        .toList();
                 throw new PortException(
                         Failure.Kind.DIED,
                         "threw " + JsonFields.shorten(e.toString(), 200) + " instead of an answer to "
                                 + JsonFields.shorten(input));
             }
-        }
-
-        private static List<String> stackTrace(Throwable thrown) {
-            List<String> lines = new ArrayList<>();
-            StackTraceElement[] frames = thrown.getStackTrace();
-            for (int k = 0; k < Math.min(frames.length, MAX_STACK_FRAMES); k++) {
-                lines.add("at " + frames[k]);
-            }
-            return lines;
         }
 
         @Override

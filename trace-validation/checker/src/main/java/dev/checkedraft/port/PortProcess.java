@@ -56,13 +56,7 @@ public final class PortProcess implements Pipe {
     @SuppressWarnings("ArrayRecordComponent") // passed between threads, never compared
     private record Output(byte @Nullable [] line, String end) {}
 
-    /** An incomplete line: its length so far and its beginning. */
-    private record PartialLine(int length, String text) {
-        static final PartialLine NONE = new PartialLine(0, "");
-    }
-
     private final Process process;
-    private final OutputStream stdin;
     private final BlockingQueue<Output> outputs = new ArrayBlockingQueue<>(QUEUED_LINES);
     private final Stderr stderr;
     private final Watcher watcher;
@@ -73,13 +67,14 @@ public final class PortProcess implements Pipe {
 
     private boolean isHanging = false;
     private volatile boolean killed = false;
-    private volatile PartialLine partialLine = PartialLine.NONE;
+
+    /** The complaint about an incomplete line, with its length so far and its beginning; empty if there is none. */
+    private volatile String partialLine = "";
 
     private PortProcess(Process process, Watcher watcher) {
         this.process = process;
         this.watcher = watcher;
         this.stderr = new Stderr(watcher::wrote);
-        this.stdin = process.getOutputStream();
     }
 
     /**
@@ -132,15 +127,15 @@ public final class PortProcess implements Pipe {
                     }
                     line.write(buffer, from, to - from);
                     if (to < count) {
-                        partialLine = PartialLine.NONE;
+                        partialLine = "";
                         enqueue(new Output(line.toByteArray(), ""));
                         line.reset();
                     }
                     from = to + 1;
                 }
                 if (line.size() > 0) {
-                    partialLine =
-                            new PartialLine(line.size(), JsonFields.shorten(line.toString(StandardCharsets.UTF_8)));
+                    partialLine = "wrote text without a newline, " + line.size() + " bytes, instead of an answer: "
+                            + JsonFields.shorten(line.toString(StandardCharsets.UTF_8));
                 }
             }
             enqueue(new Output(null, line.size() == 0 ? "" : "ended in the middle of a line"));
@@ -172,6 +167,7 @@ public final class PortProcess implements Pipe {
     public List<String> askAll(List<String> inputs, Duration patience) throws PortException, InterruptedException {
         checkQuiet();
         try {
+            OutputStream stdin = process.getOutputStream();
             stdin.write((String.join("\n", inputs) + "\n").getBytes(StandardCharsets.UTF_8));
             stdin.flush();
         } catch (IOException e) {
@@ -219,18 +215,18 @@ public final class PortProcess implements Pipe {
         long stalled = now + BUSY_MACHINE_DELAY.toNanos();
         long slowStart = now + SLOW_START.toNanos();
         boolean mayWarn = !answered;
-        PartialLine lastSeen = partialLine;
+        String lastSeen = partialLine;
         while (end > now && stalled > now) {
             Output output = outputs.poll(Math.min(end - now, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS);
             if (output != null) {
                 return output;
             }
             now = System.nanoTime();
-            if (mayWarn && now > slowStart && partialLine.length() == 0) {
+            if (mayWarn && now > slowStart && partialLine.isEmpty()) {
                 mayWarn = false;
                 watcher.isSilent(SLOW_START.toSeconds());
             }
-            if (!partialLine.equals(lastSeen) || lastSeen.length() == 0) {
+            if (!partialLine.equals(lastSeen) || lastSeen.isEmpty()) {
                 lastSeen = partialLine;
                 stalled = now + BUSY_MACHINE_DELAY.toNanos();
             }
@@ -240,28 +236,22 @@ public final class PortProcess implements Pipe {
 
     private PortException late(String input, Duration patience) throws InterruptedException {
         isHanging = true;
-        PartialLine line = partialLine;
-        if (line.length() > 0) {
-            return new PortException(
-                    Failure.Kind.MALFORMED,
-                    "wrote text without a newline, " + line.length() + " bytes, instead of an answer: " + line.text());
+        String partial = partialLine;
+        if (!partial.isEmpty()) {
+            return new PortException(Failure.Kind.MALFORMED, partial);
         }
         long start = System.nanoTime();
         Output output =
                 outputs.poll(Math.max(patience.toMillis(), BUSY_MACHINE_DELAY.toMillis()), TimeUnit.MILLISECONDS);
         String asked = JsonFields.shorten(input);
+        double limit = patience.toMillis() / 1e3;
         if (output != null && output.line() != null) {
-            double seconds = (System.nanoTime() - start) / 1e9 + patience.toMillis() / 1e3;
+            double seconds = (System.nanoTime() - start) / 1e9 + limit;
             return new PortException(
                     Failure.Kind.SLOW,
-                    String.format(
-                            Locale.ROOT,
-                            "answered %s after %.1f s; the limit is %.1f s",
-                            asked,
-                            seconds,
-                            patience.toMillis() / 1e3));
+                    String.format(Locale.ROOT, "answered %s after %.1f s; the limit is %.1f s", asked, seconds, limit));
         }
-        String none = String.format(Locale.ROOT, "gave no answer to %s in %.1f s", asked, patience.toMillis() / 1e3);
+        String none = String.format(Locale.ROOT, "gave no answer to %s in %.1f s", asked, limit);
         return answered
                 ? new PortException(Failure.Kind.LATE, none)
                 : new PortException(Failure.Kind.SLOW, none + "; does it flush its output after each line?");
@@ -325,7 +315,7 @@ public final class PortProcess implements Pipe {
 
     private void closeStdin() {
         try {
-            stdin.close();
+            process.getOutputStream().close();
         } catch (IOException e) {
             // The process has already ended.
         }

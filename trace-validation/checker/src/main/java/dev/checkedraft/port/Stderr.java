@@ -17,13 +17,10 @@ final class Stderr {
     private static final int LINES_SHOWN = 3;
     private static final int LINES_OF_PANIC = 10;
 
-    private final byte[] head = new byte[MAX_BYTES];
-    private final byte[] tail = new byte[MAX_BYTES];
+    /** The output so far, of which the middle is dropped if there is more than a head and a tail of MAX_BYTES each. */
+    private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
+
     private final CountDownLatch ended = new CountDownLatch(1);
-
-    /** The total number of bytes; guards the two arrays above. */
-    private long length = 0;
-
     private final Consumer<String> listener;
 
     /** The beginning of the current line, for the listener. */
@@ -70,11 +67,12 @@ final class Stderr {
     }
 
     private synchronized void keep(byte[] buffer, int count) {
-        for (int k = 0; k < count; k++) {
-            if (length < MAX_BYTES) {
-                head[(int) length] = buffer[k];
-            }
-            tail[(int) (length++ % MAX_BYTES)] = buffer[k];
+        kept.write(buffer, 0, count);
+        if (kept.size() > 2 * MAX_BYTES) {
+            byte[] all = kept.toByteArray();
+            kept.reset();
+            kept.write(all, 0, MAX_BYTES);
+            kept.write(all, all.length - MAX_BYTES, MAX_BYTES);
         }
     }
 
@@ -87,16 +85,11 @@ final class Stderr {
     }
 
     private synchronized List<String> lines() {
-        int kept = (int) Math.min(length, MAX_BYTES);
-        if (length <= MAX_BYTES) {
-            List<String> all = lines(head, kept);
-            return all.size() <= 2 * LINES_SHOWN ? all : excerpt(all, all);
-        }
-        byte[] last = new byte[MAX_BYTES];
-        for (int k = 0; k < MAX_BYTES; k++) {
-            last[k] = tail[(int) ((length + k) % MAX_BYTES)];
-        }
-        return excerpt(lines(head, MAX_BYTES), lines(last, MAX_BYTES));
+        byte[] all = kept.toByteArray();
+        int part = Math.min(all.length, MAX_BYTES);
+        List<String> first = lines(all, 0, part);
+        boolean isShort = part == all.length && first.size() <= 2 * LINES_SHOWN;
+        return isShort ? first : excerpt(first, lines(all, all.length - part, part));
     }
 
     /** The first and the last lines; for a panic of Go or Rust, the lines from its message on, which name the place. */
@@ -114,8 +107,8 @@ final class Stderr {
         return excerpt;
     }
 
-    private static List<String> lines(byte[] text, int length) {
-        return new String(text, 0, length, StandardCharsets.UTF_8)
+    private static List<String> lines(byte[] text, int from, int length) {
+        return new String(text, from, length, StandardCharsets.UTF_8)
                 .lines()
                 .filter(line -> !line.isBlank())
                 .map(line -> JsonFields.shorten(line.stripTrailing(), 200))
