@@ -9,7 +9,6 @@ import dev.checkedraft.browser.Browser;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
 import dev.checkedraft.explore.Explorer;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.proof.Obligation;
 import dev.checkedraft.proof.ProofVerdict;
 import dev.checkedraft.schedule.Schedule;
@@ -55,7 +54,7 @@ class SummaryTest {
                         proved("OneLeader", "Restart", result),
                         proved("OneLeader", "", ProofVerdict.Result.PROVED)));
         Bounds bounds = new Bounds(2, 1, 1, 0);
-        Exploration found = new Explorer(bounds, new SpecStepCheck(bounds.servers())).run(Long.MAX_VALUE, (a, b) -> {});
+        Exploration found = new Explorer(bounds).run(Long.MAX_VALUE, (a, b) -> {});
         summary.explored(bounds, found);
         CheckedRuns runs = CheckedRuns.run(RunPart.FAULTS, 1, 1, 0, done -> {});
         summary.ran(runs);

@@ -7,7 +7,6 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.PathCover;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
@@ -261,7 +260,7 @@ final class ConformCommand implements Callable<Integer> {
             throw new WrongUsage("--cover needs --nodes 2 or 3, not " + size);
         }
         Bounds bounds = new Bounds(size, 2, 2, 1);
-        return PathCover.of(bounds, new SpecStepCheck(bounds.servers()));
+        return PathCover.of(bounds);
     }
 
     private ConformOptions options() {

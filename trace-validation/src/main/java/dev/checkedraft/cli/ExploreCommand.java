@@ -3,7 +3,6 @@ package dev.checkedraft.cli;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
 import dev.checkedraft.explore.Explorer;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import java.util.Locale;
@@ -65,7 +64,7 @@ final class ExploreCommand implements Callable<Integer> {
         Bounds bounds = new Bounds(nodes, maxTerm, maxLog, maxRestarts, members ? nodes / 2 + 1 : 0);
         ProgressLine line = new ProgressLine();
         long statesInHeap = Runtime.getRuntime().maxMemory() / BYTES_PER_STATE;
-        Exploration found = new Explorer(bounds, new SpecStepCheck(bounds))
+        Exploration found = new Explorer(bounds)
                 .run(
                         Math.min(statesInHeap, maxStates),
                         (states, transitions) -> line.show("%,d states, %,d transitions", states, transitions));

@@ -3,7 +3,6 @@ package dev.checkedraft.cli;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
 import dev.checkedraft.explore.Explorer;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.proof.Obligation;
 import dev.checkedraft.proof.ProofVerdict;
 import dev.checkedraft.proof.Prover;
@@ -169,7 +168,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private boolean explore(Bounds bounds) {
-        Exploration found = new Explorer(bounds, new SpecStepCheck(bounds.servers()))
+        Exploration found = new Explorer(bounds)
                 .run(Long.MAX_VALUE, (states, transitions) -> line.show("core: %,d states", states));
         line.clear();
         System.out.printf(

@@ -4,7 +4,6 @@ import dev.checkedraft.conform.PortDetectors;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.Exploration;
 import dev.checkedraft.explore.Explorer;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.SafetyChecker;
@@ -206,7 +205,7 @@ public final class Detectors {
         long start = System.nanoTime();
         long seen = 0;
         for (Bounds bounds : BOUNDS) {
-            Exploration found = new Explorer(bounds, new SpecStepCheck(bounds.servers())).run(states, (s, t) -> {});
+            Exploration found = new Explorer(bounds).run(states, (s, t) -> {});
             seen += found.states();
             String violation = found.violation();
             if (violation != null) {

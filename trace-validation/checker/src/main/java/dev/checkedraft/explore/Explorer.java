@@ -12,7 +12,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -42,13 +41,11 @@ public final class Explorer {
     private final Setup setup;
     private final int[] initial;
     private final int nodes;
-    private final List<String> servers;
     private final List<Renaming> renamings;
     final LocalSteps local;
     final ReceivableMessages network;
     private final Interner<GlobalHistory> histories;
     private final PairTable<Integer> historySteps = new PairTable<>();
-    private final Consumer<List<NodeState>> visitor;
     private final Fingerprints seen = new Fingerprints();
     /** The states whose safety was checked, without their network, on which it does not depend. */
     private final Fingerprints checked = new Fingerprints();
@@ -64,24 +61,17 @@ public final class Explorer {
     private long[] causes = new long[1 << 16];
 
     /** Prepares an exploration that treats states as equal if they differ only in the servers' names. */
-    public Explorer(Bounds bounds, StepCheck check) {
-        this(bounds, true, check, servers -> {});
+    public Explorer(Bounds bounds) {
+        this(bounds, true, new SpecStepCheck(bounds));
     }
 
-    /**
-     * Prepares an exploration.
-     *
-     * @param symmetry whether to treat states as equal if they differ only in the servers' names
-     * @param visitor receives the servers' states in each state reached
-     */
-    Explorer(Bounds bounds, boolean symmetry, StepCheck check, Consumer<List<NodeState>> visitor) {
-        this.visitor = visitor;
+    /** @param symmetry whether to treat states as equal if they differ only in the servers' names */
+    Explorer(Bounds bounds, boolean symmetry, StepCheck check) {
         this.bounds = bounds;
         this.nodes = bounds.nodes();
         this.setup = bounds.setup();
-        this.servers = bounds.servers();
         Voters voters = setup.firstVoters();
-        List<Renaming> all = Renaming.all(servers).stream()
+        List<Renaming> all = Renaming.all(bounds.servers()).stream()
                 .filter(names -> names.of(voters).equals(voters))
                 .toList();
         this.renamings = symmetry ? all : all.subList(0, 1);
@@ -90,7 +80,7 @@ public final class Explorer {
         this.histories = new Interner<>(renamings, Renaming::of);
         this.initial = new int[nodes + 2];
         for (int node = 0; node < nodes; node++) {
-            initial[node] = local.initial(servers.get(node));
+            initial[node] = local.initial(node);
         }
         initial[nodes] = histories.of(GlobalHistory.EMPTY);
     }
@@ -110,7 +100,6 @@ public final class Explorer {
         long start = System.nanoTime();
         int depth = 0;
         seen.add(fingerprint(initial));
-        visitor.accept(serversOf(initial));
         queue.add(initial());
         int levelEnd = 1;
         while (!queue.isEmpty() && seen.size() <= maxStates) {
@@ -147,7 +136,7 @@ public final class Explorer {
                     String violated = step.failure();
                     if (violated == null && step.next() >= 0) {
                         transitions++;
-                        violated = step.next() == state[node] ? null : afterStep(state, node, input, step.next());
+                        violated = step.next() == state[node] ? null : visit(state, node, input, step.next());
                     }
                     if (violated != null) {
                         return new Violation(violated, new Step(node, input));
@@ -159,26 +148,21 @@ public final class Explorer {
     }
 
     /** Visits the state after a server's step; returns the name of the property that it violates, or null. */
-    private @Nullable String afterStep(int[] state, int node, int input, int nodeAfter) {
+    private @Nullable String visit(int[] state, int node, int input, int nodeAfter) {
         try {
-            return visit(state, node, input, nodeAfter);
+            int[] next = successor(state, node, input, nodeAfter);
+            if (next[nodes] < 0) {
+                return "ElectionSafety";
+            }
+            if (!seen.add(fingerprint(next))) {
+                return null;
+            }
+            recordVisit(seen.size() - 1, node, input);
+            queue.add(next);
+            return checked.add(fingerprint(Arrays.copyOf(next, nodes + 2))) ? violatedOnPathTo(seen.size() - 1) : null;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             return LocalSteps.checkFailed(e);
         }
-    }
-
-    private @Nullable String visit(int[] state, int node, int input, int nodeAfter) {
-        int[] next = successor(state, node, input, nodeAfter);
-        if (next[nodes] < 0) {
-            return "ElectionSafety";
-        }
-        if (!seen.add(fingerprint(next))) {
-            return null;
-        }
-        recordVisit(seen.size() - 1, explored, node, input);
-        visitor.accept(serversOf(next));
-        queue.add(next);
-        return checked.add(fingerprint(Arrays.copyOf(next, nodes + 2))) ? violatedOnPathTo(seen.size() - 1) : null;
     }
 
     private @Nullable String violatedOnPathTo(int state) {
@@ -189,10 +173,6 @@ public final class Explorer {
             run.add(local.states.get(now[step.node]));
         }
         return SafetyCheck.ofRun(setup, run);
-    }
-
-    private List<NodeState> serversOf(int[] state) {
-        return Arrays.stream(state, 0, nodes).mapToObj(local.states::get).toList();
     }
 
     int[] initial() {
@@ -215,15 +195,14 @@ public final class Explorer {
             return reactions.inputs;
         }
         boolean leads = local.states.get(state[node]).isLeader();
-        int[] own = {leads ? LocalSteps.PROPOSE : LocalSteps.START_ELECTION};
+        int[] inputs = {leads ? LocalSteps.PROPOSE : LocalSteps.START_ELECTION};
         if (leads && bounds.voters() > 0) {
             // A change of voters is also a proposal, so no other proposals are needed.
-            own = local.changes(state[node]);
+            inputs = local.changes(state[node]);
         }
-        int[] inputs = own;
         if (state[nodes + 1] < bounds.maxRestarts()) {
-            inputs = Arrays.copyOf(own, own.length + 1);
-            inputs[own.length] = LocalSteps.RESTART;
+            inputs = Arrays.copyOf(inputs, inputs.length + 1);
+            inputs[inputs.length - 1] = LocalSteps.RESTART;
         }
         inputListener.onInputs(explored, node, state[node], inputs);
         return inputs;
@@ -237,7 +216,7 @@ public final class Explorer {
         int[] next = Arrays.copyOf(state, nodes + 2 + facts.length);
         state[node] = before;
         System.arraycopy(facts, 0, next, nodes + 2, facts.length);
-        next[nodes] = historyAfter(state[nodes], nodeAfter);
+        next[nodes] = historySteps.computeIfAbsent(state[nodes], nodeAfter, this::historyAfter);
         if (input == LocalSteps.RESTART) {
             next[nodes + 1]++;
         }
@@ -245,13 +224,8 @@ public final class Explorer {
     }
 
     private int historyAfter(int history, int nodeState) {
-        Integer known = historySteps.get(history, nodeState);
-        if (known == null) {
-            GlobalHistory after = histories.get(history).after(local.states.get(nodeState));
-            known = after == null ? -1 : histories.of(after);
-            historySteps.put(history, nodeState, known);
-        }
-        return known;
+        GlobalHistory after = histories.get(history).after(local.states.get(nodeState));
+        return after == null ? -1 : histories.of(after);
     }
 
     /**
@@ -267,7 +241,7 @@ public final class Explorer {
                 sum += local.states.fingerprint(state[node], k);
             }
             for (int m = nodes + 2; m < state.length; m++) {
-                sum += 3 * network.fingerprint(state[m], k);
+                sum += 3 * network.facts.fingerprint(state[m], k);
             }
             least = Math.min(least, SplitMix64.mix(sum));
         }
@@ -276,12 +250,12 @@ public final class Explorer {
 
     // ---------------------------------------------------------------------------------------------------------------
 
-    private void recordVisit(int number, int parent, int node, int input) {
+    private void recordVisit(int number, int node, int input) {
         if (number >= parents.length) {
             parents = Arrays.copyOf(parents, 2 * parents.length);
             causes = Arrays.copyOf(causes, 2 * causes.length);
         }
-        parents[number] = parent;
+        parents[number] = explored;
         causes[number] = (long) node << 32 | input;
     }
 
@@ -309,7 +283,7 @@ public final class Explorer {
     }
 
     private String describe(Step step, Set<Message> sent) {
-        String text = local.describe(servers.get(step.node), step.input);
+        String text = local.describe(setup.names().get(step.node), step.input);
         Message message = local.message(step.input);
         return message == null || sent.contains(message)
                 ? text

@@ -26,24 +26,14 @@ record GlobalHistory(SortedMap<Long, String> leaders, List<Committed> committed)
      */
     @Nullable
     GlobalHistory after(NodeState state) {
-        SortedMap<Long, String> ledBy = leaders;
-        if (state.isLeader()) {
-            String known = leaders.get(state.currentTerm());
-            if (known == null) {
-                ledBy = new TreeMap<>(leaders);
-                ledBy.put(state.currentTerm(), state.id());
-            } else if (!known.equals(state.id())) {
-                return null;
-            }
+        SortedMap<Long, String> ledBy = new TreeMap<>(leaders);
+        if (state.isLeader() && !state.id().equals(ledBy.computeIfAbsent(state.currentTerm(), term -> state.id()))) {
+            return null;
         }
-        List<Committed> all = committed;
-        if (state.commitIndex() > all.size()) {
-            all = new ArrayList<>(committed);
-            for (int k = all.size(); k < state.commitIndex(); k++) {
-                all.add(new Committed(state.log().get(k), state.currentTerm()));
-            }
-            all = List.copyOf(all);
+        List<Committed> all = new ArrayList<>(committed);
+        while (all.size() < state.commitIndex()) {
+            all.add(new Committed(state.log().get(all.size()), state.currentTerm()));
         }
-        return ledBy == leaders && all == committed ? this : new GlobalHistory(ledBy, all);
+        return new GlobalHistory(ledBy, all);
     }
 }

@@ -1,7 +1,6 @@
 package dev.checkedraft.explore;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.InvalidInputException;
 import dev.checkedraft.core.Message;
@@ -12,6 +11,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.HangDetector;
 import dev.checkedraft.safety.InvalidInputs;
 import dev.checkedraft.schedule.DeepCopies;
+import dev.checkedraft.schedule.Setup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -28,7 +28,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * the same reason each step is checked against the spec only once: an action of the spec reads and changes only one
  * server's variables, handles one message and adds its own.
  *
- * <p>Each step is repeated under every renaming of the servers and with higher terms ({@link TermShift}), and must have
+ * <p>Each step is repeated under every {@link Renaming} of the servers and with higher terms, and must have
  * the same result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be
  * symmetric, and is consulted only once.
  */
@@ -47,6 +47,9 @@ final class LocalSteps {
     static final int FIRST_MESSAGE = CHANGE_VOTERS + (1 << 5);
 
     static final String VALUE = "v";
+
+    /** No shift, and the shifts that make the first term the highest that fits a byte, a short and an int. */
+    private static final int[] TERM_SHIFTS = {0, Byte.MAX_VALUE - 1, Short.MAX_VALUE - 1, Integer.MAX_VALUE - 1};
 
     /**
      * A server's step for an input.
@@ -89,25 +92,13 @@ final class LocalSteps {
         return checked;
     }
 
-    /** The initial state of a server. */
-    int initial(String server) {
-        Config config = config(server);
-        return state(TermShift.ALL.stream()
-                .map(shift -> RaftNode.restart(config, shift.initial()))
+    /** The initial state of the server with this index. A shifted server has seen that many terms without a leader. */
+    int initial(int node) {
+        Setup setup = bounds.setup();
+        return state(IntStream.of(TERM_SHIFTS)
+                .mapToObj(shift -> RaftNode.restart(
+                        setup.config(node + 1), setup.from(shift, 0).durableState()))
                 .toList());
-    }
-
-    private Config config(String server) {
-        Config usual = Config.of(server, bounds.servers(), 0);
-        return new Config(
-                server,
-                usual.servers(),
-                usual.minElectionTimeout(),
-                usual.maxElectionTimeout(),
-                usual.heartbeatInterval(),
-                usual.maxEntries(),
-                usual.seed(),
-                bounds.setup().firstVoters());
     }
 
     /** The input in which a message arrives. */
@@ -173,10 +164,10 @@ final class LocalSteps {
     }
 
     LocalStep step(int state, int input) {
-        LocalStep step = known.get(state, input);
-        if (step != null) {
-            return step;
-        }
+        return known.computeIfAbsent(state, input, this::takeWatched);
+    }
+
+    private LocalStep takeWatched(int state, int input) {
         HangDetector.begin(() -> describe(states.get(state).id(), input) + " in the state " + states.get(state));
         try {
             return take(state, input);
@@ -204,7 +195,7 @@ final class LocalSteps {
         NodeState before = states.get(state);
         Message message = message(input);
         CoreStep coreStep = run(nodes.get(state).get(0), input, message);
-        String failure = failure(nodes.get(state).get(0), input, message, coreStep);
+        String failure = failure(nodes.get(state).get(0), input, coreStep);
         Map<List<Integer>, LocalStep> steps = new LinkedHashMap<>();
         for (Renaming names : renamings) {
             int renamed = states.of(names.of(before));
@@ -227,13 +218,14 @@ final class LocalSteps {
     private LocalStep repeat(int state, int input, CoreStep coreStep, Renaming names, @Nullable String failure) {
         Message message = message(input);
         List<RaftNode> after = new ArrayList<>();
-        for (int k = 0; k < TermShift.ALL.size(); k++) {
-            TermShift shift = TermShift.ALL.get(k);
-            CoreStep other = run(nodes.get(state).get(k), input, message == null ? null : shift.of(message));
-            if (failure == null && !isEquivalent(coreStep, other, names, shift)) {
-                String change = shift.by() == 0
+        for (int k = 0; k < TERM_SHIFTS.length; k++) {
+            int shift = TERM_SHIFTS[k];
+            Renaming onlyTerms = renamings.get(0).shifted(shift);
+            CoreStep other = run(nodes.get(state).get(k), input, message == null ? null : onlyTerms.of(message));
+            if (failure == null && !isEquivalent(coreStep, other, names.shifted(shift))) {
+                String change = shift == 0
                         ? "renamed from " + names.servers() + " to " + names.renamed()
-                        : "in terms that are higher by " + shift.by();
+                        : "in terms that are higher by " + shift;
                 return new LocalStep(-1, "the behavior changes if the servers are " + change);
             }
             RaftNode next = other.after();
@@ -256,15 +248,15 @@ final class LocalSteps {
         return sent;
     }
 
-    private static boolean isEquivalent(CoreStep one, CoreStep other, Renaming names, TermShift shift) {
+    private static boolean isEquivalent(CoreStep one, CoreStep other, Renaming names) {
         RaftNode after = one.after();
         RaftNode otherAfter = other.after();
         if (after == null || otherAfter == null) {
             return after == otherAfter;
         }
         Set<Message> sent = new HashSet<>();
-        one.ready().messages().forEach(message -> sent.add(shift.of(names.of(message))));
-        return shift.of(names.of(NodeState.of(after))).equals(NodeState.of(otherAfter))
+        one.ready().messages().forEach(message -> sent.add(names.of(message)));
+        return names.of(NodeState.of(after)).equals(NodeState.of(otherAfter))
                 && sent.equals(new HashSet<>(other.ready().messages()));
     }
 
@@ -303,14 +295,14 @@ final class LocalSteps {
     }
 
     /** Describes what is wrong with a step; null if nothing is, or if it exceeds the bounds. */
-    private @Nullable String failure(RaftNode before, int input, @Nullable Message message, CoreStep coreStep) {
+    private @Nullable String failure(RaftNode before, int input, CoreStep coreStep) {
         RaftNode after = coreStep.after();
         if (after == null) {
             // The core must handle every input from a correct cluster, without failing or refusing it.
             return "the core fails: " + coreStep.error();
         }
         try {
-            return isOutOfBounds(after) ? null : mismatch(before, input, message, after, coreStep);
+            return isOutOfBounds(after) ? null : mismatch(before, input, after, coreStep.ready());
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             return checkFailed(e);
         }
@@ -321,11 +313,10 @@ final class LocalSteps {
         return "the core's state or output is invalid, and its check failed: " + failure;
     }
 
-    private @Nullable String mismatch(
-            RaftNode before, int input, @Nullable Message message, RaftNode after, CoreStep coreStep) {
-        String failure = check.mismatch(before, input == PROPOSE ? VALUE : null, message, after, coreStep.ready());
+    private @Nullable String mismatch(RaftNode before, int input, RaftNode after, Ready ready) {
+        String failure = check.mismatch(before, input == PROPOSE ? VALUE : null, message(input), after, ready);
         if (failure == null) {
-            failure = SafetyCheck.ofStep(before, after, coreStep.ready());
+            failure = SafetyCheck.ofStep(before, after, ready);
         }
         if (failure == null && !states.has(NodeState.of(after))) {
             failure = check.neglected(after);

@@ -1,53 +1,59 @@
 package dev.checkedraft.explore;
 
 import dev.checkedraft.core.SplitMix64;
-import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A hash map with pairs of non-negative ints as keys, which avoids boxing: an exploration uses it at every step. */
+/**
+ * Caches the results of a function of two non-negative ints. The keys are not boxed, because an exploration uses the
+ * table at every step.
+ */
 @SuppressWarnings("ExtendsObject") // not redundant: for the Checker Framework, it makes T non-null
 final class PairTable<T extends Object> {
-    private static final long NONE = -1;
-
-    private long[] keys = filled(1 << 10);
-    private int[] positions = new int[1 << 10];
-    private final List<T> values = new ArrayList<>();
-
-    /** The value for a pair; null if there is none. */
-    @Nullable
-    T get(int first, int second) {
-        int slot = slot(key(first, second));
-        return keys[slot] == NONE ? null : values.get(positions[slot]);
+    interface PairFunction<T> {
+        T apply(int first, int second);
     }
 
-    /** Adds a value for a pair that has none yet. */
+    private long[] keys = new long[1 << 10];
+    private @Nullable Object[] values = new Object[1 << 10];
+    private int size = 0;
+
+    /** The value for a pair. The function may use this table. */
+    @SuppressWarnings("unchecked") // only values of T are stored
+    T computeIfAbsent(int first, int second, PairFunction<T> function) {
+        Object known = values[slot(key(first, second))];
+        if (known != null) {
+            return (T) known;
+        }
+        T value = function.apply(first, second);
+        put(first, second, value);
+        return value;
+    }
+
     void put(int first, int second, T value) {
-        if (2 * values.size() > keys.length) {
+        if (2 * size > keys.length) {
             long[] oldKeys = keys;
-            int[] oldPositions = positions;
-            keys = filled(2 * oldKeys.length);
-            positions = new int[2 * oldKeys.length];
+            @Nullable Object[] oldValues = values;
+            keys = new long[2 * oldKeys.length];
+            values = new Object[2 * oldKeys.length];
             for (int k = 0; k < oldKeys.length; k++) {
-                if (oldKeys[k] != NONE) {
-                    set(oldKeys[k], oldPositions[k]);
+                if (oldValues[k] != null) {
+                    set(oldKeys[k], oldValues[k]);
                 }
             }
         }
-        set(key(first, second), values.size());
-        values.add(value);
+        set(key(first, second), value);
+        size++;
     }
 
-    private void set(long key, int position) {
+    private void set(long key, @Nullable Object value) {
         int slot = slot(key);
         keys[slot] = key;
-        positions[slot] = position;
+        values[slot] = value;
     }
 
     private int slot(long key) {
         int slot = (int) SplitMix64.mix(key) & (keys.length - 1);
-        while (keys[slot] != NONE && keys[slot] != key) {
+        while (keys[slot] != key && values[slot] != null) {
             slot = (slot + 1) & (keys.length - 1);
         }
         return slot;
@@ -55,11 +61,5 @@ final class PairTable<T extends Object> {
 
     private static long key(int first, int second) {
         return (long) first << 32 | second;
-    }
-
-    private static long[] filled(int length) {
-        long[] keys = new long[length];
-        Arrays.fill(keys, NONE);
-        return keys;
     }
 }

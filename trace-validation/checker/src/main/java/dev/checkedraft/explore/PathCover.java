@@ -4,7 +4,6 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.RequestVote;
-import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.SplitMix64;
 import dev.checkedraft.explore.Explorer.Step;
 import dev.checkedraft.schedule.Decision;
@@ -60,22 +59,21 @@ public final class PathCover {
     private final List<Renaming> renamings;
     private final Set<Long> covered = new HashSet<>();
 
-    private PathCover(Bounds bounds, StepCheck check) {
+    private PathCover(Bounds bounds) {
         this.bounds = bounds;
         this.renamings = Renaming.all(bounds.servers());
         this.specStates = new Interner<>(renamings, Renaming::of);
-        this.explorer = new Explorer(bounds, check);
+        this.explorer = new Explorer(bounds);
         this.local = explorer.local;
     }
 
     /**
      * Generates the schedules.
      *
-     * @param check checks each step of the exploration
      * @throws IllegalStateException if a step of the exploration is wrong
      */
-    public static Paths of(Bounds bounds, StepCheck check) {
-        PathCover cover = new PathCover(bounds, check);
+    public static Paths of(Bounds bounds) {
+        PathCover cover = new PathCover(bounds);
         cover.explorer.listen(cover::addEdges);
         Exploration found = cover.explorer.run(Long.MAX_VALUE, (states, transitions) -> {});
         if (found.violation() != null) {
@@ -143,18 +141,8 @@ public final class PathCover {
      * A state on a path, and the step that leaves it. Before that step come moves that change no server: sends, then
      * requests that arrive, then responses.
      */
-    private static final class Stop {
-        final int[] state;
-        final Step step;
-        final Set<Send> sends = new LinkedHashSet<>();
-        final Set<Message> requests = new LinkedHashSet<>();
-        final Set<Message> responses = new LinkedHashSet<>();
-
-        Stop(int[] state, Step step) {
-            this.state = state;
-            this.step = step;
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Stop(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
 
     /** A path through the cluster's states. */
     private final class Path {
@@ -168,7 +156,7 @@ public final class PathCover {
             steps.add(new Step(last.node(), last.input()));
             int[] now = explorer.initial();
             for (Step step : steps) {
-                stops.add(new Stop(now, step));
+                stops.add(new Stop(now, step, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>()));
                 int before = now[step.node()];
                 int next = local.step(before, step.input()).next();
                 covered.add(key(before, step.input()));
@@ -188,9 +176,9 @@ public final class PathCover {
 
         List<Move> moves() {
             for (int k = 0; k < stops.size(); k++) {
-                int input = stops.get(k).step.input();
-                if (input >= LocalSteps.FIRST_MESSAGE) {
-                    provide(message(input), k);
+                Message message = local.message(stops.get(k).step.input());
+                if (message != null) {
+                    provide(message, k);
                 }
                 addUnmoved(k);
             }
@@ -274,13 +262,10 @@ public final class PathCover {
         private @Nullable Message requestFor(Message response, int k) {
             int[] state = stops.get(k).state;
             int responder = stateOf(response.from(), k);
-            MessageKind kind = response.kind() == MessageKind.REQUEST_VOTE_RESPONSE
-                    ? MessageKind.REQUEST_VOTE
-                    : MessageKind.APPEND_ENTRIES;
             for (int at = bounds.nodes() + 2; at < state.length; at++) {
-                for (Message request : explorer.network.fact(state[at]).messagesTo(response.from())) {
+                for (Message request : explorer.network.facts.get(state[at]).messagesTo(response.from())) {
                     int input = local.input(request);
-                    if (request.kind() == kind
+                    if (request.kind().handledBy().sends() == response.kind()
                             && request.from().equals(response.to())
                             && local.step(responder, input).next() == responder
                             && local.sent(responder, input).contains(response)) {

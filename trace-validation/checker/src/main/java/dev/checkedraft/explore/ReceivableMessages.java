@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -50,7 +49,7 @@ final class ReceivableMessages {
     }
 
     private final LocalSteps local;
-    private final Interner<HistoryFact> facts;
+    final Interner<HistoryFact> facts;
     private final Map<Object, Integer> subjectNumbers = new HashMap<>();
     private int[] subjects = new int[1 << 10];
     private final PairTable<int[]> replies = new PairTable<>();
@@ -67,33 +66,28 @@ final class ReceivableMessages {
         this.facts = new Interner<>(renamings, (names, fact) -> fact.renamed(names));
     }
 
-    long fingerprint(int fact, int renaming) {
-        return facts.fingerprint(fact, renaming);
-    }
-
     /**
      * A server's reactions to the messages of a fact. Those that change nothing are tried once, here, and later only
      * counted.
      */
     Reactions reactions(int state, int fact) {
-        Reactions known = reactions.get(state, fact);
-        if (known == null) {
-            IntStream.Builder inputs = IntStream.builder();
-            IntStream.Builder unmoved = IntStream.builder();
-            for (Message message :
-                    facts.get(fact).messagesTo(local.states.get(state).id())) {
-                int input = local.input(message);
-                LocalStep step = local.step(state, input);
-                if (step.failure() != null || (step.next() >= 0 && step.next() != state)) {
-                    inputs.add(input);
-                } else if (step.next() >= 0) {
-                    unmoved.add(input);
-                }
+        return reactions.computeIfAbsent(state, fact, this::tryMessages);
+    }
+
+    private Reactions tryMessages(int state, int fact) {
+        IntStream.Builder inputs = IntStream.builder();
+        IntStream.Builder unmoved = IntStream.builder();
+        for (Message message :
+                facts.get(fact).messagesTo(local.states.get(state).id())) {
+            int input = local.input(message);
+            LocalStep step = local.step(state, input);
+            if (step.next() == state) {
+                unmoved.add(input);
+            } else if (step.next() >= 0 || step.failure() != null) {
+                inputs.add(input);
             }
-            known = new Reactions(inputs.build().toArray(), unmoved.build().toArray());
-            reactions.put(state, fact, known);
         }
-        return known;
+        return new Reactions(inputs.build().toArray(), unmoved.build().toArray());
     }
 
     /**
@@ -112,7 +106,7 @@ final class ReceivableMessages {
         }
         System.arraycopy(state, from, buffer, 0, length);
         Arrays.fill(fresh, 0, length, false);
-        for (int fact : own(state[changed])) {
+        for (int fact : own.computeIfAbsent(state[changed], this::ownFacts)) {
             add(fact);
         }
         int requests = length;
@@ -121,7 +115,7 @@ final class ReceivableMessages {
             boolean isFresh = fresh[k];
             for (int node = 0; node < nodes; node++) {
                 if (node == changed || isFresh) {
-                    for (int reply : replies(state[node], fact)) {
+                    for (int reply : replies.computeIfAbsent(state[node], fact, this::replyFacts)) {
                         add(reply);
                     }
                 }
@@ -136,7 +130,7 @@ final class ReceivableMessages {
         int subject = subjects[fact];
         for (int k = 0; k < length; k++) {
             if (subjects[buffer[k]] == subject) {
-                int both = join(buffer[k], fact);
+                int both = buffer[k] == fact ? fact : joined.computeIfAbsent(buffer[k], fact, this::join);
                 fresh[k] |= both != buffer[k];
                 buffer[k] = both;
                 return;
@@ -151,15 +145,7 @@ final class ReceivableMessages {
     }
 
     private int join(int one, int other) {
-        if (one == other) {
-            return one;
-        }
-        Integer known = joined.get(one, other);
-        if (known == null) {
-            known = number(facts.get(one).join(facts.get(other)));
-            joined.put(one, other, known);
-        }
-        return known;
+        return number(facts.get(one).join(facts.get(other)));
     }
 
     private int number(HistoryFact fact) {
@@ -171,42 +157,33 @@ final class ReceivableMessages {
         return number;
     }
 
-    private int[] numbers(List<HistoryFact> found) {
-        return found.stream().mapToInt(this::number).toArray();
-    }
-
     // ---------------------------------------------------------------------------------------------------------------
 
     /** The facts that follow from a server's state alone. */
-    private int[] own(int state) {
-        return own.computeIfAbsent(state, number -> numbers(factsOf(local.states.get(number))));
+    private int[] ownFacts(int state) {
+        return factsOf(local.states.get(state)).mapToInt(this::number).toArray();
     }
 
-    /** The fact with this number. */
-    HistoryFact fact(int number) {
-        return facts.get(number);
-    }
-
-    private static List<HistoryFact> factsOf(NodeState s) {
+    private static Stream<HistoryFact> factsOf(NodeState s) {
         String vote = s.votedFor();
         if (vote != null && !vote.equals(s.id())) {
-            return List.of(new Voted(s.currentTerm(), s.id(), vote, true));
+            return Stream.of(new Voted(s.currentTerm(), s.id(), vote, true));
         }
         if (s.isCandidate()) {
             // A candidate's log does not change, so it is the one in the request.
-            return List.of(requestedVotes(s, s.log().size()));
+            return Stream.of(requestedVotes(s, s.log().size()));
         }
-        return s.isLeader() ? factsOfLeader(s) : List.of();
+        return s.isLeader() ? factsOfLeader(s) : Stream.empty();
     }
 
     /** A server that is a quorum on its own leads at once, and has asked the others nevertheless. */
-    private static List<HistoryFact> factsOfLeader(NodeState s) {
+    private static Stream<HistoryFact> factsOfLeader(NodeState s) {
         HistoryFact led = new Led(s.currentTerm(), s.id(), s.log(), s.commitIndex());
         int before = 0;
         while (before < s.log().size() && s.log().get(before).term() < s.currentTerm()) {
             before++;
         }
-        return List.of(requestedVotes(s, before), led);
+        return Stream.of(requestedVotes(s, before), led);
     }
 
     private static HistoryFact requestedVotes(NodeState s, int lastIndex) {
@@ -214,23 +191,20 @@ final class ReceivableMessages {
     }
 
     /** The facts about replies that follow from a server's state and a request. */
-    private int[] replies(int state, int request) {
-        int[] known = replies.get(state, request);
-        if (known == null) {
-            known = numbers(repliesOf(local.states.get(state), facts.get(request)));
-            replies.put(state, request, known);
-        }
-        return known;
+    private int[] replyFacts(int state, int request) {
+        return repliesOf(local.states.get(state), facts.get(request))
+                .mapToInt(this::number)
+                .toArray();
     }
 
-    private static List<HistoryFact> repliesOf(NodeState s, HistoryFact request) {
+    private static Stream<? extends HistoryFact> repliesOf(NodeState s, HistoryFact request) {
         if (request instanceof RequestedVotes m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
-            return isRefused(s, m) ? List.of(new Voted(s.currentTerm(), s.id(), m.from(), false)) : List.of();
+            return isRefused(s, m) ? Stream.of(new Voted(s.currentTerm(), s.id(), m.from(), false)) : Stream.empty();
         }
         if (request instanceof Led m && !m.from().equals(s.id()) && m.term() <= s.currentTerm()) {
             boolean old = m.term() < s.currentTerm();
             if (!old && s.isCandidate()) {
-                return List.of(); // it becomes a follower first
+                return Stream.empty(); // it becomes a follower first
             }
             SortedSet<Long> acknowledged = new TreeSet<>();
             SortedSet<Long> refused = new TreeSet<>();
@@ -243,13 +217,11 @@ final class ReceivableMessages {
                     refused.add(prev);
                 }
             }
-            return Stream.of(
-                            new Answered(m.term(), s.id(), m.from(), true, acknowledged),
-                            new Answered(s.currentTerm(), s.id(), m.from(), false, refused))
-                    .filter(fact -> !fact.indexes().isEmpty())
-                    .collect(Collectors.toList());
+            Answered accepts = new Answered(m.term(), s.id(), m.from(), true, acknowledged);
+            Answered refuses = new Answered(s.currentTerm(), s.id(), m.from(), false, refused);
+            return Stream.of(accepts, refuses).filter(fact -> !fact.indexes().isEmpty());
         }
-        return List.of();
+        return Stream.empty();
     }
 
     private static boolean isRefused(NodeState s, RequestedVotes m) {

@@ -3,6 +3,7 @@ package dev.checkedraft.explore;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.explore.GlobalHistory.Committed;
 import java.util.ArrayList;
@@ -13,31 +14,36 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * A permutation of the servers' names. Raft treats all servers alike, so of all states that differ only by a renaming,
- * only one needs to be explored.
+ * A permutation of the servers' names, and a constant that is added to all terms. Raft treats all servers alike, and
+ * only compares terms and adds one to them, so its behavior must not change. Of all states that differ only by a
+ * renaming, only one needs to be explored.
  *
  * @param servers all servers
  * @param renamed their new names, in the same order
+ * @param termShift the constant; 0 for facts and histories, of which only the names are changed
  */
-record Renaming(List<String> servers, List<String> renamed) {
+record Renaming(List<String> servers, List<String> renamed, long termShift) {
 
-    /** All permutations of the servers, the identity first. */
+    /** All permutations of the servers, the identity first, without a shift of terms. */
     static List<Renaming> all(List<String> servers) {
         List<List<String>> orders = new ArrayList<>();
         permute(new ArrayList<>(servers), 0, orders);
-        return orders.stream().map(order -> new Renaming(servers, order)).toList();
+        return orders.stream().map(order -> new Renaming(servers, order, 0)).toList();
     }
 
     private static void permute(List<String> names, int from, List<List<String>> orders) {
         if (from == names.size()) {
             orders.add(List.copyOf(names));
-            return;
         }
         for (int k = from; k < names.size(); k++) {
             Collections.swap(names, from, k);
             permute(names, from + 1, orders);
             Collections.swap(names, from, k);
         }
+    }
+
+    Renaming shifted(long by) {
+        return new Renaming(servers, renamed, by);
     }
 
     String of(String server) {
@@ -47,7 +53,7 @@ record Renaming(List<String> servers, List<String> renamed) {
     NodeState of(NodeState s) {
         return new NodeState(
                 of(s.id()),
-                s.currentTerm(),
+                s.currentTerm() + termShift,
                 s.votedFor() == null ? null : of(s.votedFor()),
                 s.role(),
                 s.commitIndex(),
@@ -64,16 +70,14 @@ record Renaming(List<String> servers, List<String> renamed) {
                 .toList());
     }
 
-    /** Entries name servers only where they change the voters. */
     List<Entry> ofLog(List<Entry> entries) {
-        return entries.stream().allMatch(entry -> entry.voters() == null)
-                ? entries
-                : entries.stream().map(this::of).toList();
+        return entries.stream().map(this::of).toList();
     }
 
     private Entry of(Entry entry) {
         Voters voters = entry.voters();
-        return voters == null ? entry : Entry.of(entry.term(), of(voters));
+        long term = entry.term() + termShift;
+        return voters == null ? entry.in(term) : Entry.of(term, of(voters));
     }
 
     private SortedMap<String, Long> ofEach(SortedMap<String, Long> byServer) {
@@ -82,12 +86,17 @@ record Renaming(List<String> servers, List<String> renamed) {
         return result;
     }
 
+    /** The term at index 0, which has no entry, remains 0. */
     Message of(Message message) {
         Map<String, Object> fields = message.fields();
+        fields.put("term", message.term() + termShift);
         fields.put("from", of(message.from()));
         fields.put("to", of(message.to()));
-        if (message instanceof AppendEntries append) {
-            fields.put("entries", ofLog(append.entries()));
+        if (message instanceof RequestVote m && m.lastLogIndex() > 0) {
+            fields.put("lastLogTerm", m.lastLogTerm() + termShift);
+        } else if (message instanceof AppendEntries m) {
+            fields.put("prevLogTerm", m.prevLogIndex() == 0 ? 0L : m.prevLogTerm() + termShift);
+            fields.put("entries", ofLog(m.entries()));
         }
         return Message.of(message.kind(), fields);
     }

@@ -7,10 +7,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Decides whether a step of the Java core is a step of {@code spec/Raft.tla}. */
 @FunctionalInterface
-public interface StepCheck {
-    /** Accepts every step, to measure the cost of the check. */
-    StepCheck NONE = (before, input, message, after, ready) -> null;
-
+interface StepCheck {
     /**
      * Checks a step.
      *

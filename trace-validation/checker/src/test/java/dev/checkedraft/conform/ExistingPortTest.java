@@ -11,7 +11,6 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.PathCover;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;
@@ -124,7 +123,7 @@ class ExistingPortTest {
     @Test
     @Tag("full") // hundreds of paths in processes
     void coverTakesEveryStep() throws InterruptedException {
-        PathCover.Paths paths = PathCover.of(new Bounds(2, 2, 1, 1), new SpecStepCheck(List.of("n1", "n2")));
+        PathCover.Paths paths = PathCover.of(new Bounds(2, 2, 1, 1));
         ConformReport report = test().cover(paths, totals -> {}).mustConform();
         assertEquals(paths.paths().size(), report.totals().runs());
         ConformReport hasty = test("hasty").cover(paths, totals -> {});

@@ -12,7 +12,6 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.explore.Bounds;
 import dev.checkedraft.explore.PathCover;
-import dev.checkedraft.explore.SpecStepCheck;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.Port;
@@ -30,7 +29,7 @@ class PathCoverTest {
 
     @BeforeAll
     static void explore() {
-        cover = PathCover.of(BOUNDS, new SpecStepCheck(BOUNDS.servers()));
+        cover = PathCover.of(BOUNDS);
     }
 
     private static ConformReport check(Supplier<Port> nodes) throws InterruptedException {

@@ -4,8 +4,10 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -16,6 +18,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class ExplorerComparison {
     private static final int MOST_STATES = 200_000;
+
+    /** Accepts every step. */
+    static final StepCheck NO_CHECK = (before, value, message, after, ready) -> null;
 
     private ExplorerComparison() {}
 
@@ -29,14 +34,20 @@ public final class ExplorerComparison {
      */
     public static List<Object> compare(List<Integer> bounds) {
         Bounds within = new Bounds(bounds.get(0), bounds.get(1), bounds.get(2), bounds.get(3));
-        Recorder plainSteps = new Recorder(new SpecStepCheck(within.servers()));
+        Recorder plainSteps = new Recorder(new SpecStepCheck(within));
         PlainExplorer plain = new PlainExplorer(within, plainSteps);
         if (!plain.run(MOST_STATES)) {
             throw new IllegalArgumentException("too large for a naive exploration: " + bounds);
         }
-        Recorder explorerSteps = new Recorder(new SpecStepCheck(within.servers()));
+        Recorder explorerSteps = new Recorder(new SpecStepCheck(within));
+        Explorer explorer = new Explorer(within, false, explorerSteps);
+        Map<Integer, NodeState[]> explored = new HashMap<>();
+        explorer.listen((at, node, state, inputs) ->
+                explored.computeIfAbsent(at, number -> new NodeState[within.nodes()])[node] =
+                        explorer.local.states.get(state));
+        Exploration found = explorer.run(Long.MAX_VALUE, (s, t) -> {});
         Set<List<NodeState>> servers = new HashSet<>();
-        Exploration found = new Explorer(within, false, explorerSteps, servers::add).run(Long.MAX_VALUE, (s, t) -> {});
+        explored.values().forEach(states -> servers.add(Arrays.asList(states)));
         return Arrays.asList(
                 plain.violation(),
                 found.violation(),
@@ -49,7 +60,7 @@ public final class ExplorerComparison {
 
     /** The violation that the explorer finds for two servers if it does not compare their steps with the spec. */
     public static @Nullable String violationWithoutSpec() {
-        return new Explorer(new Bounds(2, 2, 2, 1), StepCheck.NONE)
+        return new Explorer(new Bounds(2, 2, 2, 1), true, NO_CHECK)
                 .run(Long.MAX_VALUE, (s, t) -> {})
                 .violation();
     }

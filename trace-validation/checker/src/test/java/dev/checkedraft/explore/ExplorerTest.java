@@ -39,7 +39,7 @@ class ExplorerTest {
     void coreIsSafeAndFollowsSpecWithinBounds(
             int nodes, int maxTerm, int maxLog, int maxRestarts, long states, long transitions) {
         Bounds bounds = new Bounds(nodes, maxTerm, maxLog, maxRestarts);
-        Exploration found = new Explorer(bounds, new SpecStepCheck(bounds.servers())).run(NO_LIMIT, (s, t) -> {});
+        Exploration found = new Explorer(bounds).run(NO_LIMIT, (s, t) -> {});
         assertNull(found.violation(), () -> String.join("\n", found.schedule()));
         assertTrue(found.exhausted());
         assertEquals(states, found.states(), "states");
@@ -55,7 +55,7 @@ class ExplorerTest {
     void coreIsSafeWithOneChangeOfVoters(
             int nodes, int maxTerm, int maxLog, int maxRestarts, int voters, long states, long transitions) {
         Bounds bounds = new Bounds(nodes, maxTerm, maxLog, maxRestarts, voters);
-        Exploration found = new Explorer(bounds, new SpecStepCheck(bounds)).run(NO_LIMIT, (s, t) -> {});
+        Exploration found = new Explorer(bounds).run(NO_LIMIT, (s, t) -> {});
         assertNull(found.violation(), () -> String.join("\n", found.schedule()));
         assertTrue(found.exhausted());
         assertEquals(states, found.states(), "states");
@@ -81,7 +81,7 @@ class ExplorerTest {
     }
 
     private static long states(Bounds bounds, boolean symmetry) {
-        return new Explorer(bounds, symmetry, StepCheck.NONE, servers -> {})
+        return new Explorer(bounds, symmetry, ExplorerComparison.NO_CHECK)
                 .run(NO_LIMIT, (s, t) -> {})
                 .states();
     }
@@ -111,7 +111,7 @@ class ExplorerTest {
                 return ready.action() == Action.HANDLE_REQUEST_VOTE_RESPONSE && after.isLeader() ? "no leaders" : null;
             }
         };
-        Exploration found = new Explorer(new Bounds(3, 2, 2, 0), noVotes).run(NO_LIMIT, (s, t) -> {});
+        Exploration found = new Explorer(new Bounds(3, 2, 2, 0), true, noVotes).run(NO_LIMIT, (s, t) -> {});
         assertEquals("no leaders", found.violation());
         assertEquals(3, found.schedule().size(), () -> String.join("\n", found.schedule()));
     }
@@ -122,7 +122,7 @@ class ExplorerTest {
         RaftNode before = RaftNode.restart(Config.of("n1", servers, 0), DurableState.INITIAL);
         RaftNode after = before.copy();
         Ready ready = after.startElection();
-        SpecStepCheck check = new SpecStepCheck(servers);
+        SpecStepCheck check = new SpecStepCheck(new Bounds(3, 2, 2, 0));
         assertNull(check.mismatch(before, null, null, after, ready));
         RaftNode other = after.copy();
         Ready again = other.startElection();
@@ -138,7 +138,7 @@ class ExplorerTest {
         RaftNode after = before.copy();
         Message request = new RequestVote(1, "n2", "n1", 0, 0);
         Ready ready = after.step(request);
-        SpecStepCheck check = new SpecStepCheck(servers);
+        SpecStepCheck check = new SpecStepCheck(new Bounds(3, 2, 2, 0));
         assertNull(check.mismatch(before, null, request, after, ready));
         Ready misaddressed = new Ready(
                 ready.action(),
@@ -167,7 +167,8 @@ class ExplorerTest {
 
     @Test
     void limitOfStatesEndsExplorationWithoutVerdict() {
-        Exploration found = new Explorer(new Bounds(3, 2, 2, 0), StepCheck.NONE).run(100, (s, t) -> {});
+        Exploration found =
+                new Explorer(new Bounds(3, 2, 2, 0), true, ExplorerComparison.NO_CHECK).run(100, (s, t) -> {});
         assertFalse(found.exhausted());
         assertNull(found.violation());
     }
