@@ -103,10 +103,6 @@ public final class ServerView {
                 && index.val == LogValue.length(value("log"));
     }
 
-    public boolean hasLogOf(ServerView other) {
-        return value("log").equals(other.value("log"));
-    }
-
     private Value value(String variable) {
         return Variables.valueAt(state, variable, server);
     }
