@@ -132,7 +132,7 @@ public final class TlcValues {
             record(event.state()),
             value == null ? EMPTY_STRING : Entries.text(value)
         };
-        return new RecordValue(EVENT_NAMES, values, false);
+        return new RecordValue(EVENT_NAMES.clone(), values, false); // TLC sorts the names in place when it compares
     }
 
     public Value observes(Set<String> fields) {
