@@ -34,10 +34,12 @@ class MethodCoverageTest {
     private static final Map<String, List<String>> TESTS = new LinkedHashMap<>();
 
     static {
-        TESTS.put("raft verify", List.of(IMPL + "sim", IMPL + "safety", IMPL + "trace", CHECKER + "tlc"));
+        TESTS.put(
+                "raft verify",
+                List.of(IMPL + "schedule", IMPL + "sim", IMPL + "safety", IMPL + "trace", CHECKER + "tlc"));
         TESTS.put("raft explore", List.of(CHECKER + "explore"));
         TESTS.put("raft conform", List.of(CHECKER + "port", CHECKER + "portadapter", CHECKER + "drive"));
-        TESTS.put("NodesTest", List.of(NODE + "server", NODE + "snapshot", NODE + "disk", IMPL + "options"));
+        TESTS.put("NodesTest", List.of(NODE + "replica", NODE + "snapshot", NODE + "disk", IMPL + "options"));
     }
 
     /** The methods that every class or every enum has. */

@@ -101,11 +101,16 @@ public record Setup(
         this(nodes, minTimeout, maxTimeout, heartbeat, maxEntries, seed, 0, 0, NodeIds.names(nodes));
     }
 
-    /**
-     * A cluster with election timeouts of 10 to 20 ticks, a heartbeat every 3 ticks, and up to 16 entries per message.
-     */
+    /** A cluster with the timeouts and the message size of {@link Config#of}. */
     public static Setup of(int nodes, long seed) {
-        return new Setup(nodes, 10, 20, 3, 16, seed);
+        Config one = Config.of("n1", List.of("n1"), seed);
+        return new Setup(
+                nodes,
+                one.minElectionTimeout(),
+                one.maxElectionTimeout(),
+                one.heartbeatInterval(),
+                one.maxEntries(),
+                seed);
     }
 
     /**
