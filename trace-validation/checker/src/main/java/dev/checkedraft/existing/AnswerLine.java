@@ -1,7 +1,6 @@
 package dev.checkedraft.existing;
 
 import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.emit.MessageFields;
@@ -12,7 +11,6 @@ import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,11 +91,8 @@ final class AnswerLine {
                 throw new ProtocolException("unexpected text after the JSON value");
             }
             idleLine = acts ? "" : line;
-        } catch (JsonProcessingException e) {
-            throw new ProtocolException("not JSON at column " + e.getLocation().getColumnNr() + ": "
-                    + String.valueOf(e.getOriginalMessage()).lines().findFirst().orElse(""));
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            throw PortJson.notJson(e);
         }
     }
 

@@ -63,7 +63,8 @@ public final class PortJson {
         return value;
     }
 
-    private static ProtocolException notJson(IOException e) {
+    /** Describes an exception of a parser. */
+    public static ProtocolException notJson(IOException e) {
         String where = "";
         String problem = e.getMessage();
         if (e instanceof JsonProcessingException json) {

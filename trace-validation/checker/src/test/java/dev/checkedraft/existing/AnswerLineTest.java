@@ -94,6 +94,13 @@ class AnswerLineTest {
         refused("{" + STATE + "} x", "not JSON");
     }
 
+    /** The parser reports no location for a violated limit. */
+    @Test
+    void rejectsMessageThatIsNestedTooDeeply() {
+        String message = "[".repeat(30) + "]".repeat(30);
+        refused("{\"did\":[{\"send\":" + message + ",\"to\":\"n2\"}]," + STATE + "}", "nesting depth");
+    }
+
     /** Any line is either read or rejected with a ProtocolException. */
     @Test
     void readsOrRejectsAnyLine() {
