@@ -38,4 +38,12 @@ public interface Cluster {
     List<List<String>> voters(int node);
 
     boolean haveSameLog(int node, int other);
+
+    /** Whether the sender of a slice leads, and has these entries and this commit index. */
+    default boolean canSend(Decision.Send send) {
+        return leads(send.node())
+                && send.to() <= setup().nodes()
+                && send.after() + send.count() <= lastIndex(send.node())
+                && send.commit() <= commitIndex(send.node());
+    }
 }

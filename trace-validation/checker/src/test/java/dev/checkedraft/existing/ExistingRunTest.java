@@ -124,6 +124,20 @@ class ExistingRunTest {
         assertEquals(3, Collections.frequency(inputs, "arrived"));
     }
 
+    /** The end of this slice does not fit into an int. */
+    @Test
+    void skipsSliceFarBeyondTheLog() {
+        Schedule schedule = Schedule.parse("""
+            nodes 2
+            timeout n1
+            deliver n1 n2 RequestVote 1
+            deliver n2 n1 RequestVoteResponse 1
+            send n1 n2 2147483647 1 0
+            """);
+        ConformReport report = Conformance.redrive(() -> new SlowServer(0, true), ConformOptions.DEFAULT, schedule);
+        assertEquals(3, report.mustConform().schedule().size());
+    }
+
     @Test
     void serverThatStopsGetsNoInputUntilItRestarts() {
         List<Object> inputs = new ArrayList<>();
