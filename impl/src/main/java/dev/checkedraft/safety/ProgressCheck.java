@@ -123,10 +123,20 @@ public final class ProgressCheck {
 
     /** Ticks every node, then delivers every message in flight. */
     public void round() {
+        tickAll();
+        deliverAll();
+    }
+
+    public void rounds(int count) {
+        for (int k = 0; k < count; k++) {
+            round();
+        }
+    }
+
+    public void tickAll() {
         for (int node = 1; node <= nodes; node++) {
             steps.accept(new Tick(node));
         }
-        deliverAll();
     }
 
     private void deliverAll() {
@@ -167,10 +177,7 @@ public final class ProgressCheck {
     public @Nullable String missing() {
         int leader = leader();
         if (leader == 0) {
-            String leaders = IntStream.rangeClosed(1, nodes)
-                    .filter(cluster::leads)
-                    .mapToObj(NodeIds::name)
-                    .collect(joining(" and "));
+            String leaders = cluster.leaders().stream().map(NodeIds::name).collect(joining(" and "));
             return leaders.isEmpty() ? "no node leads" : leaders + " lead";
         }
         int lagging = lagging(leader);

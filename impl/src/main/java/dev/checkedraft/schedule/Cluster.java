@@ -1,6 +1,7 @@
 package dev.checkedraft.schedule;
 
 import java.util.List;
+import java.util.stream.IntStream;
 
 /**
  * A cluster of nodes of the core, or of ports, that is driven by decisions. Its accessors are what the next decision is
@@ -27,6 +28,14 @@ public interface Cluster {
     boolean isUp(int node);
 
     boolean leads(int node);
+
+    /** All nodes that lead, in ascending order. */
+    default List<Integer> leaders() {
+        return IntStream.rangeClosed(1, setup().nodes())
+                .filter(this::leads)
+                .boxed()
+                .toList();
+    }
 
     long currentTerm(int node);
 

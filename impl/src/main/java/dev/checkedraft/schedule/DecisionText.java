@@ -5,6 +5,7 @@ import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
+import dev.checkedraft.schedule.Decision.CrashWithin;
 import dev.checkedraft.schedule.Decision.Cut;
 import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.Drop;
@@ -39,6 +40,9 @@ public final class DecisionText {
                     + (crash.sent() == CrashDuring.BEFORE_PERSISTING
                             ? ", and crashes before it answers"
                             : ", and crashes after sending " + crash.sent());
+        } else if (decision instanceof CrashWithin crash) {
+            return of(crash.input(), packet) + ", and crashes"
+                    + (crash.kept() == 0 ? "" : ", after which " + crash.kept() + " unsynced writes remain");
         } else if (decision instanceof Deliver deliver && packet != null) {
             return NodeIds.name(deliver.message().to()) + " gets " + packet;
         } else if (decision instanceof Drop drop && packet != null) {

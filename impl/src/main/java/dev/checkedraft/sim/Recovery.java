@@ -84,7 +84,7 @@ final class Recovery {
         int leader = progress.leader();
         String name = NodeIds.name(leader);
         // Waits for messages that were sent before the last responses arrived.
-        rounds(2);
+        progress.rounds(2);
 
         traffic.entries = 0;
         long term = cluster.currentTerm(leader);
@@ -92,7 +92,7 @@ final class Recovery {
         // The next heartbeat carries the entry at the latest, the response takes a round, and another heartbeat has the
         // commit index.
         settle(2 * setup.heartbeatInterval() + 3, "after a proposal");
-        rounds(2);
+        progress.rounds(2);
         // Each follower gets the entry at once, and again if a heartbeat is due before its response arrives.
         if (traffic.entries > 2 * others) {
             throw excessTraffic(name + " sent " + traffic.entries + " entries to " + others
@@ -122,7 +122,7 @@ final class Recovery {
         settle(maxTicks, "after the last fault");
         // A node that has not heard from this leader may still start an election, so let a heartbeat reach all nodes
         // first.
-        rounds(setup.heartbeatInterval());
+        progress.rounds(setup.heartbeatInterval());
         settle(maxTicks, "after the last fault");
     }
 
@@ -134,7 +134,7 @@ final class Recovery {
         endFaults(maxTicks);
         int leader = progress.leader();
         steps.accept(new Read(leader));
-        rounds(2 * setup.heartbeatInterval() + 3);
+        progress.rounds(2 * setup.heartbeatInterval() + 3);
         if (observers.isReadPending(cluster.steps()) && progress.leader() == leader) {
             throw failed(NodeIds.name(leader) + " leads, but does not answer a read, though no message is lost");
         }
@@ -144,7 +144,7 @@ final class Recovery {
         }
         int next = leader % setup.nodes() + 1;
         steps.accept(new Transfer(leader, next));
-        rounds(2 * setup.heartbeatInterval() + 3);
+        progress.rounds(2 * setup.heartbeatInterval() + 3);
         if (!cluster.leads(next)) {
             throw failed(NodeIds.name(leader) + " was asked to transfer leadership to " + NodeIds.name(next)
                     + ", which does not lead");
@@ -155,26 +155,20 @@ final class Recovery {
         }
         long term = cluster.currentTerm(next);
         steps.accept(new Partition(List.of(leader)));
-        rounds(2 * setup.maxElectionTimeout());
+        progress.rounds(2 * setup.maxElectionTimeout());
         steps.accept(new HealAll());
-        rounds(setup.maxElectionTimeout());
+        progress.rounds(setup.maxElectionTimeout());
         if (!cluster.leads(next) || cluster.currentTerm(next) != term) {
             throw failed(NodeIds.name(leader) + " was cut off, and deposed the leader " + NodeIds.name(next)
                     + " when it returned");
         }
         steps.accept(new Partition(List.of(next)));
-        rounds(4 * setup.maxElectionTimeout());
+        progress.rounds(4 * setup.maxElectionTimeout());
         if (progress.leader() == 0 || cluster.leads(next)) {
             throw failed("the leader " + NodeIds.name(next) + " was cut off, but no other node replaced it");
         }
         steps.accept(new HealAll());
         settle(maxTicks, "after a partition");
-    }
-
-    private void rounds(int count) {
-        for (int k = 0; k < count; k++) {
-            progress.round();
-        }
     }
 
     /**

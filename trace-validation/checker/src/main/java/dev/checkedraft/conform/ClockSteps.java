@@ -4,8 +4,8 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.safety.ProgressCheck;
 import dev.checkedraft.schedule.Decision.Deliver;
-import dev.checkedraft.schedule.Decision.Tick;
 import java.util.List;
 
 /**
@@ -15,9 +15,10 @@ import java.util.List;
 final class ClockSteps implements Scheduler {
     @Override
     public void decide(ClusterRun run) {
+        ProgressCheck progress = new ProgressCheck(run, run::step);
         int longest = run.setup().maxElectionTimeout();
         for (int tick = 0; tick < 3 * longest; tick++) {
-            tick(run);
+            progress.tickAll();
         }
         if (run.level == Level.ELECTION) {
             return;
@@ -26,18 +27,12 @@ final class ClockSteps implements Scheduler {
         run.recover();
         int arrived = all.size();
         for (int tick = 0; tick < 2 * longest; tick++) {
-            tick(run);
+            progress.tickAll();
             for (; arrived < all.size(); arrived++) {
                 if (all.get(arrived).isInFlight()) {
                     run.step(new Deliver(all.get(arrived).ref()));
                 }
             }
-        }
-    }
-
-    private static void tick(ClusterRun run) {
-        for (int node = 1; node <= run.setup().nodes(); node++) {
-            run.step(new Tick(node));
         }
     }
 }

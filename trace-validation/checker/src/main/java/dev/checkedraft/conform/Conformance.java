@@ -1,5 +1,6 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.existing.ExistingAdapter;
@@ -16,13 +17,13 @@ import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -40,12 +41,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * and shortens the schedule of the first run that fails. The same seed gives the same result.
  */
 public final class Conformance {
-    /**
-     * One run in this many is special: it is repeated, and every crash kills the process. The first run is special,
-     * too.
-     */
-    private static final int SPECIAL_EVERY = 50;
-
     /** A signal sent to the whole process group may reach this process so much later than the nodes. */
     private static final int SIGNAL_MILLIS = 200;
 
@@ -94,12 +89,12 @@ public final class Conformance {
      * @param nodes supplies a new node on each call; must be thread-safe
      */
     public static ConformReport check(Supplier<? extends Port> nodes, ConformOptions options) {
-        return uninterrupted(() -> new Conformance(PortLines.pipes(nodes), options).check(totals -> {}));
+        return new Conformance(PortLines.pipes(nodes), options).uninterrupted(test -> test.checkAll(totals -> {}));
     }
 
     /** Replays a schedule with a port in Java, in this JVM. */
     public static ConformReport replay(Supplier<? extends Port> nodes, ConformOptions options, Schedule schedule) {
-        return uninterrupted(() -> new Conformance(PortLines.pipes(nodes), options).replay(schedule, false));
+        return new Conformance(PortLines.pipes(nodes), options).uninterrupted(test -> test.replayed(schedule, false));
     }
 
     /**
@@ -108,13 +103,13 @@ public final class Conformance {
      * @param servers supplies a new server on each call; must be thread-safe
      */
     public static ConformReport drive(Supplier<? extends RaftServer> servers, ConformOptions options) {
-        return uninterrupted(() -> ofExisting(servers, options).check(totals -> {}));
+        return ofExisting(servers, options).uninterrupted(test -> test.checkAll(totals -> {}));
     }
 
     /** Replays a schedule with an existing Raft implementation in Java. */
     public static ConformReport redrive(
             Supplier<? extends RaftServer> servers, ConformOptions options, Schedule schedule) {
-        return uninterrupted(() -> ofExisting(servers, options).replay(schedule, false));
+        return ofExisting(servers, options).uninterrupted(test -> test.replayed(schedule, false));
     }
 
     private static Conformance ofExisting(Supplier<? extends RaftServer> servers, ConformOptions options) {
@@ -124,16 +119,12 @@ public final class Conformance {
         return new Conformance(none, options, nodes -> TestCluster.of(ExistingAdapter.of(servers), null, options));
     }
 
-    private static ConformReport uninterrupted(Callable<ConformReport> test) {
+    private ConformReport uninterrupted(Test test) {
         try {
-            return test.call();
+            return inProtocolOfPort(test);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("the test was interrupted before it had a result", e);
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
         }
     }
 
@@ -200,8 +191,8 @@ public final class Conformance {
             } else if (cause != null) {
                 throw new IllegalStateException(cause);
             }
-            FailureLog.FailedRun first = failures.decisive();
-            ConformReport report = first == null ? runTotals.passed() : shortened(cluster, first.run(), first.result());
+            FailedRun first = failures.decisive();
+            ConformReport report = first == null ? runTotals.passed() : shortened(cluster, first);
             return report.withDetails(failures.lines());
         } finally {
             workers.forEach(Thread::interrupt);
@@ -227,18 +218,12 @@ public final class Conformance {
         }
         stopped.countDown();
         clusters.forEach(TestCluster::kill);
-        FailureLog.FailedRun first = failures.decisive();
+        FailedRun first = failures.decisive();
         if (first == null) {
             return runTotals.stopped().withDetails(failures.lines());
         }
         String note = "The test was stopped before this schedule could be shortened.";
-        return report(
-                        first.run(),
-                        first.failure(),
-                        runDescription(first.run(), first.result()),
-                        first.result(),
-                        List.of(note))
-                .withDetails(failures.lines());
+        return report(first, first.result(), List.of(note)).withDetails(failures.lines());
     }
 
     private TestCluster cluster(Pipe.Launcher nodes) {
@@ -277,30 +262,15 @@ public final class Conformance {
             if (run > 1 && limit != null && runTotals.seconds() * 1e3 > limit.toMillis()) {
                 return;
             }
-            boolean special = isSpecial(run);
-            RunResult result = cluster.run(run, special);
+            RandomRun plan = new RandomRun(options, run);
+            RunResult result = cluster.run(plan);
             if (isStopped(result.failure())) {
                 return;
             }
             failures.add(run, result);
-            progress.accept(runTotals.count(result, special));
+            progress.accept(runTotals.count(result, plan.isSpecial()));
             run = nextRun.getAndIncrement();
         }
-    }
-
-    /** Carries out a single run of {@link #check}, without shortening its schedule. */
-    ConformReport checkRun(int run) throws InterruptedException {
-        try (TestCluster cluster = cluster(launcher)) {
-            boolean special = isSpecial(run);
-            RunResult result = cluster.run(run, special);
-            runTotals.count(result, special);
-            Failure failure = result.failure();
-            return failure == null ? runTotals.passed() : report(run, failure, "", result, List.of());
-        }
-    }
-
-    private static boolean isSpecial(int run) {
-        return run % SPECIAL_EVERY == 1 || run == RandomRun.FIRST_BY_CLOCK;
     }
 
     // ---------------------------------------------------------------------------------------------------------------
@@ -327,8 +297,9 @@ public final class Conformance {
                 RunResult result = cluster.execute(setup, steps, () -> false, run == 1);
                 progress.accept(runTotals.count(result, false));
                 missing += steps.missing();
-                if (result.failure() != null) {
-                    return shortened(cluster, run, result);
+                Failure failure = result.failure();
+                if (failure != null) {
+                    return shortened(cluster, new FailedRun(run, failure, result));
                 }
             }
         }
@@ -337,14 +308,10 @@ public final class Conformance {
 
     /** Replays a schedule in new processes. The result is undecided if it cannot be carried out completely. */
     public ConformReport replay(Schedule schedule) throws InterruptedException {
-        return replay(schedule, true);
+        return inProtocolOfPort(test -> test.replayed(schedule, true));
     }
 
     /** @param complete whether each decision must have an effect. Those of generated schedules need not */
-    private ConformReport replay(Schedule schedule, boolean complete) throws InterruptedException {
-        return inProtocolOfPort(test -> test.replayed(schedule, complete));
-    }
-
     private ConformReport replayed(Schedule schedule, boolean complete) throws InterruptedException {
         try (TestCluster cluster = cluster(launcher)) {
             RunResult result = cluster.replay(LinkedSchedule.of(schedule), true);
@@ -360,17 +327,9 @@ public final class Conformance {
                     }
                 }
             }
+            failure = failure == null && complete ? firstMissing(schedule, result) : failure;
             if (failure != null) {
-                return report(0, failure, "", result, List.of());
-            }
-            String missing = complete ? firstMissing(schedule, result) : null;
-            if (missing != null) {
-                return report(
-                        0,
-                        new Failure(Failure.Kind.UNDECIDED, result.steps().size(), missing, List.of()),
-                        "",
-                        result,
-                        List.of());
+                return report(new FailedRun(0, failure, result), result, List.of());
             }
             return new ConformReport(
                     ConformReport.Verdict.CONFORMS,
@@ -390,11 +349,11 @@ public final class Conformance {
     }
 
     /**
-     * Describes the first decision that could not be carried out, such as the delivery of a message that nobody has
+     * Finds the first decision that could not be carried out, such as the delivery of a message that nobody has
      * sent; null if there is none. Leaders ignore election timeouts, other servers ignore heartbeats, and changes of
      * links, crashes and restarts may be repeated.
      */
-    private static @Nullable String firstMissing(Schedule schedule, RunResult result) {
+    private static @Nullable Failure firstMissing(Schedule schedule, RunResult result) {
         Set<Integer> done = result.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
         for (LinkedSchedule.Item item : LinkedSchedule.of(schedule).items()) {
             Decision decision = item.decision();
@@ -403,116 +362,34 @@ public final class Conformance {
                             && !(decision instanceof Decision.Timeout)
                             && !(decision instanceof Decision.Heartbeat));
             if (needed && !done.contains(item.id())) {
-                return "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id() + " of "
-                        + schedule.size() + ", has no effect"
-                        + (decision.message() == null ? "" : ", because no such message was sent");
+                String why = decision.message() == null ? "" : ", because no such message was sent";
+                String text = "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id()
+                        + " of " + schedule.size() + ", has no effect" + why;
+                return new Failure(Failure.Kind.UNDECIDED, result.steps().size(), text, List.of());
             }
         }
         return null;
     }
 
-    private ConformReport shortened(TestCluster cluster, int run, RunResult failing) throws InterruptedException {
-        Failure failure = failing.failure();
-        if (failure == null) {
-            throw new IllegalArgumentException("the run has not failed");
-        }
+    private ConformReport shortened(TestCluster cluster, FailedRun failed) throws InterruptedException {
+        Failure failure = failed.failure();
         if (failure.kind().isUndecided()) {
-            return report(run, failure, runDescription(run, failing), failing, List.of());
-        }
-        if (failure.step() > 0) {
-            eventListener.accept("run " + run + " failed at step " + failure.step() + ": " + failure.text()
+            return report(failed, failed.result(), List.of());
+        } else if (failure.step() > 0) {
+            eventListener.accept("run " + failed.run() + " failed at step " + failure.step() + ": " + failure.text()
                     + "; looking for a shorter schedule");
         }
-        List<String> notes = new ArrayList<>();
-        RunResult shortest = failing;
-        if (failure.kind() == Failure.Kind.NOT_DETERMINISTIC) {
-            shortest = shrink(
-                    schedule -> {
-                        RunResult first = cluster.replay(schedule, false);
-                        return first.failure() == null ? cluster.repeat(first, false) : first;
-                    },
-                    failing,
-                    failure,
-                    notes);
-        } else if (failure.step() > 0) {
-            shortest = reproduced(cluster, failing, failure, notes);
-        }
-        int before = failing.steps().size();
-        int after = shortest.steps().size();
-        if (before > after) {
-            notes.add("The run failed at step " + before + "; its schedule was shortened to " + after
-                    + (after == 1 ? " step." : " steps."));
-        }
-        Failure shown = shortest.failure();
-        return report(run, shown == null ? failure : shown, runDescription(run, failing), shortest, notes);
-    }
-
-    private String runDescription(int run, RunResult failing) {
-        int nodes = failing.setup().nodes();
-        return "seed " + options.seed() + ", run " + run + ", with " + nodes + (nodes == 1 ? " node, " : " nodes, ");
+        Shrinker shrinker = new Shrinker(cluster, failed, options.shrinking());
+        return report(failed, shrinker.shrink(), shrinker.notes);
     }
 
     /**
-     * Shortens a failed run. For speed, the search reuses processes. The result must then also fail in new processes,
-     * since replays use those. If the implementation makes random choices, each schedule is tried several times.
+     * @param failed the run that failed; its number is 0 for a replay
+     * @param result the run to show: the same, or a shorter one
      */
-    private RunResult reproduced(TestCluster cluster, RunResult failing, Failure failure, List<String> notes)
-            throws InterruptedException {
-        boolean isRandom = false;
-        for (int k = 1; k < cluster.tries() && !isRandom; k++) {
-            isRandom = !fails(cluster.replay(failing.schedule(), false), failure);
-        }
-        int tries = isRandom ? cluster.tries() : 1;
-        RunResult shortest = shrink(
-                schedule -> replayUntilFailure(cluster, schedule, false, failure, tries), failing, failure, notes);
-        RunResult confirmed = replayUntilFailure(cluster, shortest.schedule(), true, failure, cluster.tries());
-        if (fails(confirmed, failure)) {
-            if (isRandom) {
-                notes.add(
-                        "This schedule does not fail every time: the implementation makes random choices of its own.");
-            }
-            return confirmed;
-        }
-        confirmed = replayUntilFailure(cluster, failing.schedule(), true, failure, cluster.tries());
-        if (fails(confirmed, failure)) {
-            notes.clear();
-            return shrink(
-                    schedule -> replayUntilFailure(cluster, schedule, true, failure, tries), confirmed, failure, notes);
-        }
-        notes.add("In new processes, this schedule does not fail: the port keeps state from one start to the"
-                + " next, which it must clear in start"
-                + (cluster.tries() == 1 ? "." : ", or the implementation makes random choices of its own."));
-        return shortest;
-    }
-
-    private static RunResult replayUntilFailure(
-            TestCluster cluster, LinkedSchedule schedule, boolean fresh, Failure failure, int tries)
-            throws InterruptedException {
-        RunResult result = cluster.replay(schedule, fresh);
-        for (int k = 1; k < tries && !fails(result, failure); k++) {
-            result = cluster.replay(schedule, fresh);
-        }
-        return result;
-    }
-
-    private RunResult shrink(Shrinker.Runner runner, RunResult failing, Failure failure, List<String> notes)
-            throws InterruptedException {
-        Shrinker shrinker = new Shrinker(runner, failing, failure, options.shrinking());
-        RunResult shortest = shrinker.shrink();
-        if (shrinker.isOver()) {
-            notes.add("The search for a shorter schedule stopped after "
-                    + options.shrinking().toSeconds() + " s; use --shorten to give it more time.");
-        }
-        return shortest;
-    }
-
-    private static boolean fails(RunResult result, Failure failure) {
-        Failure found = result.failure();
-        return found != null && found.isLike(failure);
-    }
-
-    private ConformReport report(
-            int run, Failure failure, String runDescription, RunResult result, List<String> notes) {
+    private ConformReport report(FailedRun failed, RunResult result, List<String> notes) {
+        Failure shown = result.failure();
+        Failure failure = shown == null ? failed.failure() : shown;
         ConformReport.Verdict verdict = switch (failure.kind()) {
             case UNDECIDED, SLOW -> ConformReport.Verdict.UNDECIDED;
             case NOT_STARTED -> ConformReport.Verdict.NOT_STARTED;
@@ -529,15 +406,18 @@ public final class Conformance {
             details.add("The machine may be busy; use --deadline to give each answer more time.");
         }
         details.addAll(names(result.setup()));
+        String nodes = Plurals.of(failed.result().setup().nodes(), "nodes");
+        String run =
+                failed.run() == 0 ? "" : "seed " + options.seed() + ", run " + failed.run() + ", with " + nodes + ", ";
         String at = failure.step() == 0 ? "before the first step" : "step " + failure.step();
         return new ConformReport(
                 verdict,
-                run,
-                prefix + runDescription + at + ": " + failure.text(),
+                failed.run(),
+                prefix + run + at + ": " + failure.text(),
                 details,
                 result.stepTexts(),
                 result.checker().events(),
-                schedule(result),
+                result.steps().isEmpty() ? null : result.schedule().schedule(),
                 result.conversations(),
                 result.checker().activeNode(),
                 runTotals.totals(),
@@ -559,9 +439,5 @@ public final class Conformance {
                 ? List.of()
                 : List.of("In this run, the nodes " + String.join(", ", ours) + " had the names "
                         + String.join(", ", setup.names()) + ".");
-    }
-
-    private static @Nullable Schedule schedule(RunResult result) {
-        return result.steps().isEmpty() ? null : result.schedule().schedule();
     }
 }

@@ -60,11 +60,7 @@ final class ExistingSteps implements Scheduler {
                     : new Crash(crash.node());
         } else if (run.hasOption(Extra.SNAPSHOTS) && endsOutage(decision)) {
             // Servers that were partitioned or down now need entries that the leaders no longer have.
-            for (int node = 1; node <= run.setup().nodes(); node++) {
-                if (run.leads(node)) {
-                    run.step(new Compact(node));
-                }
-            }
+            run.leaders().forEach(leader -> run.step(new Compact(leader)));
         } else if (decision instanceof Propose propose && rng.chance(0.1)) {
             return new Propose(anyNode(run), propose.value());
         } else if (decision instanceof Tick
@@ -87,9 +83,9 @@ final class ExistingSteps implements Scheduler {
         for (int node = 1; node <= run.setup().nodes(); node++) {
             committed = Math.max(committed, run.commitIndex(node));
         }
-        for (int node = 1; node <= run.setup().nodes(); node++) {
-            if (run.leads(node) && run.commitIndex(node) < committed) {
-                run.step(new Read(node));
+        for (int leader : run.leaders()) {
+            if (run.commitIndex(leader) < committed) {
+                run.step(new Read(leader));
             }
         }
     }

@@ -59,17 +59,13 @@ final class OverlappingChangeSteps implements Scheduler {
         if (progress.leader() > 0) {
             run.step(new ChangeVoters(progress.leader(), NodeIds.members(all << 1)));
         }
-        for (int ticks = 3 * run.setup().heartbeatInterval(); ticks > 0; ticks--) {
-            progress.round();
-        }
+        progress.rounds(3 * run.setup().heartbeatInterval());
     }
 
     /** During the change, sends a read or partitions the leader for longer than an election timeout. */
     private void overlap(ClusterRun run, ProgressCheck progress, int leader) {
         if (run.hasOption(Extra.READS) && rng.chance(0.7)) {
-            for (int ticks = rng.below(2 * run.setup().heartbeatInterval()); ticks > 0; ticks--) {
-                progress.round();
-            }
+            progress.rounds(rng.below(2 * run.setup().heartbeatInterval()));
             run.step(new Read(leader));
         } else {
             run.step(new Partition(rng.chance(0.5) ? List.of(leader) : List.of(leader, randomNode(run))));
@@ -96,16 +92,17 @@ final class OverlappingChangeSteps implements Scheduler {
         }
         run.step(new ChangeVoters(leader, voters));
         pass(run, progress, 2);
-        IntStream.rangeClosed(1, nodes)
-                .filter(node -> node != leader && run.leads(node))
+        int next = run.leaders().stream()
+                .filter(node -> node != leader)
                 .findFirst()
-                .ifPresent(next -> {
-                    if (hasSnapshots || rng.chance(0.5)) {
-                        change(run, next);
-                        pass(run, progress, 1);
-                    }
-                    run.step(new Compact(next));
-                });
+                .orElse(0);
+        if (next > 0) {
+            if (hasSnapshots || rng.chance(0.5)) {
+                change(run, next);
+                pass(run, progress, 1);
+            }
+            run.step(new Compact(next));
+        }
         // Otherwise the old leader could receive the entries, and would need no snapshot.
         List.copyOf(run.links().inFlight()).forEach(packet -> run.step(new Drop(packet.ref())));
         run.step(new HealAll());
@@ -114,8 +111,7 @@ final class OverlappingChangeSteps implements Scheduler {
             run.step(new Partition(List.of(leader, voters.get(rng.below(voters.size())))));
         }
         run.step(new Timeout(leader));
-        progress.round();
-        progress.round();
+        progress.rounds(2);
     }
 
     /** Asks for random voters, often only one or two. Quorums of the old and the new voters then differ most. */
@@ -132,8 +128,6 @@ final class OverlappingChangeSteps implements Scheduler {
 
     /** Runs for this many times the longest election timeout. */
     private static void pass(ClusterRun run, ProgressCheck progress, int times) {
-        for (int ticks = times * run.setup().maxElectionTimeout() + 5; ticks > 0; ticks--) {
-            progress.round();
-        }
+        progress.rounds(times * run.setup().maxElectionTimeout() + 5);
     }
 }

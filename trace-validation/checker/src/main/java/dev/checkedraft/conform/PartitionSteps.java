@@ -4,7 +4,6 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.safety.ProgressCheck;
-import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Cut;
 import dev.checkedraft.schedule.Decision.HealAll;
@@ -12,9 +11,9 @@ import dev.checkedraft.schedule.Decision.Partition;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.search.Rng;
 import java.util.List;
-import java.util.stream.IntStream;
 
 /**
  * A run driven by ticks alone, with prompt messages and partitions. A partition isolates a node, cuts only the links to
@@ -36,7 +35,7 @@ final class PartitionSteps implements Scheduler {
         // Enough time to elect a leader, or to notice that there is none.
         int phase = 2 * run.setup().maxElectionTimeout() + 5;
         for (int k = 1; k <= ROUNDS; k++) {
-            pass(progress, phase);
+            progress.rounds(phase);
             if (run.hasOption(Extra.PRE_VOTE) && progress.leader() > 0) {
                 runAhead(run, progress.leader());
             }
@@ -46,7 +45,7 @@ final class PartitionSteps implements Scheduler {
                 // If this fails, the leader must continue to accept proposals.
                 run.step(transfer(before, run));
             }
-            pass(progress, phase + rng.below(run.setup().minElectionTimeout()));
+            progress.rounds(phase + rng.below(run.setup().minElectionTimeout()));
             useOptions(run, progress, k);
             run.step(new HealAll());
             int leader = progress.leader();
@@ -77,25 +76,16 @@ final class PartitionSteps implements Scheduler {
      * and must not answer the read.
      */
     private static void useOptions(ClusterRun run, ProgressCheck progress, int value) {
-        List<Integer> leaders = IntStream.rangeClosed(1, run.setup().nodes())
-                .filter(run::leads)
-                .boxed()
-                .toList();
+        List<Integer> leaders = run.leaders();
         leaders.forEach(leader -> run.step(new Propose(leader, "w" + value)));
-        pass(progress, run.setup().heartbeatInterval());
+        progress.rounds(run.setup().heartbeatInterval());
         leaders.forEach(leader -> run.step(new Read(leader)));
         leaders.forEach(leader -> run.step(new Compact(leader)));
     }
 
     /** A transfer to any node. This may be the leader itself, which must refuse it. */
-    private Decision.Transfer transfer(int leader, ClusterRun run) {
-        return new Decision.Transfer(leader, 1 + rng.below(run.setup().nodes()));
-    }
-
-    private static void pass(ProgressCheck progress, int ticks) {
-        for (int tick = 0; tick < ticks; tick++) {
-            progress.round();
-        }
+    private Transfer transfer(int leader, ClusterRun run) {
+        return new Transfer(leader, 1 + rng.below(run.setup().nodes()));
     }
 
     private void cut(ClusterRun run, int leader) {

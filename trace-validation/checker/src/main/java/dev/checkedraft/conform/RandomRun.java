@@ -18,7 +18,7 @@ import java.util.Set;
  */
 record RandomRun(ConformOptions options, int number) {
     /** The first run that is driven by ticks alone. */
-    static final int FIRST_BY_CLOCK = 2;
+    private static final int FIRST_BY_CLOCK = 2;
 
     private static final long HIGH_TERM = (1L << 32) - 2;
     private static final int HIGH_LOG = 5;
@@ -39,6 +39,11 @@ record RandomRun(ConformOptions options, int number) {
     /** Whether this is one of the runs {@code first}, {@code first + every}, and so on. */
     private boolean is(int first, int every) {
         return number % every == first;
+    }
+
+    /** Whether the run has processes of its own. That of a port is also repeated, and every crash kills the process. */
+    boolean isSpecial() {
+        return is(1, 50) || number == FIRST_BY_CLOCK;
     }
 
     /** Whether the run of a port starts with a log, in a term that does not fit into 32 bits. */

@@ -7,6 +7,7 @@ import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.search.Minimizer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -14,42 +15,108 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Shortens the schedule of a failed run, while the failure stays the same. */
 final class Shrinker {
     /** Carries out a schedule. */
-    interface Runner {
+    private interface Runner {
         RunResult run(LinkedSchedule schedule) throws InterruptedException;
     }
 
     /** Idle ticks are removed in at most this many parts. */
     private static final int MOST_PARTS = 16;
 
-    private final Runner runner;
+    /** What the report should say about the search. */
+    final List<String> notes = new ArrayList<>();
+
+    private final TestCluster cluster;
+    private final RunResult original;
     private final Failure failure;
-    private final long end;
+    private final Duration budget;
+
+    /** The shortest failing run of the current search, and the time at which that search ends. */
     private RunResult best;
 
-    /**
-     * Prepares the search.
-     *
-     * @param failing a run that failed with {@code failure}
-     * @param budget the time after which the best result so far is returned
-     */
-    Shrinker(Runner runner, RunResult failing, Failure failure, Duration budget) {
-        this.runner = runner;
-        this.best = failing;
-        this.failure = failure;
-        this.end = System.nanoTime() + budget.toNanos();
+    private long end = 0;
+
+    /** @param budget the time after which a search returns its best result so far */
+    Shrinker(TestCluster cluster, FailureLog.FailedRun failed, Duration budget) {
+        this.cluster = cluster;
+        this.original = failed.result();
+        this.failure = failed.failure();
+        this.budget = budget;
+        this.best = original;
     }
 
     /** Returns the shortest failing run found. */
     RunResult shrink() throws InterruptedException {
+        RunResult shortest = original;
+        if (failure.kind() == Failure.Kind.NOT_DETERMINISTIC) {
+            shortest = search(original, schedule -> {
+                RunResult first = cluster.replay(schedule, false);
+                return first.failure() == null ? cluster.repeat(first, false) : first;
+            });
+        } else if (failure.step() > 0) {
+            shortest = searchAndConfirm();
+        }
+        int before = original.steps().size();
+        int after = shortest.steps().size();
+        if (before > after) {
+            notes.add("The run failed at step " + before + "; its schedule was shortened to " + after
+                    + (after == 1 ? " step." : " steps."));
+        }
+        return shortest;
+    }
+
+    /**
+     * For speed, the search reuses processes. The result must then also fail in new processes, since replays use those.
+     * If the implementation makes random choices, each schedule is tried several times.
+     */
+    private RunResult searchAndConfirm() throws InterruptedException {
+        boolean isRandom = false;
+        for (int k = 1; k < cluster.tries() && !isRandom; k++) {
+            isRandom = !fails(cluster.replay(original.schedule(), false));
+        }
+        int tries = isRandom ? cluster.tries() : 1;
+        RunResult shortest = search(original, schedule -> replayUntilFailure(schedule, false, tries));
+        RunResult confirmed = replayUntilFailure(shortest.schedule(), true, cluster.tries());
+        if (fails(confirmed)) {
+            if (isRandom) {
+                notes.add(
+                        "This schedule does not fail every time: the implementation makes random choices of its own.");
+            }
+            return confirmed;
+        }
+        confirmed = replayUntilFailure(original.schedule(), true, cluster.tries());
+        if (fails(confirmed)) {
+            notes.clear();
+            return search(confirmed, schedule -> replayUntilFailure(schedule, true, tries));
+        }
+        notes.add("In new processes, this schedule does not fail: the port keeps state from one start to the"
+                + " next, which it must clear in start"
+                + (cluster.tries() == 1 ? "." : ", or the implementation makes random choices of its own."));
+        return shortest;
+    }
+
+    private RunResult replayUntilFailure(LinkedSchedule schedule, boolean fresh, int tries)
+            throws InterruptedException {
+        RunResult result = cluster.replay(schedule, fresh);
+        for (int k = 1; k < tries && !fails(result); k++) {
+            result = cluster.replay(schedule, fresh);
+        }
+        return result;
+    }
+
+    private RunResult search(RunResult failing, Runner runner) throws InterruptedException {
+        best = failing;
+        end = System.nanoTime() + budget.toNanos();
+        Minimizer.Trial trial = candidate -> attempt(runner, candidate);
         if (best.counts().protocol == PortCapabilities.PROTOCOL) {
-            removeIdleTicks();
+            removeIdleTicks(trial);
         }
         Minimizer.minimize(
-                best.schedule(),
-                this::failing,
-                () -> isOver() || Thread.currentThread().isInterrupted());
+                best.schedule(), trial, () -> isOver() || Thread.currentThread().isInterrupted());
         if (Thread.interrupted()) {
             throw new InterruptedException();
+        } else if (isOver()) {
+            notes.add("The search for a shorter schedule stopped after " + budget.toSeconds()
+                    + " s; use --shorten to give it more time.");
         }
         return best;
     }
@@ -59,33 +126,37 @@ final class Shrinker {
      * implementation may depend on them: its followers may refuse to vote until they have not heard from a leader for
      * a while.
      */
-    private void removeIdleTicks() {
+    private void removeIdleTicks(Minimizer.Trial trial) {
         for (int parts = 1; parts <= MOST_PARTS && !isOver(); parts *= 2) {
             List<Integer> idle = best.steps().stream()
                     .filter(item -> item.timeless() == null)
                     .map(Item::id)
                     .toList();
             int size = idle.size() / parts + 1;
-            for (int end = idle.size(); end > 0 && !isOver(); end -= size) {
-                Set<Integer> gone = Set.copyOf(idle.subList(Math.max(0, end - size), end));
-                failing(best.schedule()
-                        .with(best.steps().stream()
-                                .filter(item -> !gone.contains(item.id()))
-                                .toList()));
+            for (int to = idle.size(); to > 0 && !isOver(); to -= size) {
+                Set<Integer> gone = Set.copyOf(idle.subList(Math.max(0, to - size), to));
+                List<Item> rest = new ArrayList<>(best.steps());
+                rest.removeIf(item -> gone.contains(item.id()));
+                trial.failing(best.schedule().with(rest));
             }
         }
     }
 
     /** Whether the time limit was reached, so that there may be a shorter schedule. */
-    boolean isOver() {
+    private boolean isOver() {
         return System.nanoTime() > end;
     }
 
-    private @Nullable LinkedSchedule failing(LinkedSchedule candidate) {
+    private boolean fails(RunResult result) {
+        Failure found = result.failure();
+        return found != null && found.isLike(failure);
+    }
+
+    /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */
+    private @Nullable LinkedSchedule attempt(Runner runner, LinkedSchedule candidate) {
         try {
             RunResult result = runner.run(candidate);
-            Failure found = result.failure();
-            if (found == null || !found.isLike(failure)) {
+            if (!fails(result)) {
                 return null;
             }
             best = result;

@@ -61,23 +61,12 @@ final class TestCluster implements AutoCloseable {
         return of(new PortAdapter(launcher, options.patience(), options.extras()), null, options);
     }
 
-    /** See {@link Adapter#isExact}. */
-    boolean isExact() {
-        return adapter.isExact();
-    }
-
-    /**
-     * Carries out a random run. The first one begins in new processes, with inputs that must be refused.
-     *
-     * @param special whether to use processes of its own and, for a port, to kill them at every crash and to repeat
-     *     the run
-     */
-    RunResult run(int run, boolean special) throws InterruptedException {
-        RandomRun plan = new RandomRun(options, run);
+    /** Carries out a random run. The first one begins in new processes, with inputs that must be refused. */
+    RunResult run(RandomRun plan) throws InterruptedException {
         Setup setup = adapter instanceof ExistingAdapter existing
                 ? plan.setup(existing.capabilities())
                 : plan.setup(plan.isHigh() ? protocol() : Answer.PROTOCOL);
-        Shared current = special ? null : shared;
+        Shared current = plan.isSpecial() ? null : shared;
         if (current != null) {
             current.process.beginRun();
             try {
@@ -92,26 +81,22 @@ final class TestCluster implements AutoCloseable {
             // Another run may have caused the failure, so repeat this one in processes of its own.
             shared = null;
         }
-        AtomicInteger crashes = new AtomicInteger(run);
-        boolean repeats = special && isExact();
-        BooleanSupplier kills = () -> repeats || crashes.getAndIncrement() % KILL_EVERY == 0;
-        RunResult result = execute(setup, probing(run == 1, plan.steps(setup, isExact())), kills, run == 1);
-        return repeats && result.failure() == null ? repeat(result, run == 1) : result;
-    }
-
-    /** A plan that begins with inputs that a port must refuse, if {@code probes}. */
-    Scheduler probing(boolean probes, Scheduler plan) {
-        return run -> {
-            if (probes && adapter instanceof PortAdapter port) {
-                port.probe();
+        boolean isFirst = plan.number() == 1;
+        Scheduler steps = run -> {
+            if (isFirst) {
+                run.checkInvalidInputs();
             }
-            plan.decide(run);
+            plan.steps(setup, adapter.isExact()).decide(run);
         };
+        AtomicInteger crashes = new AtomicInteger(plan.number());
+        boolean repeats = plan.isSpecial() && adapter.isExact();
+        RunResult result = execute(setup, steps, () -> repeats || crashes.getAndIncrement() % KILL_EVERY == 0, isFirst);
+        return repeats && result.failure() == null ? repeat(result, isFirst) : result;
     }
 
     /** A setup for a path of {@code --cover}, whose slices an existing Raft must be asked to accept. */
     Setup withSlices(Setup setup) {
-        return isExact() ? setup : setup.doing(List.of(PortCapabilities.SLICES));
+        return adapter.isExact() ? setup : setup.doing(List.of(PortCapabilities.SLICES));
     }
 
     /**
@@ -127,8 +112,8 @@ final class TestCluster implements AutoCloseable {
     private RunResult execute(Adapter nodes, Setup setup, Scheduler plan, BooleanSupplier kills, boolean fresh)
             throws InterruptedException {
         Set<String> known = options.known();
-        SpecChecker checker =
-                new SpecChecker(isExact() || options.strict(), known == null || isExact() ? Set.of() : known);
+        SpecChecker checker = new SpecChecker(
+                adapter.isExact() || options.strict(), known == null || adapter.isExact() ? Set.of() : known);
         return new ClusterRun(setup, options.level(), nodes, checker, kills).execute(plan, fresh);
     }
 
@@ -147,7 +132,7 @@ final class TestCluster implements AutoCloseable {
      * @param fresh whether to use new processes, and to kill them at every crash
      */
     RunResult replay(LinkedSchedule schedule, boolean fresh) throws InterruptedException {
-        return execute(schedule.setup(), Scheduler.of(schedule.items()), () -> fresh, fresh);
+        return execute(schedule.setup(), run -> schedule.items().forEach(run::carryOut), () -> fresh, fresh);
     }
 
     /**
@@ -155,7 +140,7 @@ final class TestCluster implements AutoCloseable {
      * such as those of a thread scheduler.
      */
     int tries() {
-        return isExact() ? 1 : 5;
+        return adapter.isExact() ? 1 : 5;
     }
 
     /** Repeats a run. It fails if a port's answers differ; an existing Raft may choose other timeouts each time. */

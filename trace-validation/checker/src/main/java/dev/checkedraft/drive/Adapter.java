@@ -32,7 +32,4 @@ public interface Adapter {
     default boolean hasOrderedLinks() {
         return false;
     }
-
-    /** Called when a recovery begins, for faults that the adapter injects itself. */
-    default void endFaults() {}
 }

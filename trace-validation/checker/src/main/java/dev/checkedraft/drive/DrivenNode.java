@@ -45,6 +45,12 @@ public abstract class DrivenNode {
     /** Called when a message of this node has arrived, or its last copy was lost. */
     protected void notifySender(NetworkMessage message) {}
 
+    /** Gives the node inputs that it must refuse after its first start. */
+    protected void checkInvalidInputs() {}
+
+    /** Called when a recovery begins, for faults that the node's adapter injects itself. */
+    protected void endFaults() {}
+
     /** Called for the leader of a cluster that has recovered, for further checks. */
     protected void checkRecoveredLeader() {}
 

@@ -15,18 +15,15 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     /** What the receiver gets. Messages with equal payloads on the same link may replace each other. */
     public final Object payload;
 
-    Origin origin;
+    /** The id of the step that sent it. */
+    int sentBy;
+    /** The number of earlier messages of this kind that this step sent to the receiver. */
+    int earlierInStep = 0;
 
-    /**
-     * @param step the id of the step that sent the message
-     * @param ordinal 0 for the first message of this kind that the step sent to the receiver
-     */
-    record Origin(int step, MessageKind kind, int to, int ordinal) {}
-
-    NetworkMessage(Map<String, Object> fields, Object payload, int from, Origin origin) {
-        super(fields, from, origin.to(), origin.kind(), origin.step());
+    NetworkMessage(int step, int from, int to, MessageKind kind, Map<String, Object> fields, Object payload) {
+        super(fields, from, to, kind, step);
         this.payload = payload;
-        this.origin = origin;
+        this.sentBy = step;
     }
 
     Object content() {

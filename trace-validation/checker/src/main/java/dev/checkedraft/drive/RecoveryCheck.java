@@ -3,13 +3,13 @@ package dev.checkedraft.drive;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.safety.ProgressCheck;
-import dev.checkedraft.safety.StallDiagnosis;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.text.Plurals;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -41,7 +41,7 @@ final class RecoveryCheck {
     RecoveryCheck(ClusterRun run, boolean isExact, Consumer<Decision> steps) {
         this.run = run;
         this.isExact = isExact;
-        this.steps = new StallDiagnosis(run, run.messages(), steps);
+        this.steps = new StallDiagnosis(run, steps);
     }
 
     /** Returns what was still missing after this many ticks; null if the cluster recovered. */
@@ -71,13 +71,9 @@ final class RecoveryCheck {
 
     /** The leader of the highest term; 0 if there is none. */
     int leader() {
-        int newest = 0;
-        for (int node = 1; node <= run.setup().nodes(); node++) {
-            if (run.leads(node) && (newest == 0 || run.currentTerm(node) > run.currentTerm(newest))) {
-                newest = node;
-            }
-        }
-        return newest;
+        return run.leaders().stream()
+                .max(Comparator.comparingLong(run::currentTerm))
+                .orElse(0);
     }
 
     private @Nullable String commitProposal(ProgressCheck progress, int ticks) {

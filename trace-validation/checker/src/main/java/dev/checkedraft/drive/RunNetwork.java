@@ -1,7 +1,6 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.MessageKind;
-import dev.checkedraft.drive.NetworkMessage.Origin;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.Network;
@@ -18,7 +17,9 @@ final class RunNetwork {
     /** All messages, in the order in which they were sent. */
     final List<NetworkMessage> sent = new ArrayList<>();
 
-    private final Map<Origin, NetworkMessage> byOrigin = new HashMap<>();
+    private record Origin(int step, MessageKind kind, int to) {}
+
+    private final Map<Origin, List<NetworkMessage>> byOrigin = new HashMap<>();
     /** For each content, the first message that had it. */
     private final Map<Object, NetworkMessage> first = new HashMap<>();
 
@@ -26,31 +27,27 @@ final class RunNetwork {
         links = new Network<>(nodes, Network.ALL);
     }
 
-    /** Puts a message in flight, in the step with this id. */
-    void send(int step, int from, int to, MessageKind kind, Map<String, Object> fields, Object payload) {
-        Origin origin = new Origin(step, kind, to, 0);
-        while (byOrigin.containsKey(origin)) {
-            origin = new Origin(step, kind, to, origin.ordinal() + 1);
-        }
-        NetworkMessage message = new NetworkMessage(fields, payload, from, origin);
+    /** Puts a message in flight. */
+    void send(NetworkMessage message) {
         links.send(message);
         sent.add(message);
-        byOrigin.put(origin, message);
+        attribute(message, message.sentBy);
         first.putIfAbsent(message.content(), message);
     }
 
     /** Attributes all messages from this position in {@link #sent} on to the step with this id. */
     void mergeSteps(int from, int step) {
         List<NetworkMessage> messages = sent.subList(from, sent.size());
-        messages.forEach(message -> byOrigin.remove(message.origin));
-        Map<Origin, Integer> counts = new HashMap<>();
-        for (NetworkMessage message : messages) {
-            Origin first = new Origin(step, message.kind(), message.to(), 0);
-            int earlier = counts.getOrDefault(first, 0);
-            counts.put(first, earlier + 1);
-            message.origin = new Origin(step, message.kind(), message.to(), earlier);
-            byOrigin.put(message.origin, message);
-        }
+        messages.forEach(message -> byOrigin.remove(new Origin(message.sentBy, message.kind(), message.to())));
+        messages.forEach(message -> attribute(message, step));
+    }
+
+    private void attribute(NetworkMessage message, int step) {
+        List<NetworkMessage> alike =
+                byOrigin.computeIfAbsent(new Origin(step, message.kind(), message.to()), origin -> new ArrayList<>());
+        message.sentBy = step;
+        message.earlierInStep = alike.size();
+        alike.add(message);
     }
 
     /** The first message with the same content; it is equivalent to this one. */
@@ -63,12 +60,11 @@ final class RunNetwork {
     NetworkMessage find(Item step) {
         MessageRef ref = step.decision().message();
         MessageKind kind = ref == null ? null : ref.kind();
-        if (ref == null) {
-            return null;
+        if (ref == null || kind == null || step.sentBy() < 0) {
+            return ref == null ? null : links.find(ref);
         }
-        return step.sentBy() < 0 || kind == null
-                ? links.find(ref)
-                : byOrigin.get(new Origin(step.sentBy(), kind, ref.to(), step.ordinal()));
+        List<NetworkMessage> alike = byOrigin.getOrDefault(new Origin(step.sentBy(), kind, ref.to()), List.of());
+        return step.ordinal() < alike.size() ? alike.get(step.ordinal()) : null;
     }
 
     /** Loses some of the messages in flight. */

@@ -1,7 +1,6 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.schedule.Decision;
-import dev.checkedraft.schedule.Decision.CrashWithin;
 import dev.checkedraft.schedule.DecisionText;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
@@ -12,6 +11,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A step that was carried out, with its effects. They are only put into words if the run is reported. */
 public final class StepRecord {
+    /** The id of the step, which stays the same when other steps are removed. */
+    public final int id;
+
     private final Decision decision;
     private final @Nullable NetworkMessage message;
     private final List<Supplier<List<String>>> effects = new ArrayList<>();
@@ -19,7 +21,8 @@ public final class StepRecord {
     private boolean sends = false;
 
     /** @param message the message that the decision is about; null if none */
-    StepRecord(Decision decision, @Nullable NetworkMessage message) {
+    StepRecord(int id, Decision decision, @Nullable NetworkMessage message) {
+        this.id = id;
         this.decision = decision;
         this.message = message;
     }
@@ -42,23 +45,19 @@ public final class StepRecord {
 
     /** Describes the step in one line. */
     String text() {
-        String what = DecisionText.of(decision instanceof CrashWithin crash ? crash.input() : decision, message);
-        if (decision instanceof CrashWithin crash) {
-            what += ", and crashes"
-                    + (crash.kept() == 0 ? "" : ", after which " + crash.kept() + " unsynced writes remain");
-        }
+        String what = DecisionText.of(decision, message);
         List<String> done =
                 effects.stream().flatMap(effect -> effect.get().stream()).toList();
         return done.isEmpty() ? what : what + ": " + String.join("; ", done);
     }
 
     /** The step as part of a schedule. */
-    Item item(int id) {
+    Item item() {
         return new Item(
                 id,
                 decision,
-                message == null ? -1 : message.origin.step(),
-                message == null ? 0 : message.origin.ordinal(),
+                message == null ? -1 : message.sentBy,
+                message == null ? 0 : message.earlierInStep,
                 LinkedSchedule.timeless(decision, startsElection, sends));
     }
 }

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -22,6 +23,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * port's own messages and records are kept as text, and not parsed.
  */
 final class AnswerLine {
+    /** The fields whose values are kept as text. */
+    private static final Set<String> NATIVE_FIELDS = Set.of("write", "send", "handles");
+
     private static final List<TraceAction> READS =
             Arrays.stream(TraceAction.values()).filter(TraceAction::isRead).toList();
     private static final List<String> READ_LABELS =
@@ -154,41 +158,33 @@ final class AnswerLine {
             if (json.currentToken() != JsonToken.START_OBJECT) {
                 throw new ProtocolException(path + " must be an object");
             }
-            String nativeText = null;
             Map<String, Object> rest = new LinkedHashMap<>();
             while (json.nextToken() == JsonToken.FIELD_NAME) {
                 String field = json.currentName();
                 json.nextToken();
-                if (field.equals("write") || field.equals("send") || field.equals("handles")) {
-                    nativeText = text(json, line);
-                    rest.put(field, nativeText);
-                } else {
-                    Object value = PortJson.value(json);
-                    if (value != null) {
-                        rest.put(field, value);
-                    }
+                Object value = NATIVE_FIELDS.contains(field) ? text(json, line) : PortJson.value(json);
+                if (value != null) {
+                    rest.put(field, value);
                 }
             }
             if (!rest.isEmpty()) {
-                readAction(JsonFields.of(rest, path), nativeText, path, actions);
+                readAction(JsonFields.of(rest, path), path, actions);
             }
         }
         return k > 0;
     }
 
-    private void readAction(JsonFields deed, @Nullable String nativeText, String path, Deeds actions)
-            throws ProtocolException {
-        if (deed.has("write") && nativeText != null) {
+    private void readAction(JsonFields deed, String path, Deeds actions) throws ProtocolException {
+        if (deed.has("write")) {
             deed.only(List.of("write", "is", "file"));
-            readWrite(deed, actions.wrote(nativeText));
-        } else if (deed.has("send") && nativeText != null) {
+            readWrite(deed, actions.wrote(deed.string("write")));
+        } else if (deed.has("send")) {
             deed.only(List.of("send", "to", "is", "tell"));
             String to = deed.oneOf("to", servers);
             MessageFields is = deed.has("is") ? message(deed.object("is"), to) : null;
-            actions.add(new Deeds.Sent(nativeText, to, is, deed.isTrue("tell")));
-        } else if (deed.has("handles") && nativeText != null) {
-            deed.only(List.of("handles"));
-            actions.handles(nativeText);
+            actions.add(new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell")));
+        } else if (deed.has("handles")) {
+            actions.handles(deed.only(List.of("handles")).string("handles"));
         } else if (deed.has("sync")) {
             if (deed.only(List.of("sync")).value("sync") instanceof String file) {
                 actions.synced(file);

@@ -84,11 +84,7 @@ public final class ExistingAdapter implements Adapter {
     @Override
     public void start(ClusterRun run, boolean fresh) {
         Setup setup = run.setup();
-        List<String> with = new ArrayList<>(setup.options());
-        if (setup.voters() > 0) {
-            with.add(0, PortCapabilities.MEMBERS);
-        }
-        for (String option : with) {
+        for (String option : run.enabledOptions()) {
             if (!capabilities.with().contains(option)) {
                 throw run.checker.failed(
                         Failure.Kind.UNDECIDED,
@@ -108,7 +104,7 @@ public final class ExistingAdapter implements Adapter {
         AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
         for (int number = 1; number <= setup.nodes(); number++) {
-            ExistingNode node = new ExistingNode(run, number, servers, with, machines, reads);
+            ExistingNode node = new ExistingNode(run, number, servers, machines, reads);
             nodes.add(node);
             run.add(node);
             node.startFirst();

@@ -1,5 +1,6 @@
 package dev.checkedraft.existing;
 
+import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
@@ -41,9 +42,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** A server of an existing Raft implementation in a run. Gives it inputs, and simulates its clock and its disk. */
 final class ExistingNode extends DrivenNode {
     private final IntFunction<RaftServer> servers;
-    /** The options to enable. */
-    private final List<String> with;
-
     private final StateMachineCheck machines;
     /** The number of reads so far, on all nodes. */
     private final AtomicInteger reads;
@@ -68,12 +66,10 @@ final class ExistingNode extends DrivenNode {
             ClusterRun run,
             int number,
             IntFunction<RaftServer> servers,
-            List<String> with,
             StateMachineCheck machines,
             AtomicInteger reads) {
         super(run, number);
         this.servers = servers;
-        this.with = with;
         this.machines = machines;
         this.reads = reads;
     }
@@ -105,9 +101,8 @@ final class ExistingNode extends DrivenNode {
     private StateFields start() {
         server = servers.apply(number);
         actions = new Deeds();
-        List<Object> records =
-                disk.records().stream().map(written -> written.record).toList();
-        StateFields started = call(its -> its.start(run.setup().config(number), with, records, actions));
+        Config config = run.setup().config(number);
+        StateFields started = call(its -> its.start(config, run.enabledOptions(), disk.records(), actions));
         state = started.map();
         if (!state.keySet().containsAll(List.of("currentTerm", "role", "commitIndex"))) {
             throw new RunAborted(Failure.Kind.MALFORMED, "does not report all of currentTerm, role and commitIndex");
@@ -209,7 +204,8 @@ final class ExistingNode extends DrivenNode {
     /** Needs the option, and entries that are not only known from a snapshot. */
     @Override
     protected boolean sendSlice(AppendEntries slice) {
-        boolean isPossible = with.contains(PortCapabilities.SLICES) && slice.prevLogIndex() >= disk.snapshotEnd();
+        boolean isPossible =
+                run.setup().options().contains(PortCapabilities.SLICES) && slice.prevLogIndex() >= disk.snapshotEnd();
         if (isPossible) {
             Sent sent = new Sent(new Slice(slice), slice.to(), MessageFields.of(slice), false);
             handled(List.of(sent), call(its -> {}), null, null);

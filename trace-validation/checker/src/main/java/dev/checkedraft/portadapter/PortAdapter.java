@@ -13,14 +13,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Runs the processes of a port that speaks version 1 or 2 of the protocol. */
 public final class PortAdapter implements Adapter {
     private final List<PortConnection> connections;
     private final Set<Extra> extras;
-    /** Null before the first run. */
-    private @Nullable SharedState shared = null;
 
     /**
      * What the nodes of one run share.
@@ -68,7 +65,6 @@ public final class PortAdapter implements Adapter {
                 new OptionMessageDelivery(run.setup().seed(), run.links()),
                 new ArrayList<>(),
                 new HashSet<>());
-        shared = state;
         state.trace.start();
         for (int number = 1; number <= run.setup().nodes(); number++) {
             PortNode node = new PortNode(run, number, connections.get(number - 1), state, fresh);
@@ -81,22 +77,8 @@ public final class PortAdapter implements Adapter {
         state.nodes.forEach(PortNode::start);
     }
 
-    @Override
-    public void endFaults() {
-        if (shared != null) {
-            shared.optionMessages.endFaults();
-        }
-    }
-
     /** The version of the protocol that the port speaks; 0 if no node has started. */
     public int protocol() {
         return connections.get(0).protocol();
-    }
-
-    /** Sends the first node of the current run inputs that every node must refuse. */
-    public void probe() {
-        if (shared != null) {
-            shared.nodes.get(0).probe();
-        }
     }
 }

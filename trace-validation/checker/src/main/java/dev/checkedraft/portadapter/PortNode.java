@@ -43,7 +43,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -78,12 +77,10 @@ final class PortNode extends DrivenNode {
     }
 
     private Answer ask(String input, Map<String, ?> fields) {
+        List<String> servers = NodeIds.names(run.setup().nodes());
         run.checker.setActiveNode(name);
         return connection
-                .ask(
-                        PortJson.write(Map.of(input, fields)),
-                        names,
-                        NodeIds.names(run.setup().nodes()))
+                .ask(PortJson.write(Map.of(input, fields)), names, servers)
                 .withoutOwnMatchIndex(name);
     }
 
@@ -96,10 +93,7 @@ final class PortNode extends DrivenNode {
     }
 
     void start() {
-        List<String> with = Stream.of(Extra.values())
-                .filter(run::hasOption)
-                .map(Extra::label)
-                .toList();
+        List<String> with = run.enabledOptions();
         Map<String, Object> start = DrivenProcess.startFields(run.setup().config(number));
         start.put("durable", state.durable());
         if (!with.isEmpty()) {
@@ -166,6 +160,11 @@ final class PortNode extends DrivenNode {
         return true;
     }
 
+    @Override
+    protected void endFaults() {
+        shared.optionMessages().endFaults();
+    }
+
     /** Delivers the messages of options that arrive in this step, except to nodes that are down. */
     private void deliverOptionMessages() {
         Map<String, Object> message;
@@ -190,7 +189,7 @@ final class PortNode extends DrivenNode {
         } else if (input instanceof Transfer transfer) {
             answer = ask("transfer", Map.of("to", NodeIds.name(transfer.to())));
         } else if (input instanceof Read) {
-            answer = ask("read", Map.of("id", run.checker.stepId()));
+            answer = ask("read", Map.of("id", run.record().id));
         } else if (input instanceof Compact) {
             answer = ask("compact", Map.of("index", state.applied()));
         } else {
@@ -199,7 +198,7 @@ final class PortNode extends DrivenNode {
                     Map.of());
         }
         run.answers.add(answer);
-        return new Exchange(input, message, next, run.checker.stepId(), answer);
+        return new Exchange(input, message, next, run.record().id, answer);
     }
 
     /**
@@ -228,8 +227,8 @@ final class PortNode extends DrivenNode {
 
     // Invalid inputs --------------------------------------------------------------------------------------------------
 
-    /** Sends inputs that every node must refuse. */
-    void probe() {
+    @Override
+    protected void checkInvalidInputs() {
         int nodes = run.setup().nodes();
         mustRefuse("a message from an unknown server", "message", new RequestVote(1, "stranger", name, 0, 0).fields());
         if (nodes > 2) {
@@ -306,10 +305,9 @@ final class PortNode extends DrivenNode {
             options = new OptionChecks(run, number);
         }
         if (sent == Integer.MAX_VALUE) {
-            exchange.answer()
-                    .advice()
-                    .forEach(message ->
-                            shared.optionMessages().send(message, run.checker.step() - 1, run.checker.stepId()));
+            for (Map<String, Object> message : exchange.answer().advice()) {
+                shared.optionMessages().send(message, run.checker.step() - 1, run.record().id);
+            }
         }
     }
 
@@ -459,6 +457,6 @@ final class PortNode extends DrivenNode {
 
     @Override
     protected boolean owesRead() {
-        return options.reads.isOpen(run.checker.stepId());
+        return options.reads.isOpen(run.record().id);
     }
 }

@@ -2,7 +2,9 @@ package dev.checkedraft.portadapter;
 
 import dev.checkedraft.drive.RunCounts.Waited;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -35,25 +37,21 @@ public final class TimeoutStatistics {
 
     /** Adds the timeouts of a run, in the order in which they elapsed. */
     public void add(List<Waited> run) {
-        List<List<Integer>> byNode = new ArrayList<>();
+        Map<Integer, List<Integer>> byNode = new HashMap<>();
         for (Waited waited : run) {
-            while (byNode.size() <= waited.node()) {
-                byNode.add(new ArrayList<>());
-            }
             first = first == 0 ? waited.ticks() : first;
             all.add(first, waited.ticks());
-            byNode.get(waited.node()).add(waited.ticks());
+            byNode.computeIfAbsent(waited.node(), node -> new ArrayList<>()).add(waited.ticks());
         }
-        for (int node = 1; node < byNode.size(); node++) {
-            List<Integer> timeouts = byNode.get(node);
+        byNode.forEach((node, timeouts) -> {
             for (int k = 1; k < timeouts.size(); k++) {
                 betweenTerms.add(timeouts.get(k - 1), timeouts.get(k));
             }
-            List<Integer> previousNode = byNode.get(node - 1);
+            List<Integer> previousNode = byNode.getOrDefault(node - 1, List.of());
             for (int k = 0; k < Math.min(timeouts.size(), previousNode.size()); k++) {
                 betweenNodes.add(previousNode.get(k), timeouts.get(k));
             }
-        }
+        });
     }
 
     /** Describes what is wrong with the timeouts; null if nothing. */

@@ -1,12 +1,13 @@
 package dev.checkedraft.conform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.plantedbugs.GeneratedSections;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.port.ProtocolException;
@@ -60,6 +61,18 @@ class BrokenPortsTest {
                         .withExtras(with));
     }
 
+    /** Carries out a single run of a test with default options, and returns its failure; null if there is none. */
+    private static Failure failureOfRun(Pipe.Launcher nodes, Set<Extra> with, int run) throws InterruptedException {
+        try (TestCluster cluster = PortingKit.cluster(nodes, with)) {
+            return cluster.run(new RandomRun(ConformOptions.DEFAULT.withExtras(with), run))
+                    .failure();
+        }
+    }
+
+    private static boolean isBug(Failure failure) {
+        return failure != null && !failure.kind().isUndecided() && failure.kind() != Failure.Kind.NOT_STARTED;
+    }
+
     /** Skips the runs before the one in the table, since runs are independent. */
     @ParameterizedTest
     @EnumSource
@@ -71,21 +84,19 @@ class BrokenPortsTest {
         List<PortingKit.Bug> bugs = PortingKit.bugs(language);
         List<Row> rows = table(language);
         try (Interpreter interpreter = new Interpreter(language)) {
-            ConformReport right = conformance(() -> interpreter.launch(language.port), Set.of(), Duration.ZERO)
-                    .checkRun(1);
-            assertNotEquals(ConformReport.Verdict.DOES_NOT_CONFORM, right.verdict(), right.text());
+            Failure right = failureOfRun(() -> interpreter.launch(language.port), Set.of(), 1);
+            assertFalse(isBug(right), String.valueOf(right));
             for (int k = 0; k < bugs.size(); k++) {
                 Path port = PortingKit.broken(language, bugs.get(k), folder);
                 Set<Extra> with = bugs.get(k).with();
-                Conformance conformance = conformance(() -> interpreter.launch(port), with, Duration.ZERO);
                 int run = rows.get(k).number();
                 assertTrue(run <= ConformOptions.DEFAULT.runs(), rows.get(k).toString());
-                ConformReport report = run == 0 ? conformance.check(totals -> {}) : conformance.checkRun(run);
-                if (run > 0 && report.verdict() != ConformReport.Verdict.DOES_NOT_CONFORM) {
-                    // A bug that is itself random may show in another run.
-                    report = conformance(() -> interpreter.launch(port), with, Duration.ZERO)
-                            .check(totals -> {});
+                if (run > 0 && isBug(failureOfRun(() -> interpreter.launch(port), with, run))) {
+                    continue;
                 }
+                // A bug that is itself random may show in another run, and some show only in all runs together.
+                ConformReport report = conformance(() -> interpreter.launch(port), with, Duration.ZERO)
+                        .check(totals -> {});
                 if (report.verdict() != ConformReport.Verdict.DOES_NOT_CONFORM) {
                     passed.add(bugs.get(k) + ": " + report.text());
                 }

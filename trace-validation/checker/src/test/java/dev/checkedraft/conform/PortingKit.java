@@ -2,6 +2,7 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.JavaPort;
@@ -214,7 +215,13 @@ public final class PortingKit {
     /** Carries out 200 random steps, with the number of the run as their seed. */
     static RunResult randomRun(TestCluster cluster, int run, boolean probes) throws InterruptedException {
         Setup setup = new RandomRun(ConformOptions.DEFAULT.withSeed(0), run).setup(Answer.PROTOCOL);
-        return cluster.execute(setup, cluster.probing(probes, new PortSteps(run, setup, 200)), () -> false, false);
+        Scheduler steps = its -> {
+            if (probes) {
+                its.checkInvalidInputs();
+            }
+            new PortSteps(run, setup, 200).decide(its);
+        };
+        return cluster.execute(setup, steps, () -> false, false);
     }
 
     static Setup threeNodes() {

@@ -1,12 +1,11 @@
-package dev.checkedraft.safety;
+package dev.checkedraft.drive;
 
 import dev.checkedraft.core.MessageKind;
-import dev.checkedraft.schedule.Cluster;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -15,25 +14,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Observes a cluster of ports after all faults have ended, to explain why it makes no progress. */
-public final class StallDiagnosis implements Consumer<Decision> {
-    private final Cluster cluster;
-    private final List<? extends Packet<? extends Map<String, ?>>> packets;
+final class StallDiagnosis implements Consumer<Decision> {
+    private final ClusterRun cluster;
     private final Consumer<Decision> steps;
 
     /** The nodes that started an election, for each round of ticks with an election. */
-    private final List<TreeSet<Integer>> elections = new ArrayList<>();
+    private final Map<Integer, Set<Integer>> elections = new HashMap<>();
 
     private int round = 0;
-    private int lastElection = -1;
 
-    /**
-     * @param packets all messages that were sent
-     * @param steps executes a decision
-     */
-    public StallDiagnosis(
-            Cluster cluster, List<? extends Packet<? extends Map<String, ?>>> packets, Consumer<Decision> steps) {
+    /** @param steps executes a decision */
+    StallDiagnosis(ClusterRun cluster, Consumer<Decision> steps) {
         this.cluster = cluster;
-        this.packets = packets;
         this.steps = steps;
     }
 
@@ -47,11 +39,7 @@ public final class StallDiagnosis implements Consumer<Decision> {
         long term = cluster.currentTerm(tick.node());
         steps.accept(decision);
         if (cluster.currentTerm(tick.node()) > term) {
-            if (lastElection != round) {
-                lastElection = round;
-                elections.add(new TreeSet<>());
-            }
-            elections.get(elections.size() - 1).add(tick.node());
+            elections.computeIfAbsent(round, first -> new TreeSet<>()).add(tick.node());
         }
     }
 
@@ -60,7 +48,7 @@ public final class StallDiagnosis implements Consumer<Decision> {
      *
      * @param leader the only leader; 0 if there is none
      */
-    public List<String> why(int leader) {
+    List<String> why(int leader) {
         String why = leader == 0 ? noLeader() : lagging(leader);
         return why.isEmpty() ? List.of() : List.of("likely: " + why);
     }
@@ -69,22 +57,19 @@ public final class StallDiagnosis implements Consumer<Decision> {
         if (elections.isEmpty()) {
             return "no node started an election: a tick must start one when the timeout has elapsed";
         }
-        TreeSet<Integer> ever = new TreeSet<>();
-        elections.forEach(ever::addAll);
+        Set<Integer> ever = new TreeSet<>();
+        elections.values().forEach(ever::addAll);
         int count = elections.size();
-        if (ever.size() > 1 && elections.stream().allMatch(ever::equals)) {
+        if (ever.size() > 1 && elections.values().stream().allMatch(ever::equals)) {
             return names(ever) + " started elections at the same tick " + count
                     + " times: timeouts must differ between nodes and terms";
         }
-        TreeSet<Integer> never = new TreeSet<>();
-        for (int node = 1; node <= cluster.setup().nodes(); node++) {
-            if (!ever.contains(node)) {
-                never.add(node);
-            }
-        }
+        List<String> never = new ArrayList<>(NodeIds.names(cluster.setup().nodes()));
+        never.removeIf(name -> ever.contains(NodeIds.number(name)));
         return never.isEmpty()
                 ? ""
-                : names(ever) + " started " + count + " elections and won none, and " + names(never) + " started none";
+                : names(ever) + " started " + count + " elections and won none, and " + String.join(", ", never)
+                        + " started none";
     }
 
     private String lagging(int leader) {
@@ -99,8 +84,8 @@ public final class StallDiagnosis implements Consumer<Decision> {
     /** Compares the last entries that the leader has sent to a node with the node's log. */
     private String compareSent(int leader, int node) {
         String pair = NodeIds.name(leader) + " sends " + NodeIds.name(node);
-        for (int k = packets.size() - 1; k >= 0; k--) {
-            Packet<? extends Map<String, ?>> packet = packets.get(k);
+        for (int k = cluster.messages().size() - 1; k >= 0; k--) {
+            NetworkMessage packet = cluster.messages().get(k);
             if (packet.kind() == MessageKind.APPEND_ENTRIES && packet.from() == leader && packet.to() == node) {
                 long before = packet.message().get("prevLogIndex") instanceof Long index ? index : 0;
                 long last = before + (packet.message().get("entries") instanceof List<?> entries ? entries.size() : 0);
