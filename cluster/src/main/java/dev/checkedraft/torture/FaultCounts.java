@@ -42,13 +42,11 @@ final class FaultCounts {
 
     /** The kinds of faults that have not occurred yet. */
     List<String> missing() {
-
         return KINDS.stream().filter(kind -> !counts.containsKey(kind)).toList();
     }
 
     /** Summarizes the faults, and names the kinds that never occurred, which were therefore not tested. */
     String summary(long seconds) {
-
         int all = counts.values().stream().mapToInt(Integer::intValue).sum();
         String occurred = counts.entrySet().stream()
                 .map(fault -> fault.getValue() + " " + fault.getKey())

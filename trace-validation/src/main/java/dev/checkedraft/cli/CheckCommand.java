@@ -242,14 +242,16 @@ final class CheckCommand implements Callable<Integer> {
                 : String.format(Locale.ROOT, ", %,d distinct, depth %d", result.distinct(), result.depth());
         String counts = String.format(
                 Locale.ROOT, "%,d states generated%s, %.1f s", result.generated(), distinct, result.seconds());
-        String outcome = "every property holds";
-        if (result.outcome() instanceof CheckOutcome.Violation violation) {
+        String outcome;
+        if (result.outcome() instanceof CheckOutcome.Ok) {
+            outcome = "every property holds";
+        } else if (result.outcome() instanceof CheckOutcome.Violation violation) {
             outcome = violation.kind() + " " + violation.property() + " is violated";
             outcome += model.kind() == Model.Kind.WITNESS ? ", as expected: this run shows that it can happen" : "";
         } else if (result.outcome() instanceof CheckOutcome.Undecided undecided) {
             outcome = undecided.reason();
-        } else if (result.outcome() instanceof CheckOutcome.Failure failure) {
-            return model.name() + ": " + failure.message();
+        } else {
+            return model.name() + ": " + ((CheckOutcome.Failure) result.outcome()).message();
         }
         return model.name() + ": " + outcome + " (" + counts + ")";
     }

@@ -60,7 +60,6 @@ final class ExportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-
         if (from < 1 || to < from) {
             throw new IllegalArgumentException("--from must be 1 or more, and --to must not be less than --from");
         }

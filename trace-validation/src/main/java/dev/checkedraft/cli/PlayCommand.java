@@ -30,7 +30,6 @@ final class PlayCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-
         AtomicFile.check(output);
         byte[] bytes = PlayPage.html().getBytes(StandardCharsets.UTF_8);
         AtomicFile.write(output, out -> out.write(bytes));

@@ -48,7 +48,6 @@ final class RenderCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-
         ValidatorOptions options = strict ? ValidatorOptions.DEFAULT.raftOnly() : ValidatorOptions.DEFAULT.anyRaft();
         AtomicFile.check(output);
         ProgressLine progress = new ProgressLine();

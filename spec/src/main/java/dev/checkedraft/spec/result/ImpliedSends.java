@@ -142,7 +142,6 @@ final class ImpliedSends {
     }
 
     private static boolean maySend(ModelState state, Message message) {
-
         List<TlaValue> log = state.log(message.from());
         int first = message.number("prevLogIndex");
         int end = message.lastNew();

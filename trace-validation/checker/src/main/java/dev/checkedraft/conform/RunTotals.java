@@ -216,7 +216,7 @@ final class RunTotals {
                                 "%s (%,d times)",
                                 choice.getKey(), choice.getValue().count())));
         lines.add(format(
-                "%,d crashes, of which %,d killed the process; %,d entries applied; the cluster recovered %s after all faults ended",
+                "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
                 counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times")));
         if (isExisting()) {
             add(
