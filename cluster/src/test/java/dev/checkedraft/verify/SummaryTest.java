@@ -17,7 +17,6 @@ import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
-import dev.checkedraft.trace.TraceSink;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -96,7 +95,7 @@ class SummaryTest {
     void listsFailuresFirst() throws Exception {
         add(ProofVerdict.Result.OPEN, "expected 1 distinct state");
         Schedule schedule = Schedule.parse("nodes 3\nrecover 5\n");
-        CheckedRun run = CheckedRun.of(schedule, TraceSink.NONE);
+        CheckedRun run = CheckedRun.of(schedule);
         summary.failed(
                 "runs of faults failed: [7]", new FailingRun(9, schedule, false, run, PLANTED, Path.of("x.schedule")));
         Path page = page(false);

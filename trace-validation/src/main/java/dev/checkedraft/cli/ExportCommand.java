@@ -6,7 +6,7 @@ import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.tlaexport.Behavior;
 import dev.checkedraft.tlaexport.Itf;
-import dev.checkedraft.tlaexport.TlcOnlyValidation;
+import dev.checkedraft.tlaexport.TlcVerdict;
 import dev.checkedraft.tlaexport.TraceModule;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -89,7 +89,7 @@ final class ExportCommand implements Callable<Integer> {
                     trace + " has only " + module.events().size() + " events: --from " + from + " is too large");
         }
         Behavior run = new Behavior(module);
-        if (!(run.verdict() instanceof TlcOnlyValidation.Explained)) {
+        if (!(run.verdict() instanceof TlcVerdict.Explained)) {
             return TlcOnlyReport.print(trace.toString(), run.verdict());
         }
         AtomicFile.write(output, out -> Itf.write(run, from - 1, out));

@@ -8,7 +8,6 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.ScheduleFormatException;
 import dev.checkedraft.search.RandomSchedules.Plan;
 import dev.checkedraft.search.RunPart;
-import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.verify.CheckedRun;
 import dev.checkedraft.verify.CheckedRun.Failure;
 import dev.checkedraft.verify.FailingRun;
@@ -131,8 +130,8 @@ final class FuzzCommand implements Callable<Integer> {
             Path file = saved.poll();
             long number = runs.getAndIncrement();
             CheckedRun run = file == null
-                    ? CheckedRun.of(plan(new SplittableRandom(seed * 0x9e3779b97f4a7c15L + number)), TraceSink.NONE)
-                    : CheckedRun.of(load(file), TraceSink.NONE);
+                    ? CheckedRun.of(plan(new SplittableRandom(seed * 0x9e3779b97f4a7c15L + number)))
+                    : CheckedRun.of(load(file));
             events.addAndGet(run.events());
             if (run.failure() != null) {
                 failed.compareAndSet(null, run);

@@ -2,7 +2,8 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.text.Plurals;
-import dev.checkedraft.tlaexport.TlcOnlyValidation;
+import dev.checkedraft.tlaexport.TlcVerdict;
+import dev.checkedraft.tlaexport.TraceModule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -14,14 +15,14 @@ final class TlcOnlyReport {
     static int run(List<String> traces) throws IOException, InterruptedException {
         int worst = ExitCode.OK;
         for (String trace : traces) {
-            worst = ExitCode.worse(worst, print(trace, TlcOnlyValidation.validate(Path.of(trace))));
+            worst = ExitCode.worse(worst, print(trace, TraceModule.validate(Path.of(trace))));
         }
         return worst;
     }
 
     /** Prints TLC's verdict on a trace; returns the exit code. */
-    static int print(String trace, TlcOnlyValidation.TlcVerdict verdict) {
-        if (verdict instanceof TlcOnlyValidation.NoStep missing) {
+    static int print(String trace, TlcVerdict verdict) {
+        if (verdict instanceof TlcVerdict.NoStep missing) {
             System.out.printf(
                     "%s:%d: diverged: TLC finds no step of RaftTrace.tla for event %d, %s of %s%n",
                     trace,
@@ -31,11 +32,11 @@ final class TlcOnlyReport {
                     missing.event().node());
             return ExitCode.FAILED;
         }
-        if (verdict instanceof TlcOnlyValidation.NoVerdict none) {
+        if (verdict instanceof TlcVerdict.NoVerdict none) {
             System.out.printf("%s: undecided: %s%n", trace, none.why());
             return ExitCode.UNDECIDED;
         }
-        if (verdict instanceof TlcOnlyValidation.Explained explained) {
+        if (verdict instanceof TlcVerdict.Explained explained) {
             System.out.printf(
                     "%s: accepted by TLC: %s%n",
                     trace,

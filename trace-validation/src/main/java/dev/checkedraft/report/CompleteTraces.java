@@ -46,35 +46,9 @@ public final class CompleteTraces {
         this.ignored = ignored;
     }
 
-    private TraceReader open(String file) throws IOException {
-        TraceReader reader = TraceReader.open(Path.of(file));
-        try {
-            reader.leaveOut(ignored);
-            return reader;
-        } catch (IllegalArgumentException e) {
-            reader.close();
-            throw new IllegalArgumentException(file + ":1:1: " + e.getMessage(), e);
-        }
-    }
-
-    private interface Validation {
-        WholeTrace.Result run() throws IOException;
-    }
-
     /** Validates one run, given as one trace or as a trace of each server. */
     public TraceReport run(List<String> traces) {
-        TraceReport report = reportOrOutOfMemory(String.join(" + ", traces), () -> {
-            WholeTrace.Result result =
-                    traces.size() == 1 ? validateReadingAhead(traces.get(0)) : validateMerged(traces);
-            decided = result.verdict();
-            return result;
-        });
-        // Events of merged traces that are tried in several orders are not checked, whatever the traces report.
-        return traces.size() == 1 ? ifStrictRequiringSafety(report) : report;
-    }
-
-    private TraceReport ifStrictRequiringSafety(TraceReport report) {
-        return options.strict() ? report.requiringSafety() : report;
+        return reportOrOutOfMemory(traces, options, true);
     }
 
     /** The verdict on the last run; null if it could not be read or ran out of memory. */
@@ -91,7 +65,7 @@ public final class CompleteTraces {
         try {
             Workers.forEach(threads, traces.size(), k -> {
                 try {
-                    done.put(k, report(traces.get(k), () -> validate(traces.get(k), share)));
+                    done.put(k, report(List.of(traces.get(k)), share, false));
                 } catch (OutOfMemoryError e) {
                     return; // tried again below: other traces may have used the memory
                 }
@@ -102,52 +76,59 @@ public final class CompleteTraces {
         }
         List<TraceReport> reports = new ArrayList<>();
         for (int k = 0; k < traces.size(); k++) {
-            String trace = traces.get(k);
             TraceReport report = done.get(k);
-            reports.add(ifStrictRequiringSafety(
-                    report != null ? report : reportOrOutOfMemory(trace, () -> validate(trace, share))));
+            reports.add(report != null ? report : reportOrOutOfMemory(List.of(traces.get(k)), share, false));
         }
         return reports;
     }
 
-    /** The result of a validation that stopped at its verdict. */
-    private static WholeTrace.Result resultOf(Verdict verdict) {
-        return new WholeTrace.Result(verdict, List.of(), null);
-    }
-
-    private WholeTrace.Result validate(String file, ValidatorOptions share) throws IOException {
-        try (TraceReader reader = open(file)) {
-            return known == null
-                    ? resultOf(TraceValidator.validate(reader, share))
-                    : WholeTrace.validate(reader, share, known);
+    private TraceReport reportOrOutOfMemory(List<String> files, ValidatorOptions share, boolean isOnlyRun) {
+        long began = System.nanoTime();
+        try {
+            return report(files, share, isOnlyRun);
+        } catch (OutOfMemoryError e) {
+            return TraceReport.outOfMemory(String.join(" + ", files), secondsSince(began));
         }
     }
 
-    private WholeTrace.Result validateReadingAhead(String file) throws IOException {
-        if (known != null) {
-            return validate(file, options);
-        }
-        try (TraceReader reader = open(file)) {
-            return resultOf(TraceValidator.validateReadingAhead(reader, options, this::showProgress));
-        } finally {
-            progress.clear();
+    /** Validates the files of a run. The only run may read ahead in a second thread, and shows its progress. */
+    private TraceReport report(List<String> files, ValidatorOptions share, boolean isOnlyRun) {
+        String name = String.join(" + ", files);
+        long began = System.nanoTime();
+        try {
+            WholeTrace.Result result = validate(files, share, isOnlyRun);
+            if (isOnlyRun) {
+                decided = result.verdict();
+            }
+            TraceReport report = known == null
+                    ? TraceReport.of(name, result.verdict(), secondsSince(began))
+                    : TraceReport.of(name, result, secondsSince(began));
+            // Events of merged traces that are tried in several orders are not checked, whatever the traces report.
+            return options.strict() && files.size() == 1 ? report.requiringSafety() : report;
+        } catch (IOException | IllegalArgumentException e) {
+            return TraceReport.unreadable(name, ErrorText.ofTrace(e), secondsSince(began));
         }
     }
 
-    private void showProgress(long events) {
-        double seconds = (System.nanoTime() - start) / 1e9;
-        progress.show("%,d events, %,.0f a second", events, events / seconds);
-    }
-
-    private WholeTrace.Result validateMerged(List<String> traces) throws IOException {
+    private WholeTrace.Result validate(List<String> files, ValidatorOptions share, boolean isOnlyRun)
+            throws IOException {
         List<TraceReader> readers = new ArrayList<>();
         try {
-            for (String trace : traces) {
-                readers.add(open(trace));
+            for (String file : files) {
+                TraceReader reader = TraceReader.open(Path.of(file));
+                readers.add(reader);
+                try {
+                    reader.leaveOut(ignored);
+                } catch (IllegalArgumentException e) {
+                    throw new IllegalArgumentException(file + ":1:1: " + e.getMessage(), e);
+                }
             }
-            return known == null
-                    ? resultOf(Merger.validate(readers, options))
-                    : WholeTrace.merge(readers, options, known);
+            if (known == null) {
+                return new WholeTrace.Result(firstVerdict(readers, share, isOnlyRun), List.of(), null);
+            }
+            return readers.size() == 1
+                    ? WholeTrace.validate(readers.get(0), share, known)
+                    : WholeTrace.merge(readers, share, known);
         } finally {
             for (TraceReader reader : readers) {
                 reader.close();
@@ -155,25 +136,27 @@ public final class CompleteTraces {
         }
     }
 
-    private TraceReport reportOrOutOfMemory(String name, Validation validation) {
-        long began = System.nanoTime();
+    /** Validates a run up to the first event that decides the verdict. */
+    private Verdict firstVerdict(List<TraceReader> readers, ValidatorOptions share, boolean isOnlyRun)
+            throws IOException {
+        if (readers.size() != 1) {
+            return Merger.validate(readers, share);
+        }
+        if (!isOnlyRun) {
+            return TraceValidator.validate(readers.get(0), share);
+        }
         try {
-            return report(name, validation);
-        } catch (OutOfMemoryError e) {
-            return TraceReport.outOfMemory(name, (System.nanoTime() - began) / 1e9);
+            return TraceValidator.validateReadingAhead(readers.get(0), share, this::showProgress);
+        } finally {
+            progress.clear();
         }
     }
 
-    private TraceReport report(String name, Validation validation) {
-        long began = System.nanoTime();
-        try {
-            WholeTrace.Result result = validation.run();
-            double seconds = (System.nanoTime() - began) / 1e9;
-            return known == null
-                    ? TraceReport.of(name, result.verdict(), seconds)
-                    : TraceReport.of(name, result, seconds);
-        } catch (IOException | IllegalArgumentException e) {
-            return TraceReport.unreadable(name, ErrorText.ofTrace(e), (System.nanoTime() - began) / 1e9);
-        }
+    private void showProgress(long events) {
+        progress.show("%,d events, %,.0f a second", events, events / secondsSince(start));
+    }
+
+    private static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
     }
 }

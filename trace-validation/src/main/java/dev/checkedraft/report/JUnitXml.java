@@ -24,18 +24,16 @@ public final class JUnitXml {
      * @param text additional lines
      */
     public record Case(String name, double seconds, int exit, String line, String text) {
-        static Case of(TraceReport report) {
-            String text = report.exit() == ExitCode.OK ? "" : report.explained(false);
-            return new Case(report.name(), report.seconds(), report.exit(), report.line(), text);
-        }
-
         boolean isFailure() {
             return exit == ExitCode.FAILED;
         }
     }
 
     public static void write(Path file, List<TraceReport> reports) throws IOException {
-        write(file, "validate", reports.stream().map(Case::of).toList());
+        List<Case> cases = reports.stream()
+                .map(run -> new Case(run.name(), run.seconds(), run.exit(), run.line(), run.explanation()))
+                .toList();
+        write(file, "validate", cases);
     }
 
     /** Writes a report for any command. */

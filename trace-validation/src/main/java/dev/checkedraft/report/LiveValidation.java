@@ -16,7 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -38,11 +39,13 @@ public final class LiveValidation {
     private final Source source;
     private final Consumer<TraceReport> decided;
     private final List<Run> runs = new ArrayList<>();
-    private final CountDownLatch open;
     private volatile boolean stopped = false;
 
-    /** The first unexpected exception in a thread; null if there is none. */
-    private volatile @Nullable Throwable fault;
+    /** The number of runs that are over. Guarded by this. */
+    private int endedRuns;
+
+    /** Completes when all runs are over, or with the first unexpected exception in a thread. */
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
 
     /** Where traces come from. */
     public interface Source {
@@ -65,7 +68,6 @@ public final class LiveValidation {
         maxBytesAhead = options.bytes() / 4 / traces;
         this.source = source;
         this.decided = decided;
-        open = new CountDownLatch(runs);
     }
 
     /**
@@ -112,27 +114,16 @@ public final class LiveValidation {
                 thread.start();
             }
         }
-        open.await();
-        Throwable cause = fault;
-        if (cause != null) {
-            throw new IllegalStateException(cause);
+        try {
+            done.get();
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
         }
     }
 
     /** The number of events read so far. */
     public long events() {
         return runs.stream().mapToLong(Run::events).sum();
-    }
-
-    /** Records that a thread cannot continue, so that there will be no verdict. */
-    private void fail(Throwable cause) {
-        if (fault == null) {
-            fault = cause;
-        }
-        stopped = true;
-        while (open.getCount() > 0) {
-            open.countDown();
-        }
     }
 
     /** Stops validating, and reports the verdicts so far on all runs that are not over. */
@@ -163,7 +154,8 @@ public final class LiveValidation {
         } catch (OutOfMemoryError e) {
             run.end(TraceReport.outOfMemory(run.name(), run.seconds()));
         } catch (Throwable e) { // rethrown by run()
-            fail(e);
+            stopped = true;
+            done.completeExceptionally(e);
         }
     }
 
@@ -267,8 +259,10 @@ public final class LiveValidation {
                 notifyAll();
                 synchronized (LiveValidation.this) {
                     decided.accept(report);
+                    if (++endedRuns == runs.size()) {
+                        done.complete(true);
+                    }
                 }
-                open.countDown();
             }
         }
     }

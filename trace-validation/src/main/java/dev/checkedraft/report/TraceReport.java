@@ -94,8 +94,20 @@ public record TraceReport(
             fields.put("limit", open.limit());
             return plain(name, Kind.UNDECIDED, evidence, line, seconds, fields);
         }
-        String line = String.format(Locale.ROOT, "%s: accepted, %s in %.1f s", name, events, seconds)
-                + (evidence.events() == 0 ? ": nothing was checked" : choices(evidence) + unchecked(evidence));
+        String line = String.format(Locale.ROOT, "%s: accepted, %s in %.1f s", name, events, seconds);
+        long choices = evidence.choices().values().stream()
+                .mapToLong(choice -> choice.count())
+                .sum();
+        if (evidence.events() == 0) {
+            line += ": nothing was checked";
+        } else {
+            if (choices > 0) {
+                line += String.format(Locale.ROOT, ", %,d of them steps of AnyRaft.tla, but not of Raft.tla", choices);
+            }
+            if (evidence.safe() != evidence.events()) {
+                line += String.format(Locale.ROOT, "; safety was checked after only %,d of them", evidence.safe());
+            }
+        }
         return plain(name, Kind.ACCEPTED, evidence, line, seconds, Map.of());
     }
 
@@ -162,21 +174,6 @@ public record TraceReport(
                 () -> FindingList.addTo(report.json.get(), found, stopped),
                 seconds,
                 found);
-    }
-
-    private static String choices(Evidence evidence) {
-        long events = evidence.choices().values().stream()
-                .mapToLong(choice -> choice.count())
-                .sum();
-        return events == 0
-                ? ""
-                : String.format(Locale.ROOT, ", %,d of them steps of AnyRaft.tla, but not of Raft.tla", events);
-    }
-
-    private static String unchecked(Evidence evidence) {
-        return evidence.safe() == evidence.events()
-                ? ""
-                : String.format(Locale.ROOT, "; safety was checked after only %,d of them", evidence.safe());
     }
 
     /** The exit code for this run. */

@@ -1,6 +1,5 @@
 package dev.checkedraft.tlaexport;
 
-import dev.checkedraft.tlaexport.TlcOnlyValidation.TlcVerdict;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
 import dev.checkedraft.tlc.SpecEvaluator;
@@ -104,12 +103,12 @@ public final class Behavior {
                     next.add(before.then(after, cluster.packets(after)));
                 }
                 if (next.size() > MAX_STATES) {
-                    return new TlcOnlyValidation.NoVerdict("more than " + MAX_STATES
-                            + " states of the spec explain event " + (k + 1) + ": the trace has too few fields");
+                    return new TlcVerdict.NoVerdict("more than " + MAX_STATES + " states of the spec explain event "
+                            + (k + 1) + ": the trace has too few fields");
                 }
             }
             if (next.isEmpty()) {
-                return new TlcOnlyValidation.NoStep(k + 1, trace.lines().get(k), event);
+                return trace.noStep(k + 1);
             }
             frontier = next;
         }
@@ -117,7 +116,7 @@ public final class Behavior {
             steps.add(each);
         }
         Collections.reverse(steps);
-        return new TlcOnlyValidation.Explained(trace.events().size());
+        return new TlcVerdict.Explained(trace.events().size());
     }
 
     /** The messages that an event may have handled. */

@@ -3,6 +3,7 @@ package dev.checkedraft.tlaexport;
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
@@ -66,21 +67,37 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
     }
 
     /**
-     * Runs TLC in a separate JVM to search for a behavior that reaches the end of the trace, which violates
-     * IsUnfinished.
+     * Validates a trace with TLC alone, which searches in a separate JVM for a behavior that reaches the end of the
+     * trace, and so violates IsUnfinished. The verdict depends on only two parts of this project's Java code: the trace
+     * reader and the module writer.
+     *
+     * @throws IOException if the trace cannot be read, or TLC cannot be run
+     * @throws IllegalArgumentException if the trace is too long
      */
-    CheckResult check() throws IOException, InterruptedException {
+    public static TlcVerdict validate(Path file) throws IOException, InterruptedException {
+        TraceModule trace = read(file, Integer.MAX_VALUE);
         Path folder = Cleanup.temporaryDirectory("by-the-book");
         try {
-            writeTo(folder);
+            trace.writeTo(folder);
             Model model = Model.of(NAME, NAME + ".cfg", List.of(), Model.Expectation.ok());
-            return new ModelChecker(
-                            SpecFiles.in(folder),
-                            CheckOptions.defaults().withWorkers(1).forBriefRun())
-                    .check(model);
+            CheckOptions options = CheckOptions.defaults().withWorkers(1).forBriefRun();
+            CheckResult result = new ModelChecker(SpecFiles.in(folder), options).check(model);
+            if (result.outcome() instanceof CheckOutcome.Violation) {
+                return new TlcVerdict.Explained(trace.events.size());
+            }
+            if (result.outcome() instanceof CheckOutcome.Ok) {
+                return trace.noStep(result.depth());
+            }
+            return new TlcVerdict.NoVerdict(
+                    result.outcome() instanceof CheckOutcome.Failure failure ? failure.message() : "TLC ended");
         } finally {
             Cleanup.delete(folder);
         }
+    }
+
+    /** The verdict that an event is not a step of the spec. Its number starts at 1. */
+    TlcVerdict noStep(int number) {
+        return new TlcVerdict.NoStep(number, lines.get(number - 1), events.get(number - 1));
     }
 
     /** Writes everything that TLC needs to a directory: the module, its configuration and the modules it extends. */

@@ -39,21 +39,20 @@ public record CheckedRun(
     }
 
     /** Runs a plan. */
-    public static CheckedRun of(Plan plan, TraceSink listener) {
-        return of(plan.setup(), plan::run, listener);
+    public static CheckedRun of(Plan plan) {
+        return of(plan.setup(), plan::run);
     }
 
     /** Runs a schedule. */
-    public static CheckedRun of(Schedule schedule, TraceSink listener) {
-        return of(schedule.setup(), sink -> RunOutcome.of(schedule, sink), listener);
+    public static CheckedRun of(Schedule schedule) {
+        return of(schedule.setup(), sink -> RunOutcome.of(schedule, sink));
     }
 
     /** Replays the events of a simulation against the spec while it runs. */
-    private static CheckedRun of(Setup setup, Function<TraceSink, RunOutcome> simulation, TraceSink listener) {
+    private static CheckedRun of(Setup setup, Function<TraceSink, RunOutcome> simulation) {
         TraceValidator validator = TraceValidator.open(setup.traceHeader(Map.of()));
         AtomicBoolean isDecided = new AtomicBoolean();
         RunOutcome outcome = simulation.apply(event -> {
-            listener.accept(event);
             if (!isDecided.get() && !validator.feed(event)) {
                 isDecided.set(true);
             }
@@ -64,7 +63,7 @@ public record CheckedRun(
 
     /** Whether a schedule fails in the same way, for minimization. */
     public static boolean failsLike(Failure failure, Schedule schedule) {
-        Failure other = of(schedule, TraceSink.NONE).failure();
+        Failure other = of(schedule).failure();
         return other != null && other.kind().equals(failure.kind());
     }
 

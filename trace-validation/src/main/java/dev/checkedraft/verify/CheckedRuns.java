@@ -5,7 +5,6 @@ import dev.checkedraft.report.Workers;
 import dev.checkedraft.search.RandomSchedules.Plan;
 import dev.checkedraft.search.RunPart;
 import dev.checkedraft.sim.Milestones;
-import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.OutputStream;
 import java.util.List;
@@ -56,7 +55,7 @@ public record CheckedRuns(
         Workers.forEach(Runtime.getRuntime().availableProcessors(), runs, k -> {
             long began = System.nanoTime();
             Plan plan = hasSteps ? Plan.of(seed + k, steps) : part.plan(seed + k);
-            CheckedRun run = CheckedRun.of(plan, TraceSink.NONE);
+            CheckedRun run = CheckedRun.of(plan);
             all.add(seed + k, plan, run, (System.nanoTime() - began) / 1e9);
             progress.accept(k);
         });

@@ -6,8 +6,8 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.search.Minimizer;
 import dev.checkedraft.search.Minimizer.Minimal;
+import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Transcript;
-import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.trace.TraceWriter;
 import dev.checkedraft.verify.CheckedRun.Failure;
 import java.io.IOException;
@@ -53,7 +53,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                         MAX_TRIES,
                         () -> System.nanoTime() - start > MAX_TIME.toNanos());
         Schedule minimal = shortest.schedule();
-        CheckedRun again = repeats ? CheckedRun.of(minimal, TraceSink.NONE) : run;
+        CheckedRun again = repeats ? CheckedRun.of(minimal) : run;
         Failure minimalFailure = again.failure() == null ? failure : again.failure();
         String what = minimalFailure.what()
                 + (repeats ? "" : "; it does not fail again, so the core depends on more than its inputs and its seed");
@@ -92,7 +92,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                 List.of("FAILED: " + what, "To run it again: raft simulate --schedule " + file + " -o -");
         return new FoundRun(String.valueOf(file.getFileName()), findings, out -> {
             try (TraceWriter writer = new TraceWriter(out, minimal.setup().traceHeader(Map.of()))) {
-                CheckedRun.of(minimal, writer);
+                RunOutcome.of(minimal, writer);
             }
         });
     }

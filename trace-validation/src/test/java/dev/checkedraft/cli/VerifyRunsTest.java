@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.search.RunPart;
-import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.verify.CheckedRun;
 import dev.checkedraft.verify.FailingRun;
 import java.io.IOException;
@@ -45,7 +44,7 @@ class VerifyRunsTest {
     @Test
     void failsIfClusterDoesNotRecoverInTime() throws IOException {
         Schedule schedule = Schedule.parse("nodes 3\nrecover 5\n");
-        CheckedRun run = CheckedRun.of(schedule, TraceSink.NONE);
+        CheckedRun run = CheckedRun.of(schedule);
         CheckedRun.Failure failure = run.failure();
         assertNotNull(failure);
         assertEquals("Progress", failure.kind());

@@ -169,7 +169,7 @@ public final class Detectors {
         for (int k = first > 0 ? 0 : 1; k <= most; k++) {
             int run = k == 0 ? first : k;
             Plan plan = Plan.ofMembers(run, STEPS);
-            CheckedRun checked = CheckedRun.of(run % 10 == 0 ? plan.recovering(MEMBER_TICKS) : plan, TraceSink.NONE);
+            CheckedRun checked = CheckedRun.of(run % 10 == 0 ? plan.recovering(MEMBER_TICKS) : plan);
             if (checked.failure() != null) {
                 return result(true, run, start, 0, checked.failure().kind());
             }
@@ -187,7 +187,7 @@ public final class Detectors {
         for (int k = first > 0 ? 0 : 1; k <= 2 * most; k++) {
             int run = k == 0 ? first : k;
             RunPart part = run % 2 == 1 ? RunPart.OPTIONS : RunPart.SNAPSHOTS;
-            CheckedRun checked = CheckedRun.of(part.plan((run + 1) / 2), TraceSink.NONE);
+            CheckedRun checked = CheckedRun.of(part.plan((run + 1) / 2));
             if (checked.failure() != null) {
                 return result(
                         true,
@@ -247,7 +247,7 @@ public final class Detectors {
         long start = System.nanoTime();
         List<Run> runs = runs(most, first);
         for (Run run : runs) {
-            CheckedRun checked = CheckedRun.of(run.plan(), TraceSink.NONE);
+            CheckedRun checked = CheckedRun.of(run.plan());
             if (checked.failure() != null) {
                 String how = run.part().label() + ": " + checked.failure().kind();
                 return result(true, run.number(), start, 0, how);

@@ -12,8 +12,8 @@ import dev.checkedraft.replay.Corruptions;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.tlaexport.TlcOnlyValidation.Explained;
-import dev.checkedraft.tlaexport.TlcOnlyValidation.NoStep;
+import dev.checkedraft.tlaexport.TlcVerdict.Explained;
+import dev.checkedraft.tlaexport.TlcVerdict.NoStep;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -42,7 +42,7 @@ class TlcOnlyValidationTest {
         List<TraceEvent> events = new ArrayList<>(TestRuns.events(7, 3, 80));
         events.add(new TraceEvent(TraceAction.START_READ, "n1", null, null, "r1", Map.of()));
         Path trace = write(TestRuns.header(3), events);
-        assertEquals(new Explained(81), TlcOnlyValidation.validate(trace));
+        assertEquals(new Explained(81), TraceModule.validate(trace));
         assertEquals(new Explained(81), new Behavior(TraceModule.read(trace, 81)).verdict());
     }
 
@@ -53,7 +53,7 @@ class TlcOnlyValidationTest {
         for (int seed = 1; seed <= 3; seed++) {
             Corruptions.Corrupted corrupted = new Corruptions(seed).corrupt(TestRuns.events(seed, 2, 60));
             Path trace = write(TestRuns.header(2), corrupted.events());
-            TlcOnlyValidation.TlcVerdict verdict = TlcOnlyValidation.validate(trace);
+            TlcVerdict verdict = TraceModule.validate(trace);
             assertEquals(verdict, new Behavior(TraceModule.read(trace, 60)).verdict(), corrupted.what());
             if (engine(trace) instanceof Verdict.Diverged found) {
                 NoStep missing = assertInstanceOf(NoStep.class, verdict, corrupted.what());
@@ -69,7 +69,7 @@ class TlcOnlyValidationTest {
 
     @Test
     void explainsTraceWithoutEvents() throws Exception {
-        assertEquals(new Explained(0), TlcOnlyValidation.validate(write(TestRuns.header(1), List.of())));
+        assertEquals(new Explained(0), TraceModule.validate(write(TestRuns.header(1), List.of())));
     }
 
     /** Values may be JSON or text in any language. Different values must stay different. */
@@ -85,19 +85,19 @@ class TlcOnlyValidationTest {
             events.add(new TraceEvent(Action.PROPOSE, "n1", null, null, entry.value(), Map.of("log", log)));
         }
         TraceHeader header = new TraceHeader(List.of("n1"), Set.of(), Map.of());
-        assertEquals(new Explained(5), TlcOnlyValidation.validate(write(header, events)));
+        assertEquals(new Explained(5), TraceModule.validate(write(header, events)));
         LogChange other = new LogChange(3, List.of(new Entry(1, values.get(2))));
         events.set(2, new TraceEvent(Action.PROPOSE, "n1", null, null, values.get(1), Map.of("log", other)));
         assertEquals(
                 3,
-                assertInstanceOf(NoStep.class, TlcOnlyValidation.validate(write(header, events)))
+                assertInstanceOf(NoStep.class, TraceModule.validate(write(header, events)))
                         .number());
     }
 
     @Test
     void rejectsLongTrace() throws IOException {
         Path trace = write(TestRuns.header(1), TestRuns.events(1, 1, TraceModule.MAX_EVENTS + 1));
-        String problem = assertThrows(IllegalArgumentException.class, () -> TlcOnlyValidation.validate(trace))
+        String problem = assertThrows(IllegalArgumentException.class, () -> TraceModule.validate(trace))
                 .getMessage();
         assertTrue(problem.contains("expected at most 2000 events"), problem);
     }

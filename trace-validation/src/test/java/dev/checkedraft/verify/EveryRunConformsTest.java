@@ -10,7 +10,6 @@ import dev.checkedraft.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.Milestone;
 import dev.checkedraft.sim.Milestones;
 import dev.checkedraft.sim.Transcript;
-import dev.checkedraft.trace.TraceSink;
 import dev.checkedraft.verify.CheckedRun.Failure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,9 +57,8 @@ class EveryRunConformsTest {
     @Property(tries = SAMPLES, shrinking = ShrinkingMode.OFF, edgeCases = net.jqwik.api.EdgeCasesMode.NONE)
     @StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
     void randomRunsAreSafeAndConform(@ForAll("plans") List<Plan> plans) throws IOException {
-        List<CheckedRun> results = plans.parallelStream()
-                .map(plan -> CheckedRun.of(plan, TraceSink.NONE))
-                .toList();
+        List<CheckedRun> results =
+                plans.parallelStream().map(plan -> CheckedRun.of(plan)).toList();
         for (CheckedRun result : results) {
             Failure failure = result.failure();
             if (failure != null) {
@@ -146,8 +144,7 @@ class EveryRunConformsTest {
         try (Stream<Path> files = Files.walk(SCHEDULES)) {
             for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
                 Schedule schedule = Schedule.load(file);
-                replays.add(
-                        () -> assertNull(CheckedRun.of(schedule, TraceSink.NONE).failure(), () -> file + " fails"));
+                replays.add(() -> assertNull(CheckedRun.of(schedule).failure(), () -> file + " fails"));
             }
         }
         assertAll(replays);

@@ -29,7 +29,7 @@ final class FaultInjector {
         network = run.network;
         timeout = run.timeout;
         if (run.faults == Faults.FIRST_ENTRY) {
-            run.recordDecision("the first leader is cut off before it sends any message");
+            run.decisions.add("the first leader is cut off before it sends any message");
         }
     }
 
@@ -74,7 +74,7 @@ final class FaultInjector {
             }
             case TRANSFERS -> {
                 if (leader != null && leader != any) {
-                    run.recordDecision(leader.name() + " is asked to transfer leadership to " + any.name());
+                    run.decisions.add(leader.name() + " is asked to transfer leadership to " + any.name());
                     leader.server().transfer(any.name());
                 }
             }
@@ -95,7 +95,7 @@ final class FaultInjector {
      */
     private void disconnect(Surroundings victim, int how) {
         String name = victim.name();
-        run.recordDecision(name
+        run.decisions.add(name
                 + switch (how) {
                     case 0 -> " receives no messages";
                     case 1 -> " can send no messages";
@@ -122,7 +122,7 @@ final class FaultInjector {
     }
 
     private void heal() {
-        run.recordDecision("all links are restored");
+        run.decisions.add("all links are restored");
         network.heal();
     }
 
@@ -130,16 +130,16 @@ final class FaultInjector {
     private void crashOrRestart(Surroundings victim, int how) throws IOException {
         int write = 1 + random.nextInt(5);
         for (Surroundings server : run.all()) {
-            if (run.restart(server)) {
-                run.recordDecision(server.name() + " restarts");
+            if (server.start()) {
+                run.decisions.add(server.name() + " restarts");
                 return;
             }
         }
         if (how < 2) {
-            run.recordDecision(victim.name() + " crashes at write " + write + " from now");
+            run.decisions.add(victim.name() + " crashes at write " + write + " from now");
             victim.crashAt(write);
         } else {
-            run.recordDecision(victim.name() + " crashes");
+            run.decisions.add(victim.name() + " crashes");
             victim.crash();
         }
     }

@@ -273,15 +273,6 @@ public final class Surroundings {
 
     // Starts and crashes ----------------------------------------------------------------------------------------------
 
-    boolean isUp() {
-        return isUp;
-    }
-
-    /** Whether the server has stopped, so that it can be started. */
-    boolean isOver() {
-        return isOver;
-    }
-
     /** Whether the server was leader when it was last observed. */
     boolean leads() {
         return isUp && "Leader".equals(observed.get("role"));
@@ -295,8 +286,12 @@ public final class Surroundings {
         return server;
     }
 
-    /** Starts or restarts the server. */
-    void start() throws IOException {
+    /** Starts the server if it is down; returns whether it was. */
+    boolean start() throws IOException {
+        if (isUp) {
+            return false;
+        }
+        crash(); // completes a crash that began at a write
         Map<String, Object> before = observed;
         machine = new Machine(name, run.history);
         synchronized (disk) {
@@ -313,6 +308,7 @@ public final class Surroundings {
             observed = now.map();
             isOver = false;
             isUp = true;
+            return true;
         } finally {
             inbox.unlock();
         }
@@ -342,9 +338,12 @@ public final class Surroundings {
 
     /**
      * Crashes the server, or completes a crash that began at a write: disconnects it, ends its trace, and stops its
-     * threads.
+     * threads. Does nothing if it has stopped.
      */
     void crash() throws IOException {
+        if (isOver) {
+            return;
+        }
         synchronized (disk) {
             isUp = false;
             isFrozen = true;

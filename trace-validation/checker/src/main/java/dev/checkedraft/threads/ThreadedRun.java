@@ -40,11 +40,11 @@ public final class ThreadedRun {
     final int timeout;
     final ThreadedNetwork network;
     final ClientHistory history;
+    final List<String> decisions = new ArrayList<>();
 
     private final long seed;
     private final TraceHeader header;
     private final Map<String, Surroundings> servers = new LinkedHashMap<>();
-    private final List<String> decisions = new ArrayList<>();
     private final List<TraceEvent> events = new ArrayList<>();
 
     /** Whether the first leader will be cut off, before any of its messages can leave. */
@@ -99,9 +99,7 @@ public final class ThreadedRun {
             behind = settle();
         } finally {
             for (Surroundings server : servers.values()) {
-                if (!server.isOver()) {
-                    server.crash();
-                }
+                server.crash();
             }
         }
         servers.forEach((name, server) ->
@@ -127,7 +125,7 @@ public final class ThreadedRun {
     private List<String> settle() throws IOException {
         network.heal();
         for (Surroundings server : servers.values()) {
-            restart(server);
+            server.start();
         }
         int before = history.proposals();
         List<String> behind = List.of();
@@ -157,18 +155,6 @@ public final class ThreadedRun {
     }
 
     // Actions on the cluster ------------------------------------------------------------------------------------------
-
-    /** Starts a server that is down; returns whether it was. */
-    boolean restart(Surroundings server) throws IOException {
-        if (server.isUp()) {
-            return false;
-        }
-        if (!server.isOver()) {
-            server.crash(); // completes a crash that began at a write
-        }
-        server.start();
-        return true;
-    }
 
     /** The leader of the newest term; null if none is known. */
     @Nullable
@@ -218,10 +204,6 @@ public final class ThreadedRun {
                 }
             }
         }
-    }
-
-    void recordDecision(String what) {
-        decisions.add(what);
     }
 
     Collection<Surroundings> all() {
