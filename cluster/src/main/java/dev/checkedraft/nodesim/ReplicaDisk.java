@@ -36,7 +36,7 @@ final class ReplicaDisk implements Server.Disk {
 
     private final Config config;
     private final SimulatedClients clients;
-    private final DiskReplacements replacements;
+    private final List<ReplicaDisk> replaceable;
     private final @Nullable NodeFiles files;
     private Store store = new MemoryStore();
     private @Nullable NodeTrace trace = null;
@@ -50,11 +50,14 @@ final class ReplicaDisk implements Server.Disk {
      */
     private @Nullable RaftNode lost = null;
 
-    /** @param files null for a disk in memory, without a trace */
-    ReplicaDisk(Config config, SimulatedClients clients, DiskReplacements replacements, @Nullable NodeFiles files) {
+    /**
+     * @param replaceable all disks of the run, including this one; empty if disks are never replaced
+     * @param files null for a disk in memory, without a trace
+     */
+    ReplicaDisk(Config config, SimulatedClients clients, List<ReplicaDisk> replaceable, @Nullable NodeFiles files) {
         this.config = config;
         this.clients = clients;
-        this.replacements = replacements;
+        this.replaceable = replaceable;
         this.files = files;
     }
 
@@ -85,7 +88,7 @@ final class ReplicaDisk implements Server.Disk {
             if (files != null) {
                 reopen(files, step);
             }
-            if (replacements.replaces(this, step)) {
+            if (isReplacedAt(step)) {
                 replace();
             }
             return startReplica(step);
@@ -113,6 +116,22 @@ final class ReplicaDisk implements Server.Disk {
             // It refuses the copy.
         }
         DiskFiles.delete(damaged);
+    }
+
+    /**
+     * Whether to replace this disk at a restart: one disk at a time, so that a majority still has all writes. The node's
+     * log and votes are then missing until it has the state of a leader. So that the spec's server can be in the same
+     * state afterwards, that leader must be of a later term: any majority of the others has a node that knows one.
+     */
+    private boolean isReplacedAt(long step) {
+        int others = replaceable.size() - 1;
+        int majority = replaceable.size() / 2 + 1;
+        long later = replaceable.stream().filter(other -> other.term > term).count();
+        return !replaceable.isEmpty()
+                && (config.seed() + step) % 3 != 0
+                && term > 0
+                && replaceable.stream().allMatch(disk -> disk.lost == null)
+                && later > others - majority;
     }
 
     private void replace() throws StoreException, IOException {
@@ -145,15 +164,6 @@ final class ReplicaDisk implements Server.Disk {
     private SqliteStore open(Path directory) throws StoreException {
         List<String> voters = config.voters().sets().get(0);
         return SqliteStore.open(directory, new NodeIdentity("simulation", config.id(), voters), false);
-    }
-
-    long term() {
-        return term;
-    }
-
-    /** Whether the disk was replaced, and has no state yet. */
-    boolean isWaiting() {
-        return lost != null;
     }
 
     /** The replica's store and transport, which pass everything on to the {@link ReplicaServer}. */

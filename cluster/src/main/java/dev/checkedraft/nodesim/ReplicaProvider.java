@@ -4,6 +4,8 @@ import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.sim.ServerProvider;
 import dev.checkedraft.trace.TraceSink;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntFunction;
 
 /**
@@ -19,6 +21,9 @@ public final class ReplicaProvider implements ServerProvider {
     /** The option for runs in which n1 loses its saved keys; it has no effect with {@value #FILES}. */
     static final String LOST_KEYS = "lost-keys";
 
+    /** The option for runs in which disks are replaced. */
+    static final String NEW_DISKS = "new-disks";
+
     @Override
     public String option() {
         return OPTION;
@@ -27,9 +32,12 @@ public final class ReplicaProvider implements ServerProvider {
     @Override
     public IntFunction<Server.Disk> disks(Setup setup, TraceSink sink) {
         SimulatedClients clients = new SimulatedClients(setup.options().contains(LOST_KEYS));
-        DiskReplacements replacements = new DiskReplacements(setup);
-        boolean hasFiles = setup.options().contains(FILES);
-        return node -> replacements.add(
-                new ReplicaDisk(setup.config(node), clients, replacements, hasFiles ? new NodeFiles(sink) : null));
+        List<ReplicaDisk> disks = new ArrayList<>();
+        List<ReplicaDisk> replaceable = setup.options().contains(NEW_DISKS) ? disks : List.of();
+        for (int node = 1; node <= setup.nodes(); node++) {
+            NodeFiles files = setup.options().contains(FILES) ? new NodeFiles(sink) : null;
+            disks.add(new ReplicaDisk(setup.config(node), clients, replaceable, files));
+        }
+        return node -> disks.get(node - 1);
     }
 }

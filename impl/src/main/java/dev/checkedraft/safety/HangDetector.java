@@ -4,7 +4,7 @@ import com.sun.management.ThreadMXBean;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.schedule.Schedule;
 import java.lang.management.ManagementFactory;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -19,9 +19,7 @@ public final class HangDetector {
     private static final String CORE = RaftNode.class.getPackageName() + ".";
 
     /** Every thread that has called the core since {@link #start}. */
-    private static final Set<Caller> CALLERS = ConcurrentHashMap.newKeySet();
-
-    private static final ThreadLocal<@Nullable Caller> CALLER = new ThreadLocal<>();
+    private static final Map<Thread, Caller> CALLERS = new ConcurrentHashMap<>();
 
     private static volatile boolean isStarted = false;
 
@@ -67,13 +65,7 @@ public final class HangDetector {
 
         /** The caller for the current thread. */
         static Caller get() {
-            Caller caller = CALLER.get();
-            if (caller == null) {
-                caller = new Caller();
-                CALLER.set(caller);
-                CALLERS.add(caller);
-            }
-            return caller;
+            return CALLERS.computeIfAbsent(Thread.currentThread(), thread -> new Caller());
         }
 
         /** The seconds for which the call has used the processor or waited. Call this once per second. */
@@ -126,7 +118,7 @@ public final class HangDetector {
      */
     public static boolean tookAllMemory() {
         reserve = null;
-        Caller caller = CALLER.get();
+        Caller caller = CALLERS.get(Thread.currentThread());
         return caller != null
                 && caller.current != null
                 && Resources.THREADS.getThreadAllocatedBytes(caller.thread.getId()) - caller.allocated
@@ -141,32 +133,26 @@ public final class HangDetector {
      */
     public static void start(int maxSeconds, BiConsumer<Call, String> onHang) {
         isStarted = true;
-        Thread watch = new Thread(
-                () -> {
-                    while (!Thread.currentThread().isInterrupted()) {
-                        checkCallers(maxSeconds, onHang);
-                    }
-                },
-                "call-watch");
+        Thread watch = new Thread(() -> watch(maxSeconds, onHang), "call-watch");
         watch.setDaemon(true);
         watch.start();
     }
 
-    private static void checkCallers(int maxSeconds, BiConsumer<Call, String> onHang) {
-        CALLERS.removeIf(caller -> !caller.thread.isAlive());
-        for (Caller caller : CALLERS) {
-            if (caller.seconds() >= maxSeconds) {
+    private static void watch(int maxSeconds, BiConsumer<Call, String> onHang) {
+        while (!Thread.currentThread().isInterrupted()) {
+            CALLERS.keySet().removeIf(thread -> !thread.isAlive());
+            for (Caller caller : CALLERS.values()) {
+                String position = caller.seconds() < maxSeconds ? null : caller.position();
                 Call call = caller.lastSeen;
-                String position = caller.position();
                 if (call != null && position != null) {
                     onHang.accept(call, position);
                 }
             }
-        }
-        try {
-            TimeUnit.SECONDS.sleep(1);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            try {
+                TimeUnit.SECONDS.sleep(1);
+            } catch (InterruptedException e) {
+                return;
+            }
         }
     }
 }

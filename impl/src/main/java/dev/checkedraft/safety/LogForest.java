@@ -51,15 +51,6 @@ final class LogForest {
         return shared.index <= lastIndex(node) && get(node, shared.index) == shared;
     }
 
-    /** The number of logs that contain this entry. */
-    int holders(SharedEntry shared) {
-        int holders = 0;
-        for (int node = 1; node < logs.size(); node++) {
-            holders += holds(node, shared) ? 1 : 0;
-        }
-        return holders;
-    }
-
     /**
      * Replaces a log's entries from index {@code from} on, which must be after the base.
      *

@@ -293,30 +293,28 @@ public final class SafetyChecker implements StepChecker {
             return;
         }
         SharedEntry newest = committed.get(committed.size() - 1).held;
-        Voters config = voters;
-        if (config == null) {
-            int holders = logs.holders(newest);
-            if (2 * holders <= nodes) {
-                violated(
-                        Property.COMMITTED_ENTRIES_SURVIVE,
-                        EntryText.of(newest.entry) + " is committed at index " + newest.index + ", and "
-                                + holders + " of " + nodes + " nodes hold it: " + name(now) + " " + did
-                                + " it");
-            }
-            return;
+        String shortfall = shortfall(newest);
+        if (shortfall != null) {
+            violated(
+                    Property.COMMITTED_ENTRIES_SURVIVE,
+                    EntryText.of(newest.entry) + " is committed at index " + newest.index + ", and " + shortfall + ": "
+                            + name(now) + " " + did + " it");
         }
+    }
+
+    /** Describes the nodes that hold an entry if they are too few; otherwise returns null. */
+    private @Nullable String shortfall(SharedEntry entry) {
         List<String> lacking = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
-            if (!logs.holds(node, newest)) {
+            if (!logs.holds(node, entry)) {
                 lacking.add(names.apply(node));
             }
         }
-        if (config.isQuorum(lacking)) {
-            violated(
-                    Property.COMMITTED_ENTRIES_SURVIVE,
-                    EntryText.of(newest.entry) + " is committed at index " + newest.index + ", and " + lacking
-                            + ", a quorum of " + config + ", do not hold it: " + name(now) + " " + did + " it");
+        if (voters == null) {
+            int holders = nodes - lacking.size();
+            return 2 * holders > nodes ? null : holders + " of " + nodes + " nodes hold it";
         }
+        return voters.isQuorum(lacking) ? lacking + ", a quorum of " + voters + ", do not hold it" : null;
     }
 
     /**

@@ -19,11 +19,8 @@ public final class SafetyViolation extends RuntimeException {
 
     /** A violation by a core whose state or output made the run fail with this exception. */
     public static SafetyViolation of(long step, Throwable failure) {
-        return new SafetyViolation(
-                Property.NO_EXCEPTION,
-                step,
-                "the run cannot continue after this step of the core: " + failure,
-                failure);
+        String what = "the run cannot continue after this step of the core: " + failure;
+        return new SafetyViolation(Property.NO_EXCEPTION, step, what, failure);
     }
 
     public Property property() {

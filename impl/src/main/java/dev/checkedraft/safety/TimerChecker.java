@@ -113,12 +113,9 @@ public final class TimerChecker {
     private static void checkNamed(long step, String leader, RaftNode after) {
         String named = after.leader();
         if (!leader.equals(named)) {
-            throw new SafetyViolation(
-                    Property.NAMED_LEADER_LED,
-                    step,
-                    after.id() + " has heard from " + leader + ", the leader of its term, and regards "
-                            + (named == null ? "no node" : named) + " as leader",
-                    null);
+            String what = after.id() + " has heard from " + leader + ", the leader of its term, and regards "
+                    + (named == null ? "no node" : named) + " as leader";
+            throw new SafetyViolation(Property.NAMED_LEADER_LED, step, what, null);
         }
     }
 
@@ -189,13 +186,10 @@ public final class TimerChecker {
         boolean started = ready.action() == Action.START_ELECTION;
         boolean bounded = setup.minElectionTimeout() <= timeout && timeout <= setup.maxElectionTimeout();
         if (!bounded || started != (hasVote && timer.waited >= timeout)) {
-            throw new SafetyViolation(
-                    Property.ELECTION_IN_TIME,
-                    step,
-                    timer.config.id() + (started ? " starts an election " : " starts no election ") + timer.waited
-                            + " ticks after its timer was reset; the timeout of term " + term + " is " + timeout
-                            + ", from " + setup.minElectionTimeout() + " to " + setup.maxElectionTimeout(),
-                    null);
+            String what = timer.config.id() + (started ? " starts an election " : " starts no election ") + timer.waited
+                    + " ticks after its timer was reset; the timeout of term " + term + " is " + timeout
+                    + ", from " + setup.minElectionTimeout() + " to " + setup.maxElectionTimeout();
+            throw new SafetyViolation(Property.ELECTION_IN_TIME, step, what, null);
         }
         if (started
                 && timer.resetTerm == term

@@ -1,7 +1,7 @@
 package dev.checkedraft.schedule;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** The nodes of a simulated cluster: numbered from 1, and named n1, n2 and so on. */
 public final class NodeIds {
@@ -41,12 +41,9 @@ public final class NodeIds {
 
     /** The nodes in a bit set, in which bit {@code 1 << node} represents a node. */
     public static List<Integer> members(int set) {
-        List<Integer> members = new ArrayList<>();
-        for (int node = 1; node <= MOST; node++) {
-            if ((set & 1 << node) != 0) {
-                members.add(node);
-            }
-        }
-        return members;
+        return IntStream.rangeClosed(1, MOST)
+                .filter(node -> (set & 1 << node) != 0)
+                .boxed()
+                .toList();
     }
 }

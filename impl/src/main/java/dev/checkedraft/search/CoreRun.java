@@ -65,21 +65,19 @@ final class CoreRun {
             failed = true;
         }
         StepEffects step = simulation.effects();
-        Packet<?> packet = step.packet();
+        Packet<?> packet = step.packet;
         int sender = packet == null ? -1 : ids.get((int) packet.sentAt());
         Decision resolved = packet == null ? decision : decision.about(packet.ref());
-        applied.add(new Item(item.id(), resolved, sender, 0, timeless(resolved, step.ready())));
-        sent.put(item.id(), step.sent());
-        return !failed;
-    }
-
-    private static @Nullable Decision timeless(Decision decision, @Nullable Ready ready) {
-        return ready == null
-                ? decision
+        Ready ready = step.ready;
+        Decision timeless = ready == null
+                ? resolved
                 : LinkedSchedule.timeless(
-                        decision,
+                        resolved,
                         ready.action() == Action.START_ELECTION,
                         !ready.messages().isEmpty());
+        applied.add(new Item(item.id(), resolved, sender, 0, timeless));
+        sent.put(item.id(), step.sent);
+        return !failed;
     }
 
     /** The decision with an updated reference to its message; null if that message was not sent this time. */

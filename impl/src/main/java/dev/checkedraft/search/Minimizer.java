@@ -6,7 +6,6 @@ import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.CrashWithin;
-import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
@@ -69,21 +68,13 @@ public final class Minimizer {
     }
 
     /**
-     * Minimizes a schedule.
+     * Minimizes a schedule as long as there is time: a run with long logs may take seconds.
      *
      * @param failing a schedule that fails
      * @param fails whether a schedule fails in the same way; must be deterministic
      * @param tries the maximum number of calls to {@code fails}
-     * @throws IllegalArgumentException if the schedule does not fail
-     */
-    public static Schedule minimize(Schedule failing, Predicate<Schedule> fails, int tries) {
-        return minimize(failing, fails, tries, () -> false).schedule();
-    }
-
-    /**
-     * Minimizes a schedule as long as there is time: a run with long logs may take seconds.
-     *
      * @param isOver whether to return the shortest schedule found so far; asked before each run
+     * @throws IllegalArgumentException if the schedule does not fail
      */
     public static Minimal minimize(Schedule failing, Predicate<Schedule> fails, int tries, BooleanSupplier isOver) {
         if (!fails.test(failing)) {
@@ -298,18 +289,14 @@ public final class Minimizer {
             simpler.add(timeless);
         }
         if (decision instanceof CrashDuring crash) {
-            Input input = crash.input();
-            simpler.add(input);
-            simpler.add(new Crash(input.node()));
+            simpler.addAll(List.of(crash.input(), new Crash(crash.node())));
             for (int sent = 0; sent < crash.sent(); sent++) {
-                simpler.add(new CrashDuring(input, sent));
+                simpler.add(new CrashDuring(crash.input(), sent));
             }
         } else if (decision instanceof CrashWithin crash) {
-            Input input = crash.input();
-            simpler.add(input);
-            simpler.add(new Crash(input.node()));
+            simpler.addAll(List.of(crash.input(), new Crash(crash.node())));
             if (crash.kept() > 0) {
-                simpler.add(new CrashWithin(input, crash.deeds(), 0));
+                simpler.add(new CrashWithin(crash.input(), crash.deeds(), 0));
             }
         } else if (decision instanceof Append append && append.count() > 1) {
             simpler.add(new Append(append.node(), append.value(), append.count() / 2));
@@ -319,10 +306,7 @@ public final class Minimizer {
 
     /** Renumbers the value of a proposal, and keeps its suffix: {@code v9+quotes} becomes {@code v1+quotes}. */
     private static Propose renamed(Propose propose, int number) {
-        int suffix = propose.value().indexOf('+');
-        return new Propose(
-                propose.node(),
-                "v" + number + (suffix < 0 ? "" : propose.value().substring(suffix)));
+        return new Propose(propose.node(), propose.value().replaceFirst("^[^+]*", "v" + number));
     }
 
     private void renameValues() {

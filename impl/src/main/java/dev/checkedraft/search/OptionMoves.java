@@ -13,6 +13,7 @@ import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -55,14 +56,9 @@ final class OptionMoves {
 
     /** The leader of the lowest term, which may have been deposed without knowing it; 0 if there is none. */
     private int oldestLeader() {
-        int oldest = 0;
-        for (int node = 1; node <= nodes; node++) {
-            if (run.cluster.leads(node)
-                    && (oldest == 0 || run.cluster.currentTerm(node) < run.cluster.currentTerm(oldest))) {
-                oldest = node;
-            }
-        }
-        return oldest;
+        return run.cluster.leaders().stream()
+                .min(Comparator.comparingLong(run.cluster::currentTerm))
+                .orElse(0);
     }
 
     private void read(int leader) {

@@ -59,14 +59,11 @@ final class DeterminismChecker {
         }
         Ready again = handler.apply(copy);
         if (!ready.equals(again) || !isSameState(node, copy)) {
-            throw new SafetyViolation(
-                    Property.DETERMINISM,
-                    step,
-                    node.id() + " differs from its copy of step " + copiedAt
-                            + ", which got no invalid inputs: it returned "
-                            + ready + " and is now " + describe(node) + ", the copy returned " + again + " and is now "
-                            + describe(copy),
-                    null);
+            String what = node.id() + " differs from its copy of step " + copiedAt
+                    + ", which got no invalid inputs: it returned "
+                    + ready + " and is now " + describe(node) + ", the copy returned " + again + " and is now "
+                    + describe(copy);
+            throw new SafetyViolation(Property.DETERMINISM, step, what, null);
         }
         boolean timeout = ready.action() == Action.START_ELECTION
                 || (input instanceof Tick && !ready.messages().isEmpty());

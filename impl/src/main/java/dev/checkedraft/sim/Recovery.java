@@ -35,7 +35,7 @@ final class Recovery {
     private final ProgressCheck progress;
     private final Consumer<Decision> steps;
 
-    private final Traffic traffic;
+    private final Traffic traffic = new Traffic();
 
     /** Counts the AppendEntries that arrive, and the entries in them. */
     private static final class Traffic {
@@ -50,21 +50,15 @@ final class Recovery {
         }
     }
 
-    /**
-     * Prepares to recover a cluster.
-     *
-     * @param steps carries out a decision
-     */
+    /** @param steps carries out a decision */
     Recovery(Simulation cluster, Consumer<Decision> steps) {
         this.cluster = cluster;
         this.setup = cluster.setup();
         this.others = setup.nodes() - 1;
         this.steps = steps;
-        Traffic arriving = new Traffic();
-        this.traffic = arriving;
         this.progress = new ProgressCheck(cluster, decision -> {
             if (decision instanceof Deliver deliver) {
-                arriving.count(cluster.links().find(deliver.message()));
+                traffic.count(cluster.links().find(deliver.message()));
             }
             steps.accept(decision);
         });

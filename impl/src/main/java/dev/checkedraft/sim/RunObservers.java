@@ -1,6 +1,5 @@
 package dev.checkedraft.sim;
 
-import dev.checkedraft.core.Ready;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.safety.StepChecker;
@@ -9,11 +8,8 @@ import dev.checkedraft.schedule.Network;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.sim.StepEffects.NodeState;
 import dev.checkedraft.trace.TraceSink;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -32,19 +28,7 @@ final class RunObservers {
     /** The number of the decision. */
     long step = 0;
 
-    /** The message that the decision refers to. */
-    @Nullable
-    Packet<?> packet = null;
-
-    /** The last output of a node. */
-    @Nullable
-    Ready ready = null;
-
-    /** The state of the node that crashed during this decision, just before the crash. */
-    @Nullable
-    NodeState crashed = null;
-
-    private final List<Packet<?>> sent = new ArrayList<>();
+    StepEffects effects = new StepEffects();
 
     /** The highest commit index that any server has had. */
     private long committed = 0;
@@ -61,23 +45,16 @@ final class RunObservers {
         this.reached = new Milestones(setup);
     }
 
-    /** Resets the record for the next decision. */
+    /** Begins the next decision. */
     void begin() {
         step++;
-        packet = null;
-        ready = null;
-        crashed = null;
-        sent.clear();
+        effects = new StepEffects();
     }
 
     /** Sends a message. */
     void send(Packet<?> message) {
         network.send(message);
-        sent.add(message);
-    }
-
-    StepEffects effects() {
-        return new StepEffects(packet, ready, List.copyOf(sent), crashed);
+        effects.sent.add(message);
     }
 
     void updateCommitted(long index) {

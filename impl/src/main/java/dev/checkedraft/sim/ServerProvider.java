@@ -15,6 +15,11 @@ public interface ServerProvider {
     /** The optional features of the core's nodes. A schedule that lists any of them gets nodes with all. */
     List<String> OF_CORE = List.of("prevote", "checkquorum", "transfer", "reads", "snapshots");
 
+    /** All providers on the class path. */
+    List<ServerProvider> ALL = ServiceLoader.load(ServerProvider.class).stream()
+            .map(ServiceLoader.Provider::get)
+            .toList();
+
     /** The option that requests these servers. */
     String option();
 
@@ -32,7 +37,7 @@ public interface ServerProvider {
      * @throws IllegalArgumentException if the class path has no servers with one of its options
      */
     static @Nullable ServerProvider of(Setup setup) {
-        for (ServerProvider provider : Providers.ALL) {
+        for (ServerProvider provider : ALL) {
             if (setup.options().contains(provider.option())) {
                 return provider;
             }
@@ -49,15 +54,6 @@ public interface ServerProvider {
     /** Whether the class path has servers with this option. */
     static boolean has(String option) {
         return OF_CORE.contains(option)
-                || Providers.ALL.stream().anyMatch(provider -> provider.option().equals(option));
-    }
-
-    /** All providers on the class path, which are looked up once. */
-    final class Providers {
-        private static final List<ServerProvider> ALL = ServiceLoader.load(ServerProvider.class).stream()
-                .map(ServiceLoader.Provider::get)
-                .toList();
-
-        private Providers() {}
+                || ALL.stream().anyMatch(provider -> provider.option().equals(option));
     }
 }

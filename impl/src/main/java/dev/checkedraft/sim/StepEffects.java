@@ -4,30 +4,26 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.RaftState;
 import dev.checkedraft.core.Ready;
 import dev.checkedraft.schedule.Packet;
+import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/**
- * The effects of a decision that applied.
- *
- * @param packet the message it referred to; null if none
- * @param ready the output of the node's handler; null if the decision was not an input, or the handler failed
- * @param sent the messages sent; fewer than in {@code ready} if the node crashed first
- * @param crashed the node's state at its crash during an input, if that state is durable; otherwise null
- */
-public record StepEffects(
-        @Nullable Packet<?> packet,
-        @Nullable Ready ready,
-        List<Packet<?>> sent,
-        @Nullable NodeState crashed) {
+/** The effects of a decision, which the simulation records while it carries the decision out. */
+public final class StepEffects {
+    /** The message that it referred to; null if none. */
+    public @Nullable Packet<?> packet = null;
 
-    /**
-     * A snapshot of a node's state.
-     *
-     * @param role Follower, Candidate or Leader
-     * @param votedFor the node it voted for in its current term; null if none
-     * @param log all entries, starting at index 1
-     */
+    /** The last output of the node; null if the decision was not an input, or the handler failed. */
+    public @Nullable Ready ready = null;
+
+    /** The messages sent; fewer than in {@link #ready} if the node crashed first. */
+    public final List<Packet<?>> sent = new ArrayList<>();
+
+    /** The node's state at its crash during an input, if that state is durable; otherwise null. */
+    @Nullable
+    NodeState crashed = null;
+
+    /** A copy of a node's state. */
     record NodeState(
             String role, long currentTerm, @Nullable String votedFor, List<Entry> log, long commitIndex) {
 

@@ -68,9 +68,9 @@ public final class Transcript {
                     failure = e;
                 }
                 StepEffects step = simulation.effects();
-                NodeState after = step.crashed() == null ? stateOf(simulation, decision.node()) : step.crashed();
+                NodeState after = step.crashed == null ? stateOf(simulation, decision.node()) : step.crashed;
                 String effects = applied ? effects(decision, step, before, after) : "skipped: does not apply";
-                text.append(String.format("%4d  %s", k + 1, input(decision, step.packet())));
+                text.append(String.format("%4d  %s", k + 1, input(decision, step.packet)));
                 text.append(effects.isEmpty() ? "" : ARROW + effects).append('\n');
             }
             text.append('\n');
@@ -123,9 +123,9 @@ public final class Transcript {
             effects.add(
                     "Follower, term " + after.currentTerm() + ", vote " + vote(after) + ", log " + log(after.log()));
         } else if (before != null && after != null) {
-            changes(before, after, step.ready(), effects);
+            changes(before, after, step.ready, effects);
         }
-        effects.addAll(sends(step.sent()));
+        effects.addAll(sends(step.sent));
         return String.join("; ", effects);
     }
 

@@ -46,7 +46,8 @@ class MinimizerTest {
     void findsShortestScheduleTo(Milestone milestone, int nodes, int decisions) {
         Predicate<Schedule> reaches =
                 schedule -> RunOutcome.of(schedule).reached().count(milestone) > 0;
-        Schedule minimal = Minimizer.minimize(firstScheduleThat(reaches), reaches, 20_000);
+        Schedule minimal = Minimizer.minimize(firstScheduleThat(reaches), reaches, 20_000, () -> false)
+                .schedule();
         assertTrue(reaches.test(minimal));
         assertTrue(minimal.size() <= decisions, minimal::text);
         assertTrue(minimal.setup().nodes() <= nodes, minimal::text);
@@ -58,7 +59,9 @@ class MinimizerTest {
         Predicate<Schedule> reaches =
                 schedule -> RunOutcome.of(schedule).reached().count(Milestone.TRUNCATION) > 0;
         Schedule failing = firstScheduleThat(reaches);
-        assertEquals(Minimizer.minimize(failing, reaches, 2_000), Minimizer.minimize(failing, reaches, 2_000));
+        assertEquals(
+                Minimizer.minimize(failing, reaches, 2_000, () -> false).schedule(),
+                Minimizer.minimize(failing, reaches, 2_000, () -> false).schedule());
     }
 
     @Test
@@ -87,6 +90,9 @@ class MinimizerTest {
     @Test
     void refusesScheduleThatDoesNotFail() {
         RunOutcome fine = Plan.of(0, 10).run(TraceSink.NONE);
-        assertThrows(IllegalArgumentException.class, () -> Minimizer.minimize(fine.schedule(), schedule -> false, 100));
+        assertThrows(
+                IllegalArgumentException.class,
+                () -> Minimizer.minimize(fine.schedule(), schedule -> false, 100, () -> false)
+                        .schedule());
     }
 }

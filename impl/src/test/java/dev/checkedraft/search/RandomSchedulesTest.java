@@ -45,19 +45,19 @@ class RandomSchedulesTest {
         RunOutcome outcome = plan(nodes).run(TraceSink.NONE);
         assertNull(outcome.failure());
         Milestones reached = outcome.reached();
-        assertTrue(reached.count(Milestone.ELECTION) >= 5, reached::toString);
-        assertTrue(reached.count(Milestone.LEADER) >= 5, reached::toString);
-        assertTrue(reached.count(Milestone.PROPOSAL) >= 300, reached::toString);
-        assertTrue(reached.count(Milestone.COMMIT) >= 300, reached::toString);
-        assertTrue(reached.count(Milestone.RESTART) >= 5, reached::toString);
+        assertTrue(reached.count(Milestone.ELECTION) >= 5, reached::table);
+        assertTrue(reached.count(Milestone.LEADER) >= 5, reached::table);
+        assertTrue(reached.count(Milestone.PROPOSAL) >= 300, reached::table);
+        assertTrue(reached.count(Milestone.COMMIT) >= 300, reached::table);
+        assertTrue(reached.count(Milestone.RESTART) >= 5, reached::table);
         if (nodes >= 2) {
-            assertTrue(reached.count(Milestone.DROP) >= 100, reached::toString);
-            assertTrue(reached.count(Milestone.REPEATED_MESSAGE) >= 50, reached::toString);
-            assertTrue(reached.count(Milestone.OVERTAKING) >= 30, reached::toString);
+            assertTrue(reached.count(Milestone.DROP) >= 100, reached::table);
+            assertTrue(reached.count(Milestone.REPEATED_MESSAGE) >= 50, reached::table);
+            assertTrue(reached.count(Milestone.OVERTAKING) >= 30, reached::table);
         }
         if (nodes >= 3) {
             // With two nodes, a leader needs both votes, so there is never a conflict between their logs.
-            assertTrue(reached.count(Milestone.TRUNCATION) >= 1, reached::toString);
+            assertTrue(reached.count(Milestone.TRUNCATION) >= 1, reached::table);
         }
     }
 

@@ -54,7 +54,7 @@ class RunPartTest {
         for (long seed = 1; seed <= 40; seed++) {
             reached.addAll(RunPart.LIMITS.plan(seed).run(TraceSink.NONE).reached());
         }
-        assertTrue(reached.count(Milestone.TERM_LIMIT) > 20, reached::toString);
-        assertTrue(reached.count(Milestone.LOG_LIMIT) > 5, reached::toString);
+        assertTrue(reached.count(Milestone.TERM_LIMIT) > 20, reached::table);
+        assertTrue(reached.count(Milestone.LOG_LIMIT) > 5, reached::table);
     }
 }

@@ -169,7 +169,9 @@ class FaultsTest {
             assertNull(failure);
             return;
         }
-        Schedule minimal = Minimizer.minimize(outcome.schedule(), schedule -> failsLike(failure, schedule), 100_000);
+        Schedule minimal = Minimizer.minimize(
+                        outcome.schedule(), schedule -> failsLike(failure, schedule), 100_000, () -> false)
+                .schedule();
         String name = "found-" + failure.property().label() + "-"
                 + Integer.toHexString(minimal.text().hashCode());
         Path file = Path.of(System.getProperty(

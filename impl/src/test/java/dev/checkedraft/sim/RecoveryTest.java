@@ -34,7 +34,7 @@ class RecoveryTest {
             assertEquals("recovered", raft.log().get(1).value());
         }
         assertFalse(cluster.links().anyCut());
-        assertEquals(1, cluster.reached().count(Milestone.RECOVERY));
+        assertEquals(1, cluster.outcome(null).reached().count(Milestone.RECOVERY));
         assertEquals(3, cluster.steps());
     }
 
@@ -44,12 +44,12 @@ class RecoveryTest {
         boolean timedOut = false;
         for (int ticks = 1; !timedOut; ticks++) {
             Simulation cluster = after("recover 200\n");
-            long elections = cluster.reached().count(Milestone.ELECTION);
+            long elections = cluster.outcome(null).reached().count(Milestone.ELECTION);
             int follower = leader(cluster) % 3 + 1;
             for (int tick = 0; tick < ticks; tick++) {
                 cluster.step(new Decision.Tick(follower));
             }
-            timedOut = cluster.reached().count(Milestone.ELECTION) > elections;
+            timedOut = cluster.outcome(null).reached().count(Milestone.ELECTION) > elections;
             assertTrue(cluster.step(new Recover(200)));
         }
     }

@@ -56,7 +56,7 @@ class SimulationTest {
         steps("deliver n1 n2 RequestVote 1", "deliver n1 n2 RequestVote -1");
         assertFalse(step("deliver n1 n2 RequestVote 2"), "only one was sent");
         assertEquals(4, cluster.links().count(2, 1, MessageKind.REQUEST_VOTE_RESPONSE));
-        assertEquals(3, cluster.reached().count(Milestone.REPEATED_MESSAGE));
+        assertEquals(3, cluster.outcome(null).reached().count(Milestone.REPEATED_MESSAGE));
     }
 
     @Test
@@ -89,7 +89,7 @@ class SimulationTest {
         electN1();
         assertFalse(step("timeout n1"));
         steps("propose n1 a", "heartbeat n1");
-        assertEquals(3, cluster.skipped());
+        assertEquals(3, cluster.outcome(null).skipped());
     }
 
     @Test
@@ -126,14 +126,14 @@ class SimulationTest {
         assertEquals(1, nodeUp(1).log().size());
         assertFalse(leads(1));
         assertEquals(TraceAction.RESTART, events.get(events.size() - 1).action());
-        assertEquals(1, cluster.reached().count(Milestone.CRASH_BEFORE_SENDING));
+        assertEquals(1, cluster.outcome(null).reached().count(Milestone.CRASH_BEFORE_SENDING));
     }
 
     @Test
     void crashAfterSendingAllCountsAsBetweenInputs() {
         steps("timeout n1 crash-after-sending 2");
         assertEquals(2, cluster.links().inFlight().size());
-        assertEquals(1, cluster.reached().count(Milestone.CRASH));
+        assertEquals(1, cluster.outcome(null).reached().count(Milestone.CRASH));
     }
 
     @Test

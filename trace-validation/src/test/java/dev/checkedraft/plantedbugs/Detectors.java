@@ -155,7 +155,11 @@ public final class Detectors {
     }
 
     private static int shortest(Schedule failing, int tries, Predicate<Schedule> fails) {
-        return tries == 0 ? 0 : Minimizer.minimize(failing, fails, tries).size();
+        return tries == 0
+                ? 0
+                : Minimizer.minimize(failing, fails, tries, () -> false)
+                        .schedule()
+                        .size();
     }
 
     /**

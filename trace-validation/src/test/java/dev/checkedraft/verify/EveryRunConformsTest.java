@@ -127,7 +127,9 @@ class EveryRunConformsTest {
     }
 
     private static String report(Schedule schedule, Failure failure) throws IOException {
-        Schedule minimal = Minimizer.minimize(schedule, other -> CheckedRun.failsLike(failure, other), TRIES);
+        Schedule minimal = Minimizer.minimize(
+                        schedule, other -> CheckedRun.failsLike(failure, other), TRIES, () -> false)
+                .schedule();
         Path file = SCHEDULES.resolve(
                 String.format(Locale.ROOT, "found-%08x.schedule", minimal.text().hashCode()));
         minimal.save(file, failure.what());
