@@ -27,7 +27,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** Generates the obligations from which the claims of a plan follow. */
 final class Obligations {
@@ -55,7 +54,7 @@ final class Obligations {
         }
 
         static Place of(String claim, ActionPath step, int number, List<String> uses) {
-            return new Place(claim, step.action(), step.conditions(), number, uses, step.translator);
+            return new Place(claim, step.action(), step.conditions, number, uses, step.translator);
         }
 
         /** The same place, with one thing more to say about it. */
@@ -147,22 +146,18 @@ final class Obligations {
         }
     }
 
-    /** Creates a query with the assumptions on constants. */
-    private Query query(Translator translator) {
-        Query query = new Query(translator.symbols, theory);
-        assume(query, translator, plan.assumptions());
-        return query;
-    }
-
     // -------------------------------------------------------------------------------------- claims about one state
 
     private void init() {
         for (ActionPath first : spec.initial(plan.init())) {
             types(first, Place.initial(TYPES, first.translator));
             Definedness definedness = definedness(first.translator);
-            List<Term> defined = new ArrayList<>(List.of(definedness.ofAll(first.guards())));
-            first.ownEffects().forEach(effect -> defined.add(definedness.of(effect)));
-            showTogether(Place.initial(DEFINED, first.translator), defined, query -> take(query, first.guards()));
+            List<Term> defined = new ArrayList<>(List.of(definedness.ofAll(first.guards)));
+            first.ownEffects.forEach(effect -> defined.add(definedness.of(effect)));
+            showTogether(
+                    Place.initial(DEFINED, first.translator),
+                    defined,
+                    assuming(first.translator, first.guards, List.of()));
             consistent(first, Place.initial(Obligation.CONSISTENT, first.translator));
         }
         Translator state = spec.state();
@@ -220,11 +215,8 @@ final class Obligations {
      * and everything would follow.
      */
     private void types(ActionPath step, Place at) {
-        step.typeConditions()
-                .forEach((variable, condition) -> show(at.with(variable + "'"), condition, query -> {
-                    take(query, step.guardsBefore());
-                    use(query, step.translator, at.uses());
-                }));
+        Consumer<Query> assumed = assuming(step.translator, step.guardsBefore, at.uses);
+        step.typeConditions.forEach((variable, condition) -> show(at.with(variable + "'"), condition, assumed));
     }
 
     /**
@@ -242,22 +234,15 @@ final class Obligations {
     }
 
     private void consistent(ActionPath step, Place at) {
-        add(at, "", () -> {
-            Query query = query(step.translator);
-            take(query, step.guards());
-            use(query, step.translator, at.uses());
-            spec.samples(step.translator).forEach(query::hint);
-            return query;
-        });
+        Consumer<Query> samples = query -> spec.samples(step.translator).forEach(query::hint);
+        add(at, "", assuming(step.translator, step.guards, at.uses).andThen(samples));
     }
 
     /** Adds the obligation that no step goes this way. */
     private void impossible(String claim, ActionPath step, int number) {
-        add(Place.of(claim, step, number, plan.unreachable()), "false", () -> {
-            Query query = query(step.translator);
-            step.guardsBefore().forEach(query::add);
-            use(query, step.translator, plan.unreachable());
-            return query;
+        add(Place.of(claim, step, number, plan.unreachable()), "false", query -> {
+            step.guardsBefore.forEach(query::add);
+            assuming(step.translator, List.of(), plan.unreachable()).accept(query);
         });
     }
 
@@ -267,7 +252,7 @@ final class Obligations {
                 Help help = known.of(step, claim.helpFor(step.action()));
                 Place at = Place.of(claim.name(), step, number, help.uses());
                 Moment moment = claim.sort() == Sort.STEP ? Moment.BEFORE : Moment.AFTER;
-                showClaim(claim, help, at, moment, step.guards(), step.names());
+                showClaim(claim, help, at, moment, step.guards, step.names());
             }
         }
     }
@@ -280,12 +265,10 @@ final class Obligations {
             whole = NormalForm.witnessed(
                     whole, witness.getKey(), expressions.term(witness.getValue(), translator, names));
         }
-        Consumer<Query> assumed = query -> {
-            take(query, guards);
-            use(query, translator, help.uses());
+        Consumer<Query> assumed = assuming(translator, guards, help.uses()).andThen(query -> {
             help.hides().forEach(query::hide);
             plan.closed().stream().filter(name -> !claim.opens().contains(name)).forEach(query::hide);
-        };
+        });
         try {
             show(at, NormalForm.goals(whole), assumed, help.hints(), help.cases(), names);
         } catch (UntranslatableException e) {
@@ -307,7 +290,7 @@ final class Obligations {
         match.witnesses()
                 .forEach((name, expression) ->
                         names.put(name, expressions.meaning(expression, translator, step.names())));
-        Term taken = new StepRefinement(translator, match.is(), names, refinement.next(), step.passed())
+        Term taken = new StepRefinement(translator, match.is(), names, refinement.next(), step.passed)
                 .of(spec.tree.definition(refinement.next()).getBody(), Environment.of(Moment.BEFORE));
         for (String name : match.witnesses().keySet()) {
             if (names.get(name) instanceof Translation.Scalar witness) {
@@ -316,8 +299,7 @@ final class Obligations {
         }
         Consumer<Query> assumed = query -> {
             assume(query, translator, refinement.assumptions());
-            take(query, step.guards());
-            use(query, translator, refinement.uses());
+            assuming(translator, step.guards, refinement.uses()).accept(query);
             translator.symbols.recordsAreTheirFields().forEach(query::add);
             plan.closed().forEach(query::hide);
         };
@@ -341,7 +323,7 @@ final class Obligations {
             if ((claim.sort() == Sort.STEP) == ofSteps && (chosen.test(DEFINED) || chosen.test(claim.name()))) {
                 Place at = Place.inState(DEFINED, translator, uses).with(claim.name());
                 List<Term> defined = List.of(definedness.of(formula(translator, claim.name(), Moment.BEFORE)));
-                showTogether(at, defined, query -> use(query, translator, uses));
+                showTogether(at, defined, assuming(translator, List.of(), uses));
             }
         }
     }
@@ -351,13 +333,10 @@ final class Obligations {
         Translator translator = step.translator;
         Definedness definedness = definedness(translator);
         Place at = Place.of(DEFINED, step, number, plan.defined());
-        List<Term> guards = List.of(definedness.ofAll(step.ownGuards()));
-        showTogether(at, guards, query -> use(query, translator, plan.defined()));
-        Consumer<Query> taken = query -> {
-            take(query, step.guards());
-            use(query, translator, known.definedInStep());
-        };
-        showTogether(at, step.ownEffects().stream().map(definedness::of).toList(), taken);
+        List<Term> guards = List.of(definedness.ofAll(step.ownGuards));
+        showTogether(at, guards, assuming(translator, List.of(), plan.defined()));
+        List<Term> effects = step.ownEffects.stream().map(definedness::of).toList();
+        showTogether(at, effects, assuming(translator, step.guards, known.definedInStep()));
     }
 
     // -------------------------------------------------------------------------------------------------- assumptions
@@ -367,29 +346,32 @@ final class Obligations {
         names.forEach(name -> query.add(spec.assumption(name, translator)));
     }
 
-    /** Adds the guards of the step. */
-    private static void take(Query query, List<Term> guards) {
-        guards.forEach(guard -> query.addAll(Query.prepared(guard), "the step"));
+    /** Assumes the guards of a step, and claims about the state before it or, with a prime, after it. */
+    private Consumer<Query> assuming(Translator translator, List<Term> guards, List<String> uses) {
+        return query -> {
+            guards.forEach(guard -> query.addAll(Query.prepared(guard), "the step"));
+            for (String use : uses) {
+                query.addAll(translator.prepared.computeIfAbsent(use, name -> prepared(translator, name)), use);
+            }
+        };
     }
 
-    /** Adds claims as assumptions, about the state before a step or, with a prime, after it. */
-    private void use(Query query, Translator translator, List<String> claims) {
-        for (String use : claims) {
-            query.addAll(translator.prepared.computeIfAbsent(use, name -> Query.prepared(used(translator, name))), use);
-        }
-    }
-
-    private Term used(Translator translator, String use) {
-        return formula(translator, Claims.stateOf(use), use.endsWith("'") ? Moment.AFTER : Moment.BEFORE);
+    private List<Term> prepared(Translator translator, String use) {
+        Moment moment = use.endsWith("'") ? Moment.AFTER : Moment.BEFORE;
+        return Query.prepared(formula(translator, Claims.stateOf(use), moment));
     }
 
     // --------------------------------------------------------------------------------------------------- collecting
 
-    private void add(Place at, String goal, Supplier<Query> query) {
-        add(at, goal, withText ? query.get().text(spec.kinds) : "");
-    }
-
-    private void add(Place at, String goal, String text) {
+    /** Adds an obligation, whose query has the assumptions on constants and what {@code formulas} adds. */
+    private void add(Place at, String goal, Consumer<Query> formulas) {
+        String text = "";
+        if (withText) {
+            Query query = new Query(at.translator.symbols, theory);
+            assume(query, at.translator, plan.assumptions());
+            formulas.accept(query);
+            text = query.text(spec.kinds);
+        }
         List<Object> step = List.of(at.claim, at.action, at.step);
         int part = parts.getOrDefault(step, 0) + 1;
         parts.put(step, part);
@@ -428,25 +410,22 @@ final class Obligations {
         for (Term goal : goals) {
             List<Term> earlier = new ArrayList<>();
             for (int k = 0; k <= cases.size(); k++) {
-                if (!withText) {
-                    add(at, "", "");
-                    continue;
-                }
-                Query query = query(translator);
-                assumed.accept(query);
-                Map<String, Translation> constants = new HashMap<>();
-                query.addNegation(goal)
-                        .forEach((name, term) -> constants.put(
-                                name, new Translation.Scalar(term, translator.symbols.kind(term.sort()))));
-                constants.putAll(names);
-                hints.forEach(hint -> query.hint(expressions.term(hint, translator, constants)));
-                earlier.forEach(query::add);
-                if (k < cases.size()) {
-                    Term condition = expressions.term(cases.get(k), translator, constants);
-                    query.add(condition);
-                    earlier.add(Term.not(condition));
-                }
-                add(at, goal.toString(), () -> query);
+                String thisCase = k < cases.size() ? cases.get(k) : null;
+                add(at, withText ? goal.toString() : "", query -> {
+                    assumed.accept(query);
+                    Map<String, Translation> constants = new HashMap<>();
+                    query.addNegation(goal)
+                            .forEach((name, term) -> constants.put(
+                                    name, new Translation.Scalar(term, translator.symbols.kind(term.sort()))));
+                    constants.putAll(names);
+                    hints.forEach(hint -> query.hint(expressions.term(hint, translator, constants)));
+                    earlier.forEach(query::add);
+                    if (thisCase != null) {
+                        Term condition = expressions.term(thisCase, translator, constants);
+                        query.add(condition);
+                        earlier.add(Term.not(condition));
+                    }
+                });
             }
         }
     }

@@ -22,36 +22,32 @@ import tla2sany.semantic.SemanticNode;
 /**
  * A theorem of the spec, of the form {@code Init /\ [][Next]_v => P}. The theorems say what a proof has to show, and a plan can
  * only say how.
- *
- * @param place the theorem's file and line
- * @param text its text
- * @param init the operators that say how a run begins
- * @param next the operators that say what a step is
- * @param subscript the variables that change only in such a step
- * @param claims the operators that hold; by name, whether in all states or of all steps
  */
-record Theorem(
-        String place,
-        String text,
-        Set<String> init,
-        Set<String> next,
-        Set<String> subscript,
-        Map<String, Boolean> claims) {
+final class Theorem {
+    /** The theorem's file and line. */
+    final String place;
+    /** The operators that say how a run begins. */
+    final Set<String> init = new LinkedHashSet<>();
+    /** The operators that say what a step is. */
+    final Set<String> next = new LinkedHashSet<>();
+    /** The operators that hold; by name, whether of all steps instead of in all states. */
+    final Map<String, Boolean> claims = new LinkedHashMap<>();
+    /** The variables that change only in a step. */
+    private final Set<String> subscript = new LinkedHashSet<>();
+
+    private Theorem(String place) {
+        this.place = place;
+    }
+
     static Theorem of(SpecTree tree, LevelNode node) {
-        Theorem theorem = new Theorem(
-                Nodes.place(node),
-                tree.text(node),
-                new LinkedHashSet<>(),
-                new LinkedHashSet<>(),
-                new LinkedHashSet<>(),
-                new LinkedHashMap<>());
+        Theorem theorem = new Theorem(Nodes.place(node));
         if (!Nodes.operator(node).equals("=>")) {
-            throw theorem.unlike(node);
+            throw unlike(node);
         }
         theorem.hypothesis(Nodes.arguments(node)[0]);
         theorem.conclusion(Nodes.arguments(node)[1], false);
         if (theorem.next.isEmpty()) {
-            throw theorem.unlike(node);
+            throw unlike(node);
         }
         List<String> others =
                 new ArrayList<>(tree.variablesOf(node.getLocation().source()));
@@ -92,7 +88,7 @@ record Theorem(
         }
     }
 
-    private UntranslatableException unlike(SemanticNode node) {
+    private static UntranslatableException unlike(SemanticNode node) {
         return Nodes.unknown(node, "a THEOREM that does not have the form Init /\\ [][Next]_v => []P");
     }
 
@@ -109,7 +105,11 @@ record Theorem(
             next.addAll(conjuncts(Nodes.arguments(args[0])[0]));
             subscript.addAll(ActionPath.variables(Nodes.arguments(args[0])[1], Environment.of(Moment.BEFORE)));
         } else if (application.getLevel() == LevelConstants.TemporalLevel) {
-            hypothesis(body(application));
+            OpDefNode definition = operator(node);
+            if (definition == null) {
+                throw unlike(node);
+            }
+            hypothesis(definition.getBody());
         } else {
             init.addAll(conjuncts(application));
         }
@@ -155,13 +155,5 @@ record Theorem(
     private static @Nullable OpDefNode operator(SemanticNode node) {
         OpDefNode definition = Nodes.definition(node);
         return definition != null && Nodes.arguments(node).length == 0 ? definition : null;
-    }
-
-    private SemanticNode body(OpApplNode node) {
-        OpDefNode definition = operator(node);
-        if (definition == null) {
-            throw unlike(node);
-        }
-        return definition.getBody();
     }
 }

@@ -89,12 +89,7 @@ public final class Query {
     /** Creates a constant that only this query has. */
     private Term constant(String base, String sort) {
         String name = base;
-        for (int k = 2;
-                symbols.isReserved(name)
-                        || symbols.declarations().containsKey(name)
-                        || theory.declarations().containsKey(name)
-                        || own.containsKey(name);
-                k++) {
+        for (int k = 2; symbols.isTaken(name) || theory.declarations.containsKey(name) || own.containsKey(name); k++) {
             name = base + "." + k;
         }
         own.put(name, new Declaration(name, List.of(), sort));
@@ -197,9 +192,9 @@ public final class Query {
     }
 
     private String serverSort() {
-        return theory.servers().isEmpty()
+        return theory.servers.isEmpty()
                 ? "(declare-sort Server 0)\n"
-                : theory.servers().stream()
+                : theory.servers.stream()
                         .map(server -> "(" + server + ")")
                         .collect(Collectors.joining(" ", "(declare-datatypes ((Server 0)) ((", ")))\n"));
     }
@@ -223,7 +218,7 @@ public final class Query {
     }
 
     private List<Declaration> declarations(Map<String, Kind.Rec> records) {
-        List<Map<String, Declaration>> all = List.of(own, theory.declarations(), symbols.declarations());
+        List<Map<String, Declaration>> all = List.of(own, theory.declarations, symbols.declarations());
         List<Declaration> used = new ArrayList<>();
         for (String name : mentioned) {
             List<Declaration> found = all.stream()
@@ -234,9 +229,7 @@ public final class Query {
             }
             if (!found.isEmpty()) {
                 used.add(found.get(0));
-            } else if (!isBuiltIn(name)
-                    && !isOfRecord(name, records)
-                    && !theory.servers().contains(name)) {
+            } else if (!isBuiltIn(name) && !isOfRecord(name, records) && !theory.servers.contains(name)) {
                 throw new IllegalStateException("not declared: " + name);
             }
         }

@@ -117,8 +117,8 @@ public final class Symbols {
         }
     }
 
-    boolean isReserved(String name) {
-        return reserved.contains(name);
+    boolean isTaken(String name) {
+        return reserved.contains(name) || declarations.containsKey(name);
     }
 
     /** The type of the variables of a sort. */
@@ -164,7 +164,7 @@ public final class Symbols {
 
     private Apply fresh(String base, List<Term> arguments, String sort) {
         String name = base;
-        for (int k = 2; declarations.containsKey(name) || reserved.contains(name); k++) {
+        for (int k = 2; isTaken(name); k++) {
             name = base + "." + k;
         }
         return declared(name, arguments, sort);
@@ -220,24 +220,20 @@ public final class Symbols {
 
     /** Clauses that make records equal if all their fields are, for records constructed from their fields. */
     public List<Term> recordsAreTheirFields() {
-        List<Apply> symbols = new ArrayList<>();
-        List<Apply> fields = new ArrayList<>();
+        List<Term> clauses = new ArrayList<>();
+        Map<Term, Apply> earlier = new LinkedHashMap<>();
         new TreeMap<>(named).forEach((symbol, what) -> {
-            if (what.base().equals(RECORD) && what.variables().isEmpty() && what.meaning() instanceof Apply given) {
-                symbols.add(new Apply(symbol, List.of(), given.sort()));
-                fields.add(given);
+            if (what.base().equals(RECORD) && what.variables().isEmpty() && what.meaning() instanceof Apply fields) {
+                Term record = Term.apply(symbol, fields.sort());
+                earlier.forEach((other, its) -> {
+                    if (its.is(fields.function())) {
+                        List<Term> equal = Lists.zip(fields.arguments(), its.arguments(), Term::equal);
+                        clauses.add(Term.implies(Term.and(equal), Term.equal(record, other)));
+                    }
+                });
+                earlier.put(record, fields);
             }
         });
-        List<Term> clauses = new ArrayList<>();
-        for (int a = 0; a < symbols.size(); a++) {
-            for (int b = 0; b < a; b++) {
-                if (fields.get(a).function().equals(fields.get(b).function())) {
-                    List<Term> equal =
-                            Lists.zip(fields.get(a).arguments(), fields.get(b).arguments(), Term::equal);
-                    clauses.add(Term.implies(Term.and(equal), Term.equal(symbols.get(a), symbols.get(b))));
-                }
-            }
-        }
         return clauses;
     }
 

@@ -34,11 +34,6 @@ public sealed interface Term {
         }
 
         @Override
-        public void print(StringBuilder out) {
-            out.append(symbol(name));
-        }
-
-        @Override
         public String toString() {
             return symbol(name);
         }
@@ -80,22 +75,8 @@ public sealed interface Term {
         }
 
         @Override
-        public void print(StringBuilder out) {
-            if (arguments.isEmpty()) {
-                out.append(symbol(function));
-                return;
-            }
-            out.append('(').append(symbol(function));
-            for (Term argument : arguments) {
-                out.append(' ');
-                argument.print(out);
-            }
-            out.append(')');
-        }
-
-        @Override
         public String toString() {
-            return text(this);
+            return print(this, new StringBuilder()).toString();
         }
     }
 
@@ -137,35 +118,8 @@ public sealed interface Term {
         }
 
         @Override
-        public void print(StringBuilder out) {
-            out.append(forall ? "(forall (" : "(exists (");
-            String space = "";
-            for (Variable variable : variables) {
-                out.append(space)
-                        .append('(')
-                        .append(variable)
-                        .append(' ')
-                        .append(symbol(variable.sort))
-                        .append(')');
-                space = " ";
-            }
-            out.append(triggers.isEmpty() ? ") " : ") (! ");
-            body.print(out);
-            for (List<Term> trigger : triggers) {
-                String before = " :pattern (";
-                for (Term term : trigger) {
-                    out.append(before);
-                    term.print(out);
-                    before = " ";
-                }
-                out.append(')');
-            }
-            out.append(triggers.isEmpty() ? ")" : "))");
-        }
-
-        @Override
         public String toString() {
-            return text(this);
+            return print(this, new StringBuilder()).toString();
         }
     }
 
@@ -189,13 +143,34 @@ public sealed interface Term {
         return contains(term, Quantified.class::isInstance);
     }
 
-    /** Appends the term in SMT-LIB syntax. */
-    void print(StringBuilder out);
+    /** Appends a term in SMT-LIB syntax. */
+    private static StringBuilder print(Term term, StringBuilder out) {
+        if (term instanceof Quantified quantified) {
+            out.append(quantified.forall ? "(forall " : "(exists ");
+            String before = "((";
+            for (Variable variable : quantified.variables) {
+                out.append(before).append(variable).append(' ').append(symbol(variable.sort));
+                before = ") (";
+            }
+            out.append(quantified.triggers.isEmpty() ? ")) " : ")) (! ");
+            print(quantified.body, out);
+            quantified.triggers.forEach(trigger -> print(" :pattern (", trigger, out));
+            return out.append(quantified.triggers.isEmpty() ? ")" : "))");
+        }
+        if (term instanceof Apply apply) {
+            return apply.arguments.isEmpty()
+                    ? out.append(symbol(apply.function))
+                    : print(" ", apply.arguments, out.append('(').append(symbol(apply.function)));
+        }
+        return out.append(term);
+    }
 
-    private static String text(Term term) {
-        StringBuilder out = new StringBuilder();
-        term.print(out);
-        return out.toString();
+    /** Appends an opening text, the terms with blanks between them, and a closing parenthesis. */
+    private static StringBuilder print(String opening, List<Term> terms, StringBuilder out) {
+        for (int k = 0; k < terms.size(); k++) {
+            print(terms.get(k), out.append(k == 0 ? opening : " "));
+        }
+        return out.append(')');
     }
 
     /** A name in SMT-LIB syntax, quoted if necessary. */

@@ -30,22 +30,22 @@ public final class Theory {
             .flatMap(Collection::stream)
             .collect(Collectors.toUnmodifiableSet());
 
-    private final Map<String, Declaration> declarations = new LinkedHashMap<>();
+    final Map<String, Declaration> declarations = new LinkedHashMap<>();
     private final List<Term> axioms = new ArrayList<>();
-    /** The servers, if their number is fixed. */
-    private final List<String> servers = new ArrayList<>();
-
-    /** The theory of sequences with elements of these sorts, and of sets of servers. */
-    public static Theory of(List<String> elements) {
-        return read(text(), elements);
-    }
+    /** The servers, if their number is fixed; otherwise empty. */
+    final List<String> servers = new ArrayList<>();
 
     /**
-     * The theory for a fixed number of servers. It needs no axioms on cardinalities: the size of a set is a sum with
-     * one term for each server.
+     * The theory of sequences with elements of these sorts, and of sets of servers.
+     *
+     * @param servers the number of servers; 0 for any. A fixed number needs no axioms on cardinalities: the size of a set
+     *     is a sum with one term for each server
      */
     public static Theory of(List<String> elements, int servers) {
-        Theory theory = of(elements);
+        Theory theory = read(text(), elements);
+        if (servers == 0) {
+            return theory;
+        }
         theory.axioms.removeIf(axiom -> axiom.toString().contains("(card "));
         Variable set = new Variable("s", "Servers");
         List<Term> ones = new ArrayList<>();
@@ -59,11 +59,6 @@ public final class Theory {
         theory.axioms.add(
                 new Term.Quantified(true, List.of(set), Term.equal(cardinality, sum), List.of(List.of(cardinality))));
         return theory;
-    }
-
-    /** The servers if their number is fixed; otherwise empty. */
-    public List<String> servers() {
-        return servers;
     }
 
     public static String text() {
@@ -176,10 +171,6 @@ public final class Theory {
         }
         Declaration declaration = declarations.get(function);
         return declaration == null ? Term.INT : declaration.sort();
-    }
-
-    public Map<String, Declaration> declarations() {
-        return declarations;
     }
 
     public List<Term> axioms() {

@@ -15,6 +15,24 @@ import tla2sany.st.Location;
 
 /** Reads the nodes of SANY's syntax tree. */
 public final class Nodes {
+    /** The notation of TLA+ for the operators that SANY's syntax tree calls by a name of its own. */
+    private static final Map<String, String> NOTATION = Map.ofEntries(
+            Map.entry("$UnboundedExists", "\\E without a set"),
+            Map.entry("$UnboundedForall", "\\A without a set"),
+            Map.entry("$UnboundedChoose", "CHOOSE without a set"),
+            Map.entry("$TemporalExists", "\\EE"),
+            Map.entry("$TemporalForall", "\\AA"),
+            Map.entry("$BoundedChoose", "CHOOSE"),
+            Map.entry("$SubsetOf", "{x \\in S : P}"),
+            Map.entry("$SetOfAll", "{e : x \\in S}"),
+            Map.entry("$FcnConstructor", "[x \\in S |-> e]"),
+            Map.entry("$NonRecursiveFcnSpec", "f[x \\in S] == e"),
+            Map.entry("$RecursiveFcnSpec", "a recursive function"),
+            Map.entry("$AngleAct", "<<A>>_v"),
+            Map.entry("$WF", "WF_v(A)"),
+            Map.entry("$SF", "SF_v(A)"),
+            Map.entry("-.", "unary -"));
+
     private Nodes() {}
 
     /** The name of the operator that a node applies; "" if it is no application. */
@@ -22,6 +40,19 @@ public final class Nodes {
         return node instanceof OpApplNode application
                 ? application.getOperator().getName().toString()
                 : "";
+    }
+
+    /** An operator as it is written in TLA+. */
+    public static String notation(String operator) {
+        return NOTATION.getOrDefault(operator, operator);
+    }
+
+    /** The name of the variable that a node is; null if it is none. */
+    public static @Nullable String variable(SemanticNode node) {
+        return node instanceof OpApplNode application
+                        && application.getOperator().getKind() == ASTConstants.VariableDeclKind
+                ? operator(node)
+                : null;
     }
 
     /** The arguments of a node that is an application. */

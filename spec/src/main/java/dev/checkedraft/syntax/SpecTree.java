@@ -14,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -223,18 +222,14 @@ public final class SpecTree {
         throw new UntranslatableException("module " + module.getName() + " has no ASSUME with the name " + name);
     }
 
-    /** The names and texts of the assumptions of the module and of those that it extends. */
-    public Map<String, String> assumptions() {
-        Map<String, String> assumptions = new LinkedHashMap<>();
-        for (AssumeNode assumption : module.getAssumptions()) {
-            String text = text(assumption.getAssume());
-            assumptions.put(
-                    assumption.getDef() == null
-                            ? text
-                            : assumption.getDef().getName().toString(),
-                    text);
-        }
-        return assumptions;
+    /** The names of the assumptions of the module and of those that it extends; the text of one that has no name. */
+    public List<String> assumptions() {
+        return Stream.of(module.getAssumptions())
+                .map(one -> one.getDef() == null
+                        ? text(one.getAssume())
+                        : one.getDef().getName().toString())
+                .distinct()
+                .toList();
     }
 
     /** The conjuncts of all assumptions, as written. */
@@ -274,7 +269,7 @@ public final class SpecTree {
             String whole = file.get(line - 1);
             int from = line == at.beginLine() ? at.beginColumn() - 1 : 0;
             int to = line == at.endLine() ? Math.min(at.endColumn(), whole.length()) : whole.length();
-            text.append(text.length() == 0 ? "" : " ").append(whole, from, to);
+            text.append(' ').append(whole, from, to);
         }
         return text.toString().replaceAll("\\s+", " ").strip();
     }

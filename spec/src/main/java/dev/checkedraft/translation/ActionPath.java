@@ -1,22 +1,24 @@
 package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
+import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.UntranslatableException;
 import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.syntax.SpecTree;
 import dev.checkedraft.translation.Environment.Lazy;
 import dev.checkedraft.translation.Environment.Moment;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
@@ -32,37 +34,6 @@ import tla2sany.semantic.SymbolNode;
  * a list.
  */
 public final class ActionPath {
-    /** The choices made in one walk, and the number of options for each. */
-    private static final class Choices {
-        private final List<Integer> chosen;
-        private final List<Integer> counts = new ArrayList<>();
-
-        Choices(List<Integer> chosen) {
-            this.chosen = new ArrayList<>(chosen);
-        }
-
-        int of(int count) {
-            int at = counts.size();
-            counts.add(count);
-            if (at == chosen.size()) {
-                chosen.add(0);
-            }
-            return chosen.get(at);
-        }
-
-        /** The choices for the next walk; empty if this was the last. */
-        List<Integer> next() {
-            for (int k = counts.size() - 1; k >= 0; k--) {
-                if (chosen.get(k) + 1 < counts.get(k)) {
-                    List<Integer> next = new ArrayList<>(chosen.subList(0, k));
-                    next.add(chosen.get(k) + 1);
-                    return next;
-                }
-            }
-            return List.of();
-        }
-    }
-
     private record Equation(String variable, SemanticNode value, Environment env, boolean known) {}
 
     /** A guard about the state after the step, which can be translated only after the walk. */
@@ -87,19 +58,29 @@ public final class ActionPath {
     public record Relation(String whole, Set<String> actions, String known) {}
 
     public final Translator translator;
+    /** The conditions that select this path, as written in the spec. */
+    public final List<String> conditions = new ArrayList<>();
+
+    public final List<Term> guards = new ArrayList<>();
+    /** The guards that do not depend on the state after the step. */
+    public final List<Term> guardsBefore = new ArrayList<>();
+    /** The guards apart from those of the known relation. */
+    public final List<Term> ownGuards = new ArrayList<>();
+    /** What the path's equations say about the variables after the step, apart from those of the known relation. */
+    public final List<Term> ownEffects = new ArrayList<>();
+    /** By variable, the condition that its new value has its type; only those that are not true of every value. */
+    public final Map<String, Term> typeConditions = new LinkedHashMap<>();
+    /** The definitions without parameters that hold of the step. */
+    public final Set<String> passed = new LinkedHashSet<>();
+
     private final SpecTree tree;
-    private final Choices choices;
     private final Relation relation;
-    private final List<String> conditions = new ArrayList<>();
-    private final List<Term> guards = new ArrayList<>();
-    /** The guards, and what equations say of the variables after the step, apart from the known relation. */
-    private final List<Term> ownGuards = new ArrayList<>();
+    /** The option to take at each choice; the walk has passed the first {@link #made} of them. */
+    private final List<Integer> choices;
 
-    private final List<Term> ownEffects = new ArrayList<>();
-    /** The guards that are not about the state after the step. */
-    private List<Term> guardsBefore = List.of();
-
-    private final Map<String, Term> typeConditions = new LinkedHashMap<>();
+    private int made;
+    /** The first choices of the paths that remain to be walked, with the next one on top. */
+    private final Deque<List<Integer>> pending;
 
     private final List<Later> laterGuards = new ArrayList<>();
     private final Set<String> unchanged = new LinkedHashSet<>();
@@ -113,7 +94,6 @@ public final class ActionPath {
     /** Whether it has been there. */
     private boolean isKnown;
 
-    private final Set<String> passed = new LinkedHashSet<>();
     /** Within how many instances of modules the walk is. */
     private int instances;
 
@@ -124,21 +104,22 @@ public final class ActionPath {
     /** Whether this is a path through the initial predicate, which gives variables a value without a prime. */
     private final boolean isInitial;
 
-    private ActionPath(TranslatedSpec spec, Relation relation, boolean isInitial, List<Integer> choices) {
+    private ActionPath(TranslatedSpec spec, Relation relation, boolean isInitial, Deque<List<Integer>> pending) {
         this.translator = isInitial ? spec.translator() : spec.state();
         this.isInitial = isInitial;
         this.tree = spec.tree;
         this.relation = relation;
-        this.choices = new Choices(choices);
+        this.choices = new ArrayList<>(pending.pop());
+        this.pending = pending;
         this.action = isInitial ? relation.whole : "";
     }
 
     /** All paths through a next-state relation or an initial predicate. */
     static List<ActionPath> all(TranslatedSpec spec, Relation relation, boolean isInitial) {
         List<ActionPath> steps = new ArrayList<>();
-        List<Integer> choices = List.of();
-        do {
-            ActionPath step = new ActionPath(spec, relation, isInitial, choices);
+        Deque<List<Integer>> pending = new ArrayDeque<>(List.of(List.of()));
+        while (!pending.isEmpty()) {
+            ActionPath step = new ActionPath(spec, relation, isInitial, pending);
             try {
                 Moment moment = isInitial ? Moment.AFTER : Moment.BEFORE;
                 step.walk(spec.tree.definition(relation.whole).getBody(), Environment.of(moment), false);
@@ -147,8 +128,7 @@ public final class ActionPath {
                 throw e.in(step.action);
             }
             steps.add(step);
-            choices = step.choices.next();
-        } while (!choices.isEmpty());
+        }
         return steps;
     }
 
@@ -156,48 +136,14 @@ public final class ActionPath {
         return action;
     }
 
-    /** The conditions that select this path, as written in the spec. */
-    public List<String> conditions() {
-        return conditions;
-    }
-
     @Override
     public String toString() {
         return action + (conditions.isEmpty() ? "" : " where " + String.join(", ", conditions));
     }
 
-    public List<Term> guards() {
-        return guards;
-    }
-
-    /** The guards apart from those of the known relation. */
-    public List<Term> ownGuards() {
-        return ownGuards;
-    }
-
-    /** What the path's equations say about the variables after the step, apart from those of the known relation. */
-    public List<Term> ownEffects() {
-        return ownEffects;
-    }
-
-    /** The guards that do not depend on the state after the step. */
-    public List<Term> guardsBefore() {
-        return guardsBefore;
-    }
-
-    /** By variable, the condition that its new value has its type; only those that are not true of every value. */
-    public Map<String, Term> typeConditions() {
-        return typeConditions;
-    }
-
     /** Whether it is a step of the known relation. */
     public boolean isKnown() {
         return isKnown;
-    }
-
-    /** The definitions without parameters that hold of it. */
-    public Set<String> passed() {
-        return passed;
     }
 
     /**
@@ -227,7 +173,7 @@ public final class ActionPath {
 
     /** The meanings of the names in the step: those bound by existential quantifiers, and LET definitions. */
     public Map<String, Translation> names() {
-        return translator.constantNames();
+        return translator.constantNames;
     }
 
     public boolean isUndefined() {
@@ -249,6 +195,17 @@ public final class ActionPath {
             constrain(null, node);
             guard(translator.formula(node, env));
         }
+    }
+
+    /** Takes one of several options: the given one or, at a new choice, the first. The others are left to later walks. */
+    private int choose(int options) {
+        if (made == choices.size()) {
+            for (int other = options - 1; other > 0; other--) {
+                pending.push(Lists.join(choices, List.of(other)));
+            }
+            choices.add(0);
+        }
+        return choices.get(made++);
     }
 
     private void constrain(@Nullable String variable, SemanticNode node) {
@@ -324,7 +281,7 @@ public final class ActionPath {
                     walk(arg, env, false);
                 }
             }
-            case "$DisjList", "\\lor" -> walk(args[choices.of(args.length)], env, choosing);
+            case "$DisjList", "\\lor" -> walk(args[choose(args.length)], env, choosing);
             case "$BoundedExists" -> {
                 Environment inner = new SetTranslator(translator).instance(node, env, this::guard);
                 constrain(null, node);
@@ -332,7 +289,7 @@ public final class ActionPath {
             }
             case "$IfThenElse" -> {
                 Term condition = translator.formula(args[0], env);
-                boolean yes = choices.of(2) == 0;
+                boolean yes = choose(2) == 0;
                 guard(yes ? condition : Term.not(condition));
                 conditions.add((yes ? "" : "not ") + tree.text(args[0]));
                 walk(args[yes ? 1 : 2], env, choosing);
@@ -358,7 +315,7 @@ public final class ActionPath {
     private void walkCase(SemanticNode[] arms, Environment env, boolean choosing) {
         boolean hasOther = Nodes.isOther(Nodes.arguments(arms[arms.length - 1])[0]);
         int guarded = hasOther ? arms.length - 1 : arms.length;
-        int chosen = choices.of(guarded + 1);
+        int chosen = choose(guarded + 1);
         if (chosen < guarded) {
             SemanticNode[] arm = Nodes.arguments(arms[chosen]);
             guard(translator.formula(arm[0], env));
@@ -384,14 +341,10 @@ public final class ActionPath {
      * The variable that a node refers to, possibly by its name in an instantiated module; null if it is not a variable.
      */
     private static @Nullable String variable(SemanticNode node, Environment env) {
-        if (node instanceof OpApplNode application
-                && application.getOperator().getKind() == ASTConstants.VariableDeclKind) {
-            Object bound = env.find(application.getOperator());
-            return bound instanceof Lazy lazy
-                    ? variable(lazy.node, lazy.env)
-                    : application.getOperator().getName().toString();
-        }
-        return null;
+        String name = Nodes.variable(node);
+        return name != null && env.find(((OpApplNode) node).getOperator()) instanceof Lazy lazy
+                ? variable(lazy.node, lazy.env)
+                : name;
     }
 
     /** The variable whose value after the step this is; null if it is something else. */
@@ -438,7 +391,7 @@ public final class ActionPath {
                 Moment.AFTER,
                 name,
                 translator.values.reified(kind, unchanged.contains(name) ? name : name + "'", List.of())));
-        guardsBefore = List.copyOf(guards);
+        guardsBefore.addAll(guards);
         Map<String, Equation> first = new LinkedHashMap<>();
         Map<String, Set<String>> read = new LinkedHashMap<>();
         for (Equation equation : equations) {

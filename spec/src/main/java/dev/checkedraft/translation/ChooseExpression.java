@@ -1,6 +1,7 @@
 package dev.checkedraft.translation;
 
 import dev.checkedraft.smt.Kind;
+import dev.checkedraft.smt.Kinds;
 import dev.checkedraft.smt.Lists;
 import dev.checkedraft.smt.NormalForm;
 import dev.checkedraft.smt.Term;
@@ -9,17 +10,25 @@ import dev.checkedraft.syntax.Nodes;
 import dev.checkedraft.translation.Translation.Scalar;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import tla2sany.semantic.OpApplNode;
-import tla2sany.semantic.SemanticNode;
 
-/** Translates CHOOSE. */
+/**
+ * Translates CHOOSE, with two axioms: an integer function on a finite, nonempty set attains its maximum, and a nonempty
+ * set of natural numbers has a least element. They quantify over all sets and functions, so they cannot be stated in
+ * axioms.smt2, and are instantiated here.
+ */
 final class ChooseExpression {
     private final Translator translator;
+    private final OpApplNode node;
+    private final Environment env;
+    private final Translation.Set set;
 
-    ChooseExpression(Translator translator) {
+    ChooseExpression(Translator translator, OpApplNode node, Environment env) {
         this.translator = translator;
+        this.node = node;
+        this.env = env;
+        this.set = translator.set(node.getBdedQuantBounds()[0], env);
     }
 
     /**
@@ -27,19 +36,16 @@ final class ChooseExpression {
      * also known if the greatest element of a finite, nonempty set is chosen, {@code \A y \in S : f(x) >= f(y)}, or the
      * least natural number of a set, {@code \A y \in S : x <= y}.
      */
-    Translation of(OpApplNode node, Environment env) {
-        Translation.Set set = translator.set(node.getBdedQuantBounds()[0], env);
+    Translation translate() {
         Kind kind = set.element();
         if (kind == null || !kind.isTerm()) {
             throw Nodes.unknown(node, "a choice from " + kind);
         }
-        BiFunction<SemanticNode, Term, Term> body =
-                (formula, value) -> translator.formula(formula, SetTranslator.with(node, new Scalar(value, kind), env));
         Variable x = translator.symbols.variable("x", kind);
-        Term satisfied = Term.and(set.has(new Scalar(x, kind)), body.apply(node.getArgs()[0], x));
-        boolean greatest = set.finite() && ExtremumAxioms.isGreatest(translator, node, env, set);
+        Term satisfied = Term.and(set.has(new Scalar(x, kind)), condition(x, kind));
+        boolean greatest = set.finite() && isExtremum(kind, List.of(">=", "\\geq"));
         Term key = Term.forall(List.of(x), satisfied);
-        boolean least = ExtremumAxioms.isLeast(translator, node, env, set);
+        boolean least = kind.equals(Kinds.INT) && isLeast();
         Term inSet = set.has(new Scalar(x, kind));
         Term some = Term.exists(List.of(x), inSet);
         Term candidates = least
@@ -47,12 +53,48 @@ final class ChooseExpression {
                 : some;
         Term exists = greatest || least ? candidates : Term.exists(List.of(x), satisfied);
         Function<Term, Term> definition = symbol -> greatest
-                ? Term.and(Term.implies(some, set.has(new Scalar(symbol, kind))), body.apply(node.getArgs()[0], symbol))
+                ? Term.and(Term.implies(some, set.has(new Scalar(symbol, kind))), condition(symbol, kind))
                 : Term.implies(exists, Term.substitute(satisfied, Map.of(x, symbol)));
         List<Variable> free = Lists.without(satisfied.free(), x);
         Term.Apply name = translator.symbols.named("CHOOSE", free, kind.sort(), key, definition);
         translator.symbols.choice(name.function(), valued(exists));
         return new Scalar(name, kind);
+    }
+
+    /** The formula that a value satisfies P. */
+    private Term condition(Term value, Kind kind) {
+        return translator.formula(node.getArgs()[0], SetTranslator.with(node, new Scalar(value, kind), env));
+    }
+
+    /** Whether P has the form {@code \A y \in S : x <= y}. */
+    @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
+    private boolean isLeast() {
+        return isExtremum(Kinds.INT, List.of("<=", "\\leq", "=<"))
+                && Nodes.arguments(Nodes.arguments(node.getArgs()[0])[0])[0] instanceof OpApplNode first
+                && first.getOperator() == node.getBdedQuantSymbolLists()[0][0];
+    }
+
+    /** Whether P has the form {@code \A y \in S : f(x) R f(y)}, where R is one of these comparisons. */
+    private boolean isExtremum(Kind kind, List<String> comparisons) {
+        if (!(node.getArgs()[0] instanceof OpApplNode all)
+                || !Nodes.operator(all).equals("$BoundedForall")
+                || all.getBdedQuantSymbolLists().length != 1
+                || all.getBdedQuantSymbolLists()[0].length != 1
+                || !(all.getArgs()[0] instanceof OpApplNode comparison)
+                || !comparisons.contains(Nodes.operator(comparison))) {
+            return false;
+        }
+        Variable x = translator.symbols.variable("x", kind);
+        Variable y = translator.symbols.variable("y", kind);
+        Environment both = env.with(node.getBdedQuantSymbolLists()[0][0], new Scalar(x, kind))
+                .with(all.getBdedQuantSymbolLists()[0][0], new Scalar(y, kind));
+        Term other = translator.set(all.getBdedQuantBounds()[0], both).has(new Scalar(y, kind));
+        Term left = translator.integer(comparison.getArgs()[0], both);
+        Term right = translator.integer(comparison.getArgs()[1], both);
+        return other.equals(set.has(new Scalar(y, kind)))
+                && !other.free().contains(x)
+                && !left.free().contains(y)
+                && Term.substitute(left, Map.of(x, y)).equals(right);
     }
 
     /**

@@ -80,13 +80,8 @@ public record Environment(
     public static Environment let(LetInNode let, Environment env) {
         Environment inner = env;
         for (OpDefNode definition : let.getLets()) {
-            inner = inner.with(
-                    definition,
-                    new Lazy(
-                            definition.getBody(),
-                            inner,
-                            definition.getParams(),
-                            definition.getName().toString()));
+            String name = definition.getName().toString();
+            inner = inner.with(definition, new Lazy(definition.getBody(), inner, definition.getParams(), name));
         }
         return inner;
     }

@@ -7,7 +7,6 @@ import dev.checkedraft.smt.Term;
 import dev.checkedraft.smt.Term.Variable;
 import dev.checkedraft.smt.UntranslatableException;
 import dev.checkedraft.syntax.Nodes;
-import dev.checkedraft.syntax.Notation;
 import dev.checkedraft.translation.Translation.Interval;
 import dev.checkedraft.translation.Translation.Mapping;
 import dev.checkedraft.translation.Translation.Scalar;
@@ -38,7 +37,7 @@ final class SetTranslator {
         return switch (name) {
             case "$BoundedForall", "$BoundedExists" ->
                 Translation.bool(quantified(name.equals("$BoundedForall"), node, env));
-            case "$BoundedChoose" -> new ChooseExpression(translator).of(node, env);
+            case "$BoundedChoose" -> new ChooseExpression(translator, node, env).translate();
             case "$SubsetOf" -> filtered(node, env);
             case "$SetOfAll" -> mapped(node, env);
             case "$FcnConstructor" -> function(node, env);
@@ -72,7 +71,7 @@ final class SetTranslator {
                     values.term(value, Kinds.BOOL);
                     return Term.TRUE;
                 });
-            default -> throw Nodes.unknown(node, Notation.of(name));
+            default -> throw Nodes.unknown(node, Nodes.notation(name));
         };
     }
 
@@ -92,7 +91,7 @@ final class SetTranslator {
                 }
                 yield Translation.bool(Term.TRUE);
             }
-            default -> throw Nodes.unknown(node, Notation.of(name));
+            default -> throw Nodes.unknown(node, Nodes.notation(name));
         };
     }
 
@@ -119,8 +118,7 @@ final class SetTranslator {
         return value instanceof Scalar scalar
                         && scalar.term() instanceof Term.Apply term
                         && !Term.contains(formula, term::equals)
-                        && !(term.arguments().isEmpty()
-                                && translator.constantNames().containsValue(value))
+                        && !(term.arguments().isEmpty() && translator.constantNames.containsValue(value))
                 ? Term.and(translator.symbols.kept(term), formula)
                 : formula;
     }
@@ -269,8 +267,8 @@ final class SetTranslator {
 
     // -------------------------------------------------------------------------------------------------------- binding
 
-    /** Bound identifiers, with the variables that represent them and the formula that they are in their sets. */
-    private record Binding(Environment env, List<Variable> variables, Term guard) {}
+    /** Bound identifiers, with the variables or constants that represent them and the formula that they are in their sets. */
+    private record Binding<T extends Term>(Environment env, List<T> terms, Term guard) {}
 
     /**
      * The environment in which the identifiers bound by an existential quantifier are constants.
@@ -278,26 +276,18 @@ final class SetTranslator {
      * @param guard receives the formula that they are in their sets
      */
     Environment instance(OpApplNode node, Environment env, Consumer<Term> guard) {
-        Binding bound = bind(node, env, (name, kind) -> {
+        Binding<Term> bound = bind(node, env, (name, kind) -> {
             Term constant = translator.symbols.constant(name, kind.sort());
-            translator.constantNames().put(name, new Scalar(constant, kind));
+            translator.constantNames.put(name, new Scalar(constant, kind));
             return List.of(constant);
         });
         guard.accept(bound.guard);
         return bound.env;
     }
 
-    private Binding bind(OpApplNode node, Environment env) {
-        List<Variable> variables = new ArrayList<>();
-        Binding bound = bind(node, env, (name, kind) -> {
-            List<Variable> own = values.variables(name, kind);
-            variables.addAll(own);
-            return own;
-        });
-        return new Binding(bound.env, variables, bound.guard);
-    }
-
-    private Binding bind(OpApplNode node, Environment env, BiFunction<String, Kind, List<? extends Term>> terms) {
+    private <T extends Term> Binding<T> bind(
+            OpApplNode node, Environment env, BiFunction<String, Kind, List<T>> create) {
+        List<T> terms = new ArrayList<>();
         FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
         List<Term> guards = new ArrayList<>();
         Environment inner = env;
@@ -315,8 +305,9 @@ final class SetTranslator {
                     throw Nodes.unknown(node, "a set whose elements have no known type");
                 }
                 String name = groups[group][k].getName().toString();
-                Translation value =
-                        TypedValues.unflat(kind, terms.apply(name, kind).iterator());
+                List<T> own = create.apply(name, kind);
+                terms.addAll(own);
+                Translation value = TypedValues.unflat(kind, own.iterator());
                 guards.add(set.has(value));
                 if (!tuple) {
                     inner = inner.with(groups[group][k], value);
@@ -330,18 +321,18 @@ final class SetTranslator {
                 }
             }
         }
-        return new Binding(inner, List.of(), Term.and(guards));
+        return new Binding<>(inner, terms, Term.and(guards));
     }
 
     private Term quantified(boolean forall, OpApplNode node, Environment env) {
-        Binding bound = bind(node, env);
+        Binding<Variable> bound = bind(node, env, values::variables);
         if (bound.guard.equals(Term.FALSE)) {
             return Term.bool(forall);
         }
         Term body = translator.formula(node.getArgs()[0], bound.env);
         return forall
-                ? Term.forall(bound.variables, Term.implies(bound.guard, body))
-                : Term.exists(bound.variables, Term.and(bound.guard, body));
+                ? Term.forall(bound.terms, Term.implies(bound.guard, body))
+                : Term.exists(bound.terms, Term.and(bound.guard, body));
     }
 
     /** Translates {@code {x \in S : P}}. If P contains quantifiers, membership gets a symbol of its own. */
@@ -367,23 +358,23 @@ final class SetTranslator {
     static Environment with(OpApplNode node, Translation value, Environment env) {
         FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
         if (groups.length != 1 || groups[0].length != 1 || node.isBdedQuantATuple()[0]) {
-            throw Nodes.unknown(node, "more than one bound identifier in " + Notation.of(Nodes.operator(node)));
+            throw Nodes.unknown(node, "more than one bound identifier in " + Nodes.notation(Nodes.operator(node)));
         }
         return env.with(groups[0][0], value);
     }
 
     /** Translates {@code {e : x \in S}}. */
     private Translation.Set mapped(OpApplNode node, Environment env) {
-        Binding sample = bind(node, env);
+        Binding<Variable> sample = bind(node, env, values::variables);
         Kind kind = values.kind(translator.eval(node.getArgs()[0], sample.env));
         boolean finite = true;
         for (SemanticNode from : node.getBdedQuantBounds()) {
             finite &= set(from, env).finite();
         }
         return new Translation.Set(kind, finite, value -> {
-            Binding bound = bind(node, env);
+            Binding<Variable> bound = bind(node, env, values::variables);
             return Term.exists(
-                    bound.variables,
+                    bound.terms,
                     Term.and(values.equal(translator.eval(node.getArgs()[0], bound.env), value), bound.guard));
         });
     }

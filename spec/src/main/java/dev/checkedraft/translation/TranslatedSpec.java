@@ -16,8 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -148,7 +146,7 @@ public final class TranslatedSpec {
     public Theory theory(int servers) {
         List<String> elements = new ArrayList<>();
         variables.values().forEach(kind -> elements(kind, elements));
-        return servers == 0 ? Theory.of(elements) : Theory.of(elements, servers);
+        return Theory.of(elements, servers);
     }
 
     /** Adds the sorts of all elements of sequences in a type. */
@@ -237,7 +235,7 @@ public final class TranslatedSpec {
         String name = Nodes.operator(node);
         if (name.equals("\\in") || name.equals("\\subseteq")) {
             SemanticNode[] args = Nodes.arguments(node);
-            String variable = variable(args[0]);
+            String variable = Nodes.variable(args[0]);
             Kind kind = variable == null ? null : translator.set(args[1], env).element();
             if (variable != null && kind != null) {
                 found.put(variable, name.equals("\\in") ? kind : new Kind.SetOf(kind));
@@ -246,7 +244,7 @@ public final class TranslatedSpec {
                 && Nodes.arguments(node)[0] instanceof OpApplNode in
                 && Nodes.operator(in).equals("\\in")
                 && Nodes.operator(in.getArgs()[0]).equals("$FcnApply")) {
-            String variable = variable(Nodes.arguments(in.getArgs()[0])[0]);
+            String variable = Nodes.variable(Nodes.arguments(in.getArgs()[0])[0]);
             Kind kind = variable == null
                     ? null
                     : translator.set(in.getArgs()[1], env).element();
@@ -254,12 +252,5 @@ public final class TranslatedSpec {
                 found.put(variable, new Kind.Fun(Kinds.INT, kind, true));
             }
         }
-    }
-
-    private static @Nullable String variable(SemanticNode node) {
-        return node instanceof OpApplNode application
-                        && application.getOperator().getKind() == ASTConstants.VariableDeclKind
-                ? application.getOperator().getName().toString()
-                : null;
     }
 }

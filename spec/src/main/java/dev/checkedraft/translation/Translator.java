@@ -49,6 +49,8 @@ public class Translator {
     public final TypedValues values;
     /** The prepared clauses of claims used in proofs, by name. */
     public final Map<String, List<Term>> prepared = new HashMap<>();
+    /** The meanings of the names that became constants during the walk through a step. */
+    final Map<String, Translation> constantNames = new HashMap<>();
 
     /** Operators that get a symbol of their own, instead of being expanded where they are used. */
     private final Set<String> named;
@@ -56,7 +58,6 @@ public class Translator {
     private final Map<String, Translation> before = new HashMap<>();
     private final Map<String, Translation> after = new HashMap<>();
     private final Map<String, Translation> constants;
-    private final Map<String, Translation> constantNames = new HashMap<>();
     /** Whether an assumption on constants is translated. */
     boolean isAssumption;
 
@@ -72,11 +73,6 @@ public class Translator {
     /** Defines a variable in the state before or after the step. */
     public void variable(Moment moment, String name, Translation value) {
         of(moment).put(name, value);
-    }
-
-    /** The meanings of the names that became constants during the walk through a step. */
-    public Map<String, Translation> constantNames() {
-        return constantNames;
     }
 
     /** The variables whose values after the step were read since the last call. */

@@ -1,4 +1,4 @@
-; All that the prover takes for true without proof, but for those on greatest and least elements (ExtremumAxioms), which no
+; All that the prover takes for true without proof, but for those on greatest and least elements (ChooseExpression), which no
 ; formula of this language can say.
 ;
 ; Seq stands for the sequences of one sort of things, and Elem for that sort: each sort of which the spec has

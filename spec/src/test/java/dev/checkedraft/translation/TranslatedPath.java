@@ -31,11 +31,11 @@ final class TranslatedPath {
 
     TranslatedPath(ActionPath step, int number, Map<String, Kind> kinds) {
         action = step.action();
-        name = action + "-" + number + " " + step.conditions();
+        name = action + "-" + number + " " + step.conditions;
         Translator translator = step.translator;
         Symbols symbols = translator.symbols;
         model = new FiniteModel(symbols, kinds);
-        List<Term> terms = new ArrayList<>(step.guards());
+        List<Term> terms = new ArrayList<>(step.guards);
         kinds.forEach((variable, kind) -> {
             // What is not changed has one name for before and after.
             terms.add(translator.values.equal(
