@@ -186,8 +186,9 @@ final class StepTracer {
                             step, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept(), itsState, handles);
                     return;
                 }
-                if (commitsAndStepsDown(step, itsState)) {
-                    step(step, itsState.without("matchIndex").role("Leader"), handles);
+                String role = roleBeforeStepDown(step, itsState);
+                if (role != null) {
+                    step(step, itsState.without("matchIndex").role(role), handles);
                     step(List.of(), itsState, null);
                 } else if (handles != null && forgetsMatchAtRefusal(handles, itsState)) {
                     step(List.of(), lastState, handles);
@@ -202,17 +203,30 @@ final class StepTracer {
     }
 
     /**
-     * Whether a leader commits, sends its new commit index, and then steps down in the same term, as it may when it has
-     * removed itself. The messages then belong neither before the step nor after it.
+     * The role in which a server sent messages that belong neither before the step nor after it, because it then stepped
+     * down in the same term; null if there are none. A leader that has removed itself may commit and send its new commit
+     * index, and a server may start an election while another thread makes it a follower.
      */
-    private boolean commitsAndStepsDown(List<Deed> deeds, StateFields after) {
+    private @Nullable String roleBeforeStepDown(List<Deed> deeds, StateFields after) {
         if (!"Follower".equals(after.map().get("role"))) {
-            return false;
+            return null;
         }
         Map<String, Object> before = lastState.map();
-        return "Leader".equals(before.get("role"))
-                && number(before, "currentTerm") == number(after.map(), "currentTerm")
-                && deeds.stream().anyMatch(deed -> leaderCommit(deed) > number(before, "commitIndex"));
+        boolean isNewTerm = number(before, "currentTerm") != number(after.map(), "currentTerm");
+        for (Deed deed : deeds) {
+            MessageFields message = deed instanceof Sent sent ? sent.is : null;
+            if (message == null || isResponse(message) || !isOfTerm(message, after)) {
+                continue;
+            }
+            if (isNewTerm && isVote(message)) {
+                return "Candidate";
+            }
+            boolean hasCommitted = number(message.map(), "leaderCommit") > number(before, "commitIndex");
+            if (!isNewTerm && hasCommitted && "Leader".equals(before.get("role"))) {
+                return "Leader";
+            }
+        }
+        return null;
     }
 
     /** Whether a leader lowers the matchIndex of a follower that refuses. In AnyRaft.tla, that is a separate step. */
@@ -221,11 +235,6 @@ final class StepTracer {
                 && !specChecker.isStrict()
                 && "Leader".equals(after.map().get("role"))
                 && matchOfSender(after, input) < matchOfSender(lastState, input);
-    }
-
-    private static long leaderCommit(Deed deed) {
-        MessageFields message = deed instanceof Sent sent ? sent.is : null;
-        return message == null ? 0 : number(message.map(), "leaderCommit");
     }
 
     /** The server receives a message. */

@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ExistingRunTest {
@@ -192,6 +193,22 @@ class ExistingRunTest {
         ConformReport report = Conformance.redrive(ResigningServer::new, ConformOptions.DEFAULT, schedule);
         List<TraceEvent> events = report.mustConform().events();
         assertEquals(TraceAction.STEP_DOWN, events.get(events.size() - 1).action());
+    }
+
+    /** The server reports no state between its RequestVotes and its step down. */
+    @Test
+    void candidateStartsElectionAndStepsDownInOneAnswer() {
+        Supplier<RaftServer> servers = () -> new SlowServer(0, true) {
+            @Override
+            public StateFields state() {
+                return super.state().role("Follower");
+            }
+        };
+        ConformReport report =
+                Conformance.redrive(servers, ConformOptions.DEFAULT, Schedule.parse("nodes 3\ntimeout n1\n"));
+        assertEquals(
+                List.of(TraceAction.START_ELECTION, TraceAction.STEP_DOWN),
+                report.mustConform().events().stream().map(TraceEvent::action).toList());
     }
 
     @Test
