@@ -283,7 +283,7 @@ final class ExistingNode extends DrivenNode {
     }
 
     private void apply(Deed deed) {
-        if (deed instanceof Written written && isResponding) {
+        if (deed instanceof Written written && written.snapshotIndex > 0 && isResponding) {
             // The server installed a snapshot from another one. Its own snapshots only have what it has applied.
             machines.tookSnapshot(number, written.snapshotIndex);
         } else if (deed instanceof Applied applied) {

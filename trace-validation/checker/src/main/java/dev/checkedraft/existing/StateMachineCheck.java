@@ -17,16 +17,25 @@ public final class StateMachineCheck {
     /** For each node, the last index that it has applied since it started; 0 if none. */
     private final long[] last;
 
+    /** For each node, the index of the snapshot that it has installed since it last applied a value; 0 if none. */
+    private final long[] installed;
+
     public StateMachineCheck(int nodes) {
         last = new long[nodes + 1];
+        installed = new long[nodes + 1];
     }
 
     public void restarted(int node) {
         last[node] = 0;
+        installed[node] = 0;
     }
 
-    /** The node installed a snapshot, which includes everything up to this index. */
+    /**
+     * The node installed a snapshot, which includes everything up to this index. If it had applied more, it may keep its
+     * state, or go back to the snapshot and apply the later values again.
+     */
     void tookSnapshot(int node, long index) {
+        installed[node] = index;
         last[node] = Math.max(last[node], index);
     }
 
@@ -36,7 +45,8 @@ public final class StateMachineCheck {
      * @return what is wrong, to continue a sentence after the server's name; null if nothing
      */
     public @Nullable String wrong(int node, long index, String value, long commitIndex) {
-        long before = last[node];
+        long before = index <= last[node] && installed[node] > 0 ? installed[node] : last[node];
+        installed[node] = 0;
         last[node] = index;
         String what = "applied " + JsonFields.shorten(value) + " at index " + index;
         FirstApplied first = applied.putIfAbsent(index, new FirstApplied(value, node));

@@ -1,0 +1,47 @@
+package dev.checkedraft.existing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import org.checkerframework.checker.nullness.qual.Nullable;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** A node has applied the indexes 1 to 4, and then installs a snapshot up to index 2. */
+class StateMachineCheckTest {
+    private final StateMachineCheck check = new StateMachineCheck(1);
+
+    @BeforeEach
+    void installOldSnapshot() {
+        for (int index = 1; index <= 4; index++) {
+            assertNull(apply(index));
+        }
+        check.tookSnapshot(1, 2);
+    }
+
+    private @Nullable String apply(int index) {
+        return check.wrong(1, index, "v" + index, 9);
+    }
+
+    @Test
+    void mayKeepItsState() {
+        assertNull(apply(5));
+        assertEquals("applied v3 at index 3, but had already applied index 5", apply(3));
+    }
+
+    @Test
+    void mayApplyLaterValuesAgain() {
+        assertNull(apply(3));
+        assertEquals("applied v3 at index 3, but had already applied index 3", apply(3));
+    }
+
+    @Test
+    void mustNotApplyValuesOfSnapshot() {
+        assertEquals("applied v2 at index 2, but had already applied index 2", apply(2));
+    }
+
+    @Test
+    void mustNotSkipValues() {
+        assertEquals("applied v4 at index 4, but skipped v3 at index 3", apply(4));
+    }
+}
