@@ -49,6 +49,8 @@ type (
 	Transferrer interface{ Transfer(to string) }
 	// Reconfigurer supports "members".
 	Reconfigurer interface{ ChangeVoters(voters [][]string) }
+	// Compactor supports "snapshots".
+	Compactor interface{ Compact() }
 	// Slicer supports "slices": it converts an AppendEntries to a request of the Raft.
 	Slicer interface{ Request(m *AppendEntries) any }
 )
@@ -79,6 +81,7 @@ type input struct {
 	More         bool
 	Start        *Start
 	Tick         *struct{}
+	Compact      *struct{}
 	Message      *message
 	Receive      *AppendEntries
 	Propose      *struct{ Value string }
@@ -208,6 +211,8 @@ func (n *Node) handle(i *input) {
 		go n.raft.Propose(i.Propose.Value)
 	case i.Transfer != nil:
 		go n.raft.(Transferrer).Transfer(i.Transfer.To)
+	case i.Compact != nil:
+		go n.raft.(Compactor).Compact()
 	case i.ChangeVoters != nil:
 		go n.raft.(Reconfigurer).ChangeVoters(i.ChangeVoters.Voters)
 		time.Sleep(time.Microsecond) // a change that cannot begin now should be given up

@@ -7,9 +7,9 @@ package main
 import (
 	"encoding/json"
 	"errors"
-	"io"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/checkedraft/checked-raft/trace-validation/ports/go/conform"
@@ -21,11 +21,11 @@ const tick = 100 * time.Millisecond // with this, the timeouts that `conform` as
 
 // port is extended by prevote.go.
 var port = &conform.Port{
-	Supports: conform.Fields{"with": []string{"transfer", "members", "slices"}, "votersTakeEffect": "appended"},
+	Supports: conform.Fields{"with": []string{"transfer", "members", "snapshots", "slices"}, "votersTakeEffect": "appended"},
 	Tick:     tick,
 	Timeout:  5 * tick,
 	Messages: []any{&raft.RequestVoteRequest{}, &raft.RequestVoteResponse{}, &raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{},
-		&raft.TimeoutNowRequest{}, &raft.TimeoutNowResponse{}},
+		&raft.TimeoutNowRequest{}, &raft.TimeoutNowResponse{}, &raft.InstallSnapshotRequest{}, &raft.InstallSnapshotResponse{}},
 	Start: start,
 }
 
@@ -33,13 +33,14 @@ var configure = func(*raft.Config, *conform.Start) {}
 
 func main() { port.Main() }
 
-// record is one write to the disk: a key of the stable store, new entries, or the index from which entries were removed.
+// record is one write to the disk: a key of the stable store, new entries, a range of entries that were removed, or a snapshot.
 type record struct {
-	Key    string      `json:",omitempty"`
-	Number uint64      `json:",omitempty"`
-	Bytes  []byte      `json:",omitempty"`
-	Logs   []*raft.Log `json:",omitempty"`
-	From   uint64      `json:",omitempty"`
+	Key      string             `json:",omitempty"`
+	Number   uint64             `json:",omitempty"`
+	Bytes    []byte             `json:",omitempty"`
+	Logs     []*raft.Log        `json:",omitempty"`
+	From, To uint64             `json:",omitempty"`
+	Snapshot *raft.SnapshotMeta `json:",omitempty"`
 }
 
 // server is the transport, the stores and the state machine of a Raft.
@@ -49,6 +50,9 @@ type server struct {
 	raft      *raft.Raft
 	requests  chan raft.RPC
 	heartbeat func(raft.RPC)
+	snapshots map[string]raft.SnapshotMeta
+	snapshot  raft.SnapshotMeta // the one with the highest index
+	compacts  bool              // it is writing a snapshot of its own
 	members   bool
 	fresh     bool   // nothing was written to the disk yet
 	since     uint64 // the term in which the role last changed
@@ -57,23 +61,24 @@ type server struct {
 
 func start(node *conform.Node, s *conform.Start) conform.Raft {
 	me := &server{InmemStore: raft.NewInmemStore(), Node: node, requests: make(chan raft.RPC), members: slices.Contains(s.With, "members"), fresh: len(s.Disk) == 0}
+	me.snapshots = map[string]raft.SnapshotMeta{}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(s.ID)
 	c.HeartbeatTimeout = time.Duration(s.MinElectionTimeout) * tick
 	c.ElectionTimeout, c.LeaderLeaseTimeout = c.HeartbeatTimeout, c.HeartbeatTimeout/2
 	c.MaxAppendEntries = s.MaxEntries
+	c.TrailingLogs = trailingLogs
 	c.ShutdownOnRemove = false
 	c.Logger = hclog.New(&hclog.LoggerOptions{Name: s.ID, Level: hclog.Debug})
 	configure(c, s)
-	snapshots := raft.NewDiscardSnapshotStore()
-	check(raft.BootstrapCluster(c, me.InmemStore, me.InmemStore, snapshots, me, configuration(s.Voters[0]))) // not on disk: it is always the same
+	check(raft.BootstrapCluster(c, me.InmemStore, me.InmemStore, me, me, configuration(s.Voters[0]))) // not on disk: it is always the same
 	for _, saved := range s.Disk {
 		var r record
 		check(json.Unmarshal(saved, &r))
 		me.apply(r)
 	}
 	var err error
-	me.raft, err = raft.NewRaft(c, me, me, me, snapshots, me)
+	me.raft, err = raft.NewRaft(c, me, me, me, me, me)
 	check(err)
 	// The library calls this in the goroutine that changes the role, so what it did before is a step of its own.
 	before := raft.Follower
@@ -98,8 +103,8 @@ func (s *server) Stop() { check(s.raft.Shutdown().Error()) }
 func (s *server) State() conform.Fields { return s.state(s.raft.State()) }
 
 func (s *server) state(role raft.RaftState) conform.Fields {
-	// The library also calls a server a candidate while it asks for PreVotes, and after another server has won the term in which
-	// it was asked to take over.
+	// The library also calls a server a candidate while it asks for PreVotes, and after another server has won its term, if it
+	// was asked to take over or gets a snapshot. It can then no longer win: its quorum was fixed when the election began.
 	if term := s.number("CurrentTerm"); role == raft.Candidate && (term == s.since || term == s.led) {
 		role = raft.Follower
 	}
@@ -116,11 +121,11 @@ func (s *server) state(role raft.RaftState) conform.Fields {
 	return state
 }
 
-// commitIndex avoids a method that version 1.1 lacks.
+// commitIndex avoids a method that version 1.1 lacks. The library's own does not include a snapshot that it has loaded.
 func (s *server) commitIndex() uint64 {
 	index, err := strconv.ParseUint(s.raft.Stats()["commit_index"], 10, 64)
 	check(err)
-	return index
+	return max(index, s.snapshot.Index)
 }
 
 func (s *server) Propose(value string) { s.raft.Apply([]byte(value), 0) }
@@ -149,16 +154,18 @@ func (s *server) Apply(l *raft.Log) any {
 	s.Did(conform.Fields{"apply": conform.Fields{"index": l.Index, "value": string(l.Data)}})
 	return nil
 }
-func (s *server) Snapshot() (raft.FSMSnapshot, error) { return nil, errors.New("not supported") }
-func (s *server) Restore(io.ReadCloser) error         { return errors.New("not supported") }
 
 // The stores. Each write is on disk when the call returns, as with raft-boltdb.
 
 func (s *server) apply(r record) {
 	switch {
 	case r.From > 0:
-		last, _ := s.LastIndex()
-		check(s.InmemStore.DeleteRange(r.From, last))
+		check(s.InmemStore.DeleteRange(r.From, r.To))
+	case r.Snapshot != nil:
+		s.snapshots[r.Snapshot.ID] = *r.Snapshot
+		if r.Snapshot.Index > s.snapshot.Index {
+			s.snapshot = *r.Snapshot
+		}
 	case r.Logs != nil:
 		check(s.InmemStore.StoreLogs(r.Logs))
 	case r.Bytes != nil:
@@ -192,15 +199,21 @@ func (s *server) SetUint64(key []byte, n uint64) error {
 func (s *server) Set(key, value []byte) error { return s.wrote(record{Key: string(key), Bytes: value}) }
 func (s *server) StoreLog(l *raft.Log) error  { return s.StoreLogs([]*raft.Log{l}) }
 func (s *server) StoreLogs(logs []*raft.Log) error {
-	r := record{Logs: logs}
-	s.apply(r)
-	s.Wrote(r, conform.Fields{"log": conform.Fields{"from": logs[0].Index, "entries": s.entries(logs)}})
-	return nil
+	return s.wroteLog(record{Logs: logs}, logs[0].Index, logs[len(logs)-1].Index)
 }
-func (s *server) DeleteRange(min, max uint64) error {
-	r := record{From: min}
+func (s *server) DeleteRange(from, to uint64) error {
+	return s.wroteLog(record{From: from, To: to}, from, to)
+}
+
+// wroteLog reports a change of these entries, except for those that the snapshot has replaced.
+func (s *server) wroteLog(r record, from, to uint64) error {
+	var is conform.Fields
+	if first := max(from, s.snapshot.Index+1); first <= to {
+		logs := slices.DeleteFunc(slices.Clone(r.Logs), func(l *raft.Log) bool { return l.Index < first })
+		is = conform.Fields{"log": conform.Fields{"from": first, "entries": s.entries(logs)}}
+	}
 	s.apply(r)
-	s.Wrote(r, conform.Fields{"log": conform.Fields{"from": min, "entries": []any{}}})
+	s.Wrote(r, is)
 	return nil
 }
 
@@ -208,7 +221,7 @@ func (s *server) DeleteRange(min, max uint64) error {
 
 func (s *server) Receive(request any) (any, error) {
 	answer := make(chan raft.RPCResponse, 1)
-	rpc := raft.RPC{Command: request, RespChan: answer}
+	rpc := raft.RPC{Command: request, RespChan: answer, Reader: strings.NewReader("")}
 	if a, ok := request.(*raft.AppendEntriesRequest); ok && isHeartbeat(a) {
 		s.heartbeat(rpc)
 	} else {
@@ -220,6 +233,8 @@ func (s *server) Receive(request any) (any, error) {
 	select {
 	case a := <-answer:
 		if r, ok := a.Response.(*raft.AppendEntriesResponse); ok && r.Term == request.(*raft.AppendEntriesRequest).Term {
+			s.led = r.Term
+		} else if r, ok := a.Response.(*raft.InstallSnapshotResponse); ok && r.Success {
 			s.led = r.Term
 		}
 		return a.Response, a.Error
@@ -248,9 +263,6 @@ func (s *server) TimeoutNow(id raft.ServerID, _ raft.ServerAddress, a *raft.Time
 func (s *server) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
 	return nil, raft.ErrPipelineReplicationNotSupported
 }
-func (s *server) InstallSnapshot(raft.ServerID, raft.ServerAddress, *raft.InstallSnapshotRequest, *raft.InstallSnapshotResponse, io.Reader) error {
-	return errors.New("not supported")
-}
 func (s *server) Consumer() <-chan raft.RPC                               { return s.requests }
 func (s *server) LocalAddr() raft.ServerAddress                           { return raft.ServerAddress(s.ID) }
 func (s *server) EncodePeer(_ raft.ServerID, a raft.ServerAddress) []byte { return []byte(a) }
@@ -274,10 +286,18 @@ func (s *server) Describe(request, response any) conform.Fields {
 			match = a.PrevLogEntry + uint64(len(a.Entries))
 		}
 		return conform.Fields{"type": "AppendEntriesResponse", "term": r.Term, "success": r.Success, "matchIndex": match}
+	case *raft.InstallSnapshotResponse:
+		match := uint64(0)
+		if r.Success {
+			match = request.(*raft.InstallSnapshotRequest).LastLogIndex
+		}
+		return conform.Fields{"type": "AppendEntriesResponse", "term": r.Term, "success": r.Success, "matchIndex": match}
 	case nil:
 		switch a := request.(type) {
 		case *raft.RequestVoteRequest:
 			return conform.Fields{"type": "RequestVote", "term": a.Term, "lastLogIndex": a.LastLogIndex, "lastLogTerm": a.LastLogTerm}
+		case *raft.InstallSnapshotRequest:
+			return conform.Fields{"type": "AppendEntries", "term": a.Term, "entries": conform.Fields{"length": a.LastLogIndex, "lastTerm": a.LastLogTerm}}
 		case *raft.AppendEntriesRequest:
 			if isHeartbeat(a) {
 				return conform.Fields{"type": "Heartbeat", "term": a.Term, "leaderCommit": 0}
