@@ -37,7 +37,7 @@ class MembershipRunsTest {
                 all.addAll(reached);
             }
         }
-        assertTrue(all != null && all.count(Milestone.VOTERS_CHANGED) > RUNS / 2, String.valueOf(all));
+        assertTrue(all != null && all.count(Milestone.VOTERS_CHANGED) > RUNS / 2, all == null ? "" : all.table());
         assertEquals(RUNS / 10, all.count(Milestone.RECOVERY));
     }
 
