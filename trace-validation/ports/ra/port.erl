@@ -71,23 +71,24 @@ input(#{<<"start">> := #{<<"disk">> := Disk} = Start}, _) ->
           min => Min, max => Max, beat => Beat, timer => none, voters => [binary_to_atom(V) || V <- Voters], rand => rand:seed_s(exsss, {Seed, erlang:phash2(Name), Boot}),
           sync => case Seed rem 3 of 0 -> 0.7; 1 -> 0.2; 2 -> 0.05 end},
     answer(enter(follower, S));
-input(#{<<"start">> := _}, _) -> {#{protocol => 3, reuse => true, many => true, with => [members], votersTakeEffect => appended, links => ordered}, none};
+input(#{<<"start">> := _}, _) -> {#{protocol => 3, reuse => true, many => true, with => [members, transfer], votersTakeEffect => appended, links => ordered}, none};
 input(In, S) ->
     put(did, []), put(wal, maps:get(wal, S)),
     answer(flush(case In of
                      #{<<"tick">> := _} -> tick(S);
                      #{<<"electionTimeout">> := _} -> case member(S) of true -> step([{cast, election_timeout}], S); false -> S end;
                      #{<<"changeVoters">> := #{<<"voters">> := [To | _]}} -> change([binary_to_atom(N) || N <- To], S);
+                     #{<<"transfer">> := #{<<"to">> := To}} -> as_leader({transfer_leadership, id(To)}, S);
                      #{<<"message">> := M} -> receive_(unpack(lists:last(M)), S);
-                     #{<<"propose">> := #{<<"value">> := V}} -> propose(V, S)
+                     #{<<"propose">> := #{<<"value">> := V}} -> as_leader({command, {'$usr', #{ts => 0}, V, noreply}}, S)
                  end)).
 
 answer(S) -> {#{did => lists:reverse(get(did)), state => state(S)}, S#{wal => get(wal)}}.
 
 %% A follower's commit_index is what its leader last announced: it may go back, or be beyond the log. What it has committed is last_applied.
 state(#{ra := #{current_term := T, voted_for := Vote, last_applied := C, cluster := Cluster, cluster_index_term := {CI, _}},
-        fsm := Fsm, me := Me, others := Others, voters := Voters}) ->
-    Role = case Fsm of leader -> 'Leader'; candidate -> 'Candidate'; _ -> 'Follower' end,
+        fsm := Fsm, me := Me, others := Others, voters := Voters} = S) ->
+    Role = case {leads(S), Fsm} of {true, _} -> 'Leader'; {_, candidate} -> 'Candidate'; _ -> 'Follower' end,
     Matches = #{name(P) => I || P := #{match_index := I} <- Cluster, P =/= Me, Role =:= 'Leader'},
     #{currentTerm => T, votedFor => name(Vote), role => Role, commitIndex => C, matchIndex => maps:merge(#{name(P) => 0 || P <- Others}, Matches),
       voters => [case CI of 0 -> Voters; _ -> names(Cluster) end]}.
@@ -106,8 +107,12 @@ change(_, S) -> S.
 %% Until a server has an entry that makes it a voter, it only accepts entries: Ra starts a new server after it was added.
 member(#{ra := #{cluster_index_term := {I, _}}, me := Me, voters := Voters}) -> I > 0 orelse lists:member(name(Me), Voters).
 
-propose(V, #{fsm := leader} = S) -> step([{cast, {command, {'$usr', #{ts => 0}, V, noreply}}}], S);
-propose(_, S) -> S.
+as_leader(Event, #{fsm := leader} = S) -> step([{cast, Event}], S);
+as_leader(_, S) -> S.
+
+%% A leader waits in another state while it transfers its leadership, and may come back from it.
+leads(#{fsm := await_condition, ra := #{condition := #{timeout := #{transition_to := leader}}}}) -> true;
+leads(#{fsm := Fsm}) -> Fsm =:= leader.
 
 %% Ra's write-ahead log syncs later, and then notifies the server of what was written
 
@@ -159,6 +164,7 @@ number_token(Ra, Effects) -> {Ra, Effects}.
 
 effect({next_event, E}, From, {S, Events}) -> {S, [{From, E} | Events]};
 effect({next_event, Type, E}, _, {S, Events}) -> {S, [{Type, E} | Events]};
+effect({send_msg, To, M, cast}, _, {S, Events}) -> {send(To, cast, M, S), Events};
 effect({send_rpc, To, M}, _, {S, Events}) -> {send(To, cast, M, S), Events};
 effect({cast, To, M}, _, {S, Events}) -> {send(To, cast, M, S), Events};
 effect({send_vote_requests, Rs}, _, {S, Events}) -> {lists:foldl(fun ({To, M}, A) -> send(To, call, M, A) end, S, Rs), Events};
@@ -195,7 +201,7 @@ tick(#{now := Then, beat := Beat, others := Others, min := Min, heard := Heard, 
              _ -> S2
          end,
     Leader = ra_server:leader_id(Ra),
-    Suspect = element(2, maps:get(Leader, Heard, {1, 0})) + Min < Now,
+    Suspect = not leads(S3) andalso element(2, maps:get(Leader, Heard, {1, 0})) + Min < Now,
     case S3 of
         #{timer := {Event, At}} when At =< Now ->
             case member(S3) of true -> step([{cast, Event}], S3#{timer => none}); false -> S3 end;
