@@ -1,6 +1,6 @@
 %% Connects Ra 3.1, https://github.com/rabbitmq/ra, to `raft conform`: its unmodified ra_server, and a log in memory.
 -module(port).
--export([main/0, input/2, names/1, disk/0, write/1, did/1, log/4, init/1, apply/3]).
+-export([main/0, input/2, names/1, disk/0, write/1, did/1, send/4, log/4, init/1, apply/3]).
 -include("ra.hrl").
 
 main() ->
@@ -29,9 +29,14 @@ did(Action) -> put(did, [Action | get(did)]).
 disk() -> get(disk).
 
 write({log, Es} = R) ->
-    [{F, _, _} | _] = Es,
     put(wal, get(wal) ++ [{I, T} || {I, T, _} <- Es]),
-    did(#{write => pack(R), file => wal, is => #{log => #{from => F, entries => entries(Es)}}});
+    did(#{write => pack(R), file => wal, is => #{log => log(Es)}});
+write({recovered, Es} = R) -> % entries that were removed, and are back after a restart
+    did(#{write => pack(R), is => #{log => log(Es)}}), did(#{sync => true});
+write({snapshot, Whose, File} = R) ->
+    {I, T} = ra_snapshot:index_term(File),
+    Is = #{snapshot => #{index => I, term => T}},
+    did(#{write => pack(R), file => snapshot, is => case Whose of own -> Is; installed -> Is#{log => #{from => I + 1, entries => []}} end});
 write({meta, #{current_term := T, voted_for := V} = M}) ->
     did(#{write => pack({meta, M}), file => meta, is => #{currentTerm => T, votedFor => name(V)}});
 write(R) -> did(#{write => pack(R), file => meta}).
@@ -42,6 +47,7 @@ name(undefined) -> null;
 name({N, _}) -> N.
 id(Name) -> {binary_to_atom(Name), binary_to_atom(<<Name/binary, "@host">>)}.
 
+log([{From, _, _} | _] = Es) -> #{from => From, entries => entries(Es)}.
 entries(Es) -> [entry(C, #{term => T}) || {_, T, C} <- Es].
 entry({'$usr', _, V, _}, E) -> E#{value => V};
 entry({noop, _, _}, E) -> E#{value => <<>>};
@@ -69,19 +75,27 @@ input(#{<<"start">> := #{<<"disk">> := Disk} = Start}, _) ->
                                             system_config => #{names => #{log_meta => meta}}})),
     S = #{ra => Ra, fsm => recovered, me => id(Name), others => [id(N) || N <- Names, N =/= Name], boot => Boot, heard => #{}, gone => none, now => 0,
           min => Min, max => Max, beat => Beat, timer => none, voters => [binary_to_atom(V) || V <- Voters], rand => rand:seed_s(exsss, {Seed, erlang:phash2(Name), Boot}),
+          senders => #{}, spawned => 0, retries => #{},
+          chunk => if Seed rem 7 >= 5 -> 128; true -> 1000000 end, worker => if Seed rem 11 >= 8 -> 0.3; true -> 1.0 end,
           sync => case Seed rem 3 of 0 -> 0.7; 1 -> 0.2; 2 -> 0.05 end},
     answer(enter(follower, S));
-input(#{<<"start">> := _}, _) -> {#{protocol => 3, reuse => true, many => true, with => [members, transfer], votersTakeEffect => appended, links => ordered}, none};
+input(#{<<"start">> := _}, _) ->
+    {#{protocol => 3, reuse => true, many => true, with => [members, transfer, reads, snapshots], votersTakeEffect => appended, links => ordered}, none};
 input(In, S) ->
     put(did, []), put(wal, maps:get(wal, S)),
-    answer(flush(case In of
-                     #{<<"tick">> := _} -> tick(S);
-                     #{<<"electionTimeout">> := _} -> case member(S) of true -> step([{cast, election_timeout}], S); false -> S end;
-                     #{<<"changeVoters">> := #{<<"voters">> := [To | _]}} -> change([binary_to_atom(N) || N <- To], S);
-                     #{<<"transfer">> := #{<<"to">> := To}} -> as_leader({transfer_leadership, id(To)}, S);
-                     #{<<"message">> := M} -> receive_(unpack(lists:last(M)), S);
-                     #{<<"propose">> := #{<<"value">> := V}} -> as_leader({command, {'$usr', #{ts => 0}, V, noreply}}, S)
-                 end)).
+    Next = case In of
+               #{<<"tick">> := _} -> snapshot_timers(tick(S));
+               #{<<"electionTimeout">> := _} -> case member(S) of true -> step([{cast, election_timeout}], S); false -> S end;
+               #{<<"changeVoters">> := #{<<"voters">> := [To | _]}} -> change([binary_to_atom(N) || N <- To], S);
+               #{<<"transfer">> := #{<<"to">> := To}} -> as_leader({transfer_leadership, id(To)}, S);
+               #{<<"read">> := #{<<"value">> := Name}} -> read(Name, S);
+               #{<<"compact">> := _} -> compact(S);
+               #{<<"arrived">> := _} -> S;
+               #{<<"lost">> := M} -> {_, _, {chunk, Call}, _} = unpack(lists:last(M)), step(sender:failed(Call, S));
+               #{<<"message">> := M} -> receive_(unpack(lists:last(M)), S);
+               #{<<"propose">> := #{<<"value">> := V}} -> as_leader({command, {'$usr', #{ts => 0}, V, noreply}}, S)
+           end,
+    answer(write_snapshot(flush(Next))).
 
 answer(S) -> {#{did => lists:reverse(get(did)), state => state(S)}, S#{wal => get(wal)}}.
 
@@ -114,6 +128,39 @@ as_leader(_, S) -> S.
 leads(#{fsm := await_condition, ra := #{condition := #{timeout := #{transition_to := leader}}}}) -> true;
 leads(#{fsm := Fsm}) -> Fsm =:= leader.
 
+%% Reads. A heartbeat of Ra only has a number; the port adds the names of the reads that wait for it.
+
+read(Name, #{fsm := leader} = S) -> report_read('StartRead', Name), step([{cast, {consistent_query, {read, Name}, {erlang, is_atom, []}}}], S);
+read(_, S) -> S.
+
+report_read(Event, Name) -> did(#{read => #{event => Event, value => Name}}).
+
+waiting_reads(Last, #{ra := #{queries_waiting_heartbeats := Queue}}) ->
+    [Name || {Number, {query, {read, Name}, _, _}} <- queue:to_list(Queue), Number =< Last].
+
+%% Reads that still wait are redirected once a follower knows a leader (follower_leader_change in ra_server_proc).
+redirect_reads(Fsm, Next, #{leader_id := Leader} = Ra)
+  when Leader =/= undefined, Fsm =:= follower, Next =:= await_condition;
+       Leader =/= undefined, Next =:= follower, Fsm =:= follower orelse Fsm =:= await_condition orelse Fsm =:= receive_snapshot ->
+    element(1, ra_server:process_new_leader_queries(Ra));
+redirect_reads(_, _, Ra) -> Ra.
+
+%% A snapshot, as for the effect release_cursor of a state machine. Ra's worker writes it later, and then notifies the server.
+
+compact(#{ra := #{last_applied := I, machine_state := Machine} = Ra0} = S) ->
+    {Ra, []} = ra_server:update_release_cursor(I, Machine, #{}, Ra0),
+    S#{ra => Ra}.
+
+write_snapshot(#{ra := #{log := Log}, rand := Rand0, worker := Often} = S) ->
+    File = ra_snapshot:pending(ra_log:snapshot_state(Log)),
+    case rand:uniform_s(Rand0) of
+        _ when File =:= undefined; is_map_key(stopped, S) -> S;
+        {R, Rand} when R >= Often -> S#{rand => Rand};
+        {_, Rand} ->
+            did(#{state => state(S)}), write({snapshot, own, File}), did(#{sync => snapshot}), did(#{state => state(S)}),
+            step([{info, {ra_log_event, snapshot_written}}], S#{rand => Rand})
+    end.
+
 %% Ra's write-ahead log syncs later, and then notifies the server of what was written
 
 flush(S0) ->
@@ -133,14 +180,19 @@ written([{I, T} | Rest], Done) -> written(Rest, [{written, T, [I]} | Done]).
 
 %% What Ra's process does around ra_server: events, effects, and changes of its state
 
+step({S, Events}) -> step(Events, S).
+
 step([], S) -> S;
 step(_, #{stopped := true} = S) -> S;
 step([{From, Event} | Rest], #{ra := Ra0, fsm := Fsm} = S0) ->
-    Handler = list_to_existing_atom("handle_" ++ atom_to_list(Fsm)),
-    {Next, Ra1, Effects} = ra_server:Handler(Event, Ra0),
-    {Ra, Effects1} = number_token(ra_server:persist_last_applied(Ra1), lists:flatten(Effects)),
+    {Next, Ra1, Effects} = handle(Fsm, Event, Ra0),
+    {Ra, Effects1} = number_token(redirect_reads(Fsm, Next, ra_server:persist_last_applied(Ra1)), lists:flatten(Effects)),
     {S1, Events} = lists:foldl(fun (E, A) -> effect(E, From, A) end, {S0#{ra => Ra}, []}, Effects1),
-    S2 = case Event of election_timeout -> S1#{timer => none}; _ -> S1 end,
+    S2 = case {Event, S1} of
+             {election_timeout, #{timer := {election_timeout, _}}} -> S1#{timer => none};
+             {#install_snapshot_rpc{}, #{fsm := receive_snapshot}} -> wait(receive_snapshot_timeout, S1);
+             _ -> S1
+         end,
     S = case Next of
             Fsm when Fsm =:= candidate; Fsm =:= pre_vote -> timer(S2);
             Fsm -> S2;
@@ -150,6 +202,9 @@ step([{From, Event} | Rest], #{ra := Ra0, fsm := Fsm} = S0) ->
     Queue = lists:reverse(Events, Rest),
     Queue =/= [] andalso element(2, hd(Queue)) =/= Event andalso did(#{state => state(S)}), % an event may be passed on to the next state
     step(Queue, S).
+
+handle(Fsm, {sender_down, Pid, Reason}, Ra) -> ra_server:handle_down(Fsm, snapshot_sender, Pid, Reason, Ra);
+handle(Fsm, Event, Ra) -> Handler = list_to_existing_atom("handle_" ++ atom_to_list(Fsm)), ra_server:Handler(Event, Ra).
 
 %% A pre-vote's token is a reference. Replace it, because the same inputs must give the same answers.
 number_token(#{pre_vote_token := Ref, current_term := T} = Ra, Effects) when is_reference(Ref) ->
@@ -165,10 +220,20 @@ number_token(Ra, Effects) -> {Ra, Effects}.
 effect({next_event, E}, From, {S, Events}) -> {S, [{From, E} | Events]};
 effect({next_event, Type, E}, _, {S, Events}) -> {S, [{Type, E} | Events]};
 effect({send_msg, To, M, cast}, _, {S, Events}) -> {send(To, cast, M, S), Events};
+effect({send_rpc, To, #heartbeat_rpc{query_index = I} = M}, _, {S, Events}) -> {send(To, {reads, waiting_reads(I, S)}, M, S), Events};
 effect({send_rpc, To, M}, _, {S, Events}) -> {send(To, cast, M, S), Events};
+effect({cast, To, {_, #heartbeat_reply{}} = M}, {reads, Names}, {S, Events}) ->
+    [report_read('ConfirmRead', Name) || Name <- Names],
+    {send(To, cast, M, S), Events};
 effect({cast, To, M}, _, {S, Events}) -> {send(To, cast, M, S), Events};
 effect({send_vote_requests, Rs}, _, {S, Events}) -> {lists:foldl(fun ({To, M}, A) -> send(To, call, M, A) end, S, Rs), Events};
 effect({reply, M}, {call, From}, {S, Events}) -> {send(From, answer, M, S), Events};
+effect({reply, M}, {chunk, Call, Rpc}, {S, Events}) -> {send(Rpc#install_snapshot_rpc.leader_id, {reply, Call, Rpc}, M, S), Events};
+effect({reply, {read, Name}, _}, _, A) -> report_read('AnswerRead', Name), A;
+effect({send_snapshot, To, {Snapshots, Me, Term}}, _, {S, Events}) -> {sender:start(To, Snapshots, Me, Term, S), Events};
+effect({start_snapshot_retry_timer, To, Millis}, _, {#{retries := Retries, now := Now, max := Max} = S, Events}) ->
+    {S#{retries => Retries#{To => Now + 2 * Max * Millis div 30000}}, Events};
+effect({cancel_snapshot_retry_timer, To}, _, {#{retries := Retries} = S, Events}) -> {S#{retries => maps:remove(To, Retries)}, Events};
 effect({record_leader_msg, _}, _, {#{fsm := follower} = S, Events}) -> {S#{timer => none}, Events};
 effect(start_election_timeout, _, {S, Events}) -> {timer(S), Events};
 effect(_, _, A) -> A.
@@ -178,9 +243,13 @@ enter(Fsm, #{fsm := Old, ra := Ra0} = S0) ->
     S = S0#{fsm => Fsm, ra => Ra, timer => none},
     case Fsm of
         leader -> beat(S);
-        await_condition -> #{now := Now, max := Max} = S, S#{timer => {await_condition_timeout, Now + 2 * Max}};
+        await_condition -> wait(await_condition_timeout, S);
+        receive_snapshot -> wait(receive_snapshot_timeout, S);
         _ -> timer(S)
     end.
+
+%% Both waits last 30 seconds by default.
+wait(Event, #{now := Now, max := Max} = S) -> S#{timer => {Event, Now + 2 * Max}}.
 
 timer(#{timer := none, rand := R0, now := Now, min := Min, max := Max} = S) ->
     {N, R} = rand:uniform_s(Max - Min + 1, R0),
@@ -204,11 +273,19 @@ tick(#{now := Then, beat := Beat, others := Others, min := Min, heard := Heard, 
     Suspect = not leads(S3) andalso element(2, maps:get(Leader, Heard, {1, 0})) + Min < Now,
     case S3 of
         #{timer := {Event, At}} when At =< Now ->
-            case member(S3) of true -> step([{cast, Event}], S3#{timer => none}); false -> S3 end;
+            case Event =/= election_timeout orelse member(S3) of true -> step([{cast, Event}], S3#{timer => none}); false -> S3 end;
         #{fsm := follower} when Suspect -> timer(S3);
         #{fsm := await_condition} when Suspect -> enter(follower, S3);
         _ -> S3
     end.
+
+%% A call of a sender may time out. Its leader tries again later, though not while it transfers its leadership.
+snapshot_timers(#{retries := Retries, now := Now, fsm := Fsm} = S0) ->
+    Due = lists:sort([To || To := At <- Retries, At =< Now, Fsm =/= await_condition]),
+    {S, Down} = sender:tick(S0#{retries => maps:without(Due, Retries)}),
+    Events = Down ++ [{cast, {snapshot_retry_timeout, To}} || Fsm =:= leader, To <- Due],
+    Events =/= [] andalso did(#{state => state(S)}),
+    step(Events, S).
 
 beat(#{ra := Ra0} = S) ->
     {Ra, Rpcs} = ra_server:make_rpcs(Ra0),
@@ -218,21 +295,24 @@ beat(#{ra := Ra0} = S) ->
 
 send(To, Kind, M, #{me := Me, boot := Boot} = S) ->
     D = #{send => [word(M), pack({Me, Boot, Kind, M})], to => name(To)},
-    did(case is(M) of none -> D; Is -> D#{is => Is} end),
+    Notified = case Kind of {chunk, _} -> D#{tell => true}; _ -> D end,
+    did(case is(Kind, M) of none -> Notified; Is -> Notified#{is => Is} end),
     S.
 
 receive_({From, Boot, Kind, M}, #{heard := Heard, now := Now} = S0) ->
     {Last, _} = maps:get(From, Heard, {Boot, 0}),
     S1 = S0#{heard => Heard#{From => {Boot, Now}}},
     S = case Last of Boot -> S1; _ -> down(From, S1) end,
-    case M of
-        ping -> heard(From, S);
-        #append_entries_rpc{} -> take(From, Kind, M, S);
+    case {Kind, M} of
+        {_, ping} -> heard(From, S);
+        {_, #append_entries_rpc{}} -> take(From, Kind, M, S);
+        {{chunk, Call}, _} -> step([{{chunk, Call, M}, M}], S);
+        {{reply, Call, _}, _} -> step(sender:replied(Call, M, S));
         _ -> case member(S) of true -> take(From, Kind, M, S); false -> S end
     end.
 
 take(From, call, M, S) -> step([{{call, From}, M}], S);
-take(_, _, M, S) -> step([{cast, M}], S).
+take(_, Kind, M, S) -> step([{Kind, M}], S).
 
 word({_, M}) -> word(M);
 word(M) when is_tuple(M) -> element(1, M);
@@ -245,6 +325,14 @@ down(From, #{ra := #{current_term := T} = Ra} = S) ->
 heard(From, #{fsm := follower, gone := Gone, ra := #{current_term := T} = Ra} = S) ->
     case ra_server:leader_id(Ra) of From when Gone =/= {From, T} -> S#{timer => none}; _ -> S end;
 heard(_, S) -> S.
+
+%% Each chunk stands for the whole snapshot, and only the reply to the last one acknowledges it. Ra refuses an older term with the same record.
+is({chunk, _}, #install_snapshot_rpc{term = T, meta = #{index := I, term := LT}}) ->
+    #{type => 'AppendEntries', term => T, prevLogIndex => 0, prevLogTerm => 0, entries => #{length => I, lastTerm => LT}, leaderCommit => I};
+is({reply, _, #install_snapshot_rpc{term = Asked, chunk_state = {_, Chunk}}}, #install_snapshot_result{term = T, last_index = I}) ->
+    #{type => 'AppendEntriesResponse', term => T, success => T =< Asked, matchIndex => case Chunk of last -> I; next -> 0 end};
+is({reply, _, _}, #append_entries_reply{} = M) -> is({follower, M});
+is(_, M) -> is(M).
 
 is(#request_vote_rpc{term = T, last_log_index = I, last_log_term = LT}) -> #{type => 'RequestVote', term => T, lastLogIndex => I, lastLogTerm => LT};
 is(#request_vote_result{term = T, vote_granted = G}) -> #{type => 'RequestVoteResponse', term => T, voteGranted => G};
