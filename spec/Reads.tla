@@ -36,25 +36,44 @@ ReadsInit == reads = {} /\ promised = [i \in Server |-> Nil] /\ lease = [i \in S
 ----------------------------------------------------------------------------
 \* ReadIndex
 
-\* A read arrives at a leader, which records its commit index.
+\* A read arrives at a leader, which records its commit index. That may be too low, unless it is `known`.
 StartRead(i) ==
-    /\ KnowsCommitted(i)
+    /\ role[i] = Leader
     /\ reads' = reads \cup {[leader    |-> i,
                              term      |-> currentTerm[i],
                              index     |-> commitIndex[i],
+                             known     |-> KnowsCommitted(i),
                              committed |-> Len(committed),
                              heard     |-> {i}]}
     /\ UNCHANGED <<promised, lease>>
 
+Replace(read, next) == reads' = (reads \ {read}) \cup {next} /\ UNCHANGED <<promised, lease>>
+
+\* A read that arrived too early gets its index once the leader knows what is committed.
+IndexRead(read) ==
+    /\ ~read.known
+    /\ KnowsCommitted(read.leader) /\ currentTerm[read.leader] = read.term
+    /\ Replace(read, [read EXCEPT !.index = commitIndex[read.leader], !.known = TRUE])
+
 \* A server answers a heartbeat that the leader sent after the read arrived.
 ConfirmRead(j, read) ==
     /\ currentTerm[j] = read.term
-    /\ reads' = (reads \ {read}) \cup {[read EXCEPT !.heard = @ \cup {j}]}
-    /\ UNCHANGED <<promised, lease>>
+    /\ Replace(read, [read EXCEPT !.heard = @ \cup {j}])
+
+\* The log of server i has no entry that another leader appended after this term.
+NoOtherLeaderAfter(i, term) == \A k \in DOMAIN log[i] : log[i][k].term > term => <<log[i][k].term, i>> \in elected
+
+\* A server that leads again keeps a read of an earlier term, which needs new confirmations. The index stays
+\* valid unless another leader may have committed something in between.
+KeepRead(read) ==
+    /\ role[read.leader] = Leader /\ currentTerm[read.leader] > read.term
+    /\ \E known \in BOOLEAN :
+           /\ known => read.known /\ NoOtherLeaderAfter(read.leader, read.term)
+           /\ Replace(read, [read EXCEPT !.term = currentTerm[read.leader], !.known = known, !.heard = {read.leader}])
 
 \* The leader may answer while it leads the same term. Its current configuration decides how many
 \* servers are enough.
-MayAnswer(i, read) == role[i] = Leader /\ currentTerm[i] = read.term /\ IsEnough(i, read.heard)
+MayAnswer(i, read) == read.known /\ role[i] = Leader /\ currentTerm[i] = read.term /\ IsEnough(i, read.heard)
 
 ReadsAreCurrent == \A i \in Server : \A read \in reads : MayAnswer(i, read) => read.index >= read.committed
 
@@ -107,7 +126,9 @@ LeasesAreCurrent == \A i \in Server : HasLease(i) /\ KnowsCommitted(i) => commit
 \* The steps that reads add. They do not change the variables of Raft.
 ReadStep ==
     \/ \E i \in Server : StartRead(i)
+    \/ \E read \in reads : IndexRead(read)
     \/ \E j \in Server : \E read \in reads : ConfirmRead(j, read)
+    \/ \E read \in reads : KeepRead(read)
     \/ \E i, j \in Server : Promise(i, j)
     \/ \E i \in Server : EndLease(i)
     \/ \E j \in Server : EndPromise(j)

@@ -26,6 +26,8 @@ MCReadsInit == MCInit /\ Reads!ReadsInit
 ReadNext ==
     \/ MCNext /\ Reads!KeepsPromises
     \/ /\ \/ reads = {} /\ \E i \in Server : Reads!StartRead(i) /\ Event("StartRead", i, <<>>)
+          \/ \E read \in reads : Reads!IndexRead(read) /\ Event("IndexRead", read.leader, <<>>)
+          \/ \E read \in reads : Reads!KeepRead(read) /\ Event("KeepRead", read.leader, <<>>)
           \/ \E j \in Server, read \in reads :
                  /\ ~IsMajority(read.heard) /\ j \notin read.heard
                  /\ Reads!ConfirmRead(j, read) /\ Event("ConfirmRead", j, <<>>)
@@ -47,13 +49,23 @@ LeaseSpec == MCReadsInit /\ [][LeaseNext]_<<mcVars, readVars>>
 ReadsAreCurrent  == Reads!ReadsAreCurrent
 LeasesAreCurrent == Reads!LeasesAreCurrent
 
+\* Three terms are too many for a complete search. In these runs, the second term begins after the first has committed,
+\* and the third after a read has arrived that must include all entries but one.
+ReadBeforeThirdTerm ==
+    /\ \A i \in Server : currentTerm[i] > 1 => Len(committed) > 0
+    /\ \A i \in Server : currentTerm[i] > 2 => reads # {}
+    /\ \A read \in reads : read.known /\ read.term # 2 /\ read.committed = MaxLog - 1
+
 ViewReads == <<ViewEvent, readVars>>
 
 ----------------------------------------------------------------------------
 \* What must be possible: each formula says that something never happens, and must fail.
 
 \* A read is answered by a leader of the second term, after one of the first had committed something.
-NeverAnsweredLater == \A read \in reads : ~(IsMajority(read.heard) /\ read.term = 2 /\ read.committed > 1)
+NeverAnsweredLater == \A read \in reads : ~(Reads!MayAnswer(read.leader, read) /\ read.term = 2 /\ read.committed > 1)
+
+\* A server that leads again answers a read of its earlier term, before it has committed anything new.
+NeverAnsweredKept == \A read \in reads : Reads!MayAnswer(read.leader, read) => Reads!KnowsCommitted(read.leader)
 
 \* A leader has a lease after another had led.
 NeverLeasedLater == \A i \in Server : ~(Reads!HasLease(i) /\ currentTerm[i] = 2 /\ commitIndex[i] > 1)

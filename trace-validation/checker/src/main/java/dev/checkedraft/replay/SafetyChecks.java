@@ -87,7 +87,7 @@ final class SafetyChecks {
      */
     boolean checkStep(EventValues values, TLCState before, TLCState after, boolean isOnlyStep) {
         if (reads != null) {
-            reads.record(values.event);
+            reads.record(values, after);
         }
         TraceSafety checks = isOnlyStep ? steps : null;
         steps = checks;

@@ -20,8 +20,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
+import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -45,8 +47,9 @@ public final class ReadSafety {
      *
      * @param number the number of earlier reads
      * @param committed the highest commit index that any server had reported when the read arrived
+     * @param knownIn the term of the server if it then led, and had committed an entry of that term; otherwise 0
      */
-    private record Read(String node, long number, long committed) {}
+    private record Read(String node, long number, long committed, int knownIn) {}
 
     /**
      * The last confirmation by a server. It also confirms all earlier reads at the same leader.
@@ -89,6 +92,9 @@ public final class ReadSafety {
     /** By the leader that received the reads, and by the server that confirmed them. */
     private final Map<String, Map<String, Confirmation>> confirmed = new HashMap<>();
 
+    /** The terms that each server led while reads were pending. */
+    private final Map<String, Set<Integer>> led = new HashMap<>();
+
     /** The commit index of each server; none if the trace does not show it. */
     private final Map<String, Long> commits = new HashMap<>();
 
@@ -117,8 +123,12 @@ public final class ReadSafety {
         committed = Math.max(committed, commitIndex);
     }
 
-    /** Records an event that is not of a read. */
-    public void record(TraceEvent event) {
+    /** Records an event that is not of a read, and the state after it. */
+    public void record(EventValues values, TLCState after) {
+        TraceEvent event = values.event;
+        if (!pending.isEmpty() && Variables.leads(after, values.node)) {
+            led.computeIfAbsent(event.node(), node -> new HashSet<>()).add(Variables.term(after, values.node));
+        }
         if (event.state().get(COMMIT_INDEX) instanceof Long index) {
             recordCommit(event.node(), index);
         }
@@ -165,7 +175,12 @@ public final class ReadSafety {
         String id = String.valueOf(values.event.value());
         switch (values.event.action()) {
             case START_READ -> {
-                Read read = new Read(values.event.node(), started++, committed);
+                int knownIn = states.stream()
+                        .filter(state -> knowsCommitted(state, values.node))
+                        .mapToInt(state -> Variables.term(state, values.node))
+                        .max()
+                        .orElse(0);
+                Read read = new Read(values.event.node(), started++, committed, knownIn);
                 return pending.put(id, read) == null
                         ? null
                         : "the read " + id + " was started twice without an answer in between";
@@ -235,19 +250,37 @@ public final class ReadSafety {
         return first == null ? null : "the read " + values.event.value() + " was answered too early: " + first;
     }
 
+    private static boolean knowsCommitted(TLCState state, Value node) {
+        int commit = Variables.commitIndex(state, node);
+        return Variables.leads(state, node)
+                && commit > 0
+                && Entries.get(Variables.log(state, node), commit).term() == Variables.term(state, node);
+    }
+
+    /** Whether the server knew the committed entries when the read arrived, and {@code NoOtherLeaderAfter} holds. */
+    private boolean keepsIndex(Read read, EventValues values, TLCState state) {
+        if (read.knownIn == 0 || !read.node.equals(values.event.node())) {
+            return false;
+        }
+        Value log = Variables.log(state, values.node);
+        Set<Integer> own = led.getOrDefault(read.node, Set.of());
+        return IntStream.iterate(LogValue.length(log), index -> index > 0, index -> index - 1)
+                .map(index -> (int) Entries.get(log, index).term())
+                .takeWhile(term -> term > read.knownIn)
+                .allMatch(own::contains);
+    }
+
     /**
-     * Why {@code KnowsCommitted(i) /\ MayAnswer(i, read)} of Reads.tla does not hold; null if it does. For a read by
-     * lease, {@code read} is null, and no confirmations are needed.
+     * Why {@code MayAnswer(i, read)} of Reads.tla does not hold; null if it does. For a read by lease, {@code read} is
+     * null, and no confirmations are needed.
      */
     private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, TLCState state) {
         String node = values.event.node();
         int term = Variables.term(state, values.node);
-        int commit = Variables.commitIndex(state, values.node);
         if (!Variables.leads(state, values.node)) {
             return node + " is not the leader";
         }
-        if (commit == 0
-                || Entries.get(Variables.log(state, values.node), commit).term() != term) {
+        if (!knowsCommitted(state, values.node) && (read == null || !keepsIndex(read, values, state))) {
             return node + " has not committed an entry of its term";
         }
         if (read == null) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.search.RandomSchedules.Plan;
 import dev.checkedraft.search.RunPart;
@@ -16,10 +17,15 @@ import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.tracesafety.ReadRuns.Variant;
 import dev.checkedraft.validate.Merger;
 import dev.checkedraft.validate.TraceValidator;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -184,6 +190,61 @@ class ReadSafetyTest {
         assertEquals(isAccepted, verdict(header, events) instanceof Verdict.Accepted);
         events.remove(1);
         assertInstanceOf(Verdict.Unsafe.class, verdict(header, events));
+    }
+
+    private static final String FIRST_TERM = """
+        {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'initial':{\
+        'a':{'currentTerm':1,'votedFor':'a','role':'Leader','commitIndex':1,'log':{'length':1,'lastTerm':1}},\
+        'b':{'currentTerm':1,'votedFor':'a','commitIndex':1,'log':{'length':1,'lastTerm':1}},\
+        'c':{'currentTerm':1,'votedFor':'a','commitIndex':1,'log':{'length':1,'lastTerm':1}}}}
+        {'event':'StartRead','node':'a','value':'r'}
+        """;
+
+    private static final String CONFIRM = "{'event':'ConfirmRead','node':'c','value':'r'}\n";
+    private static final String ANSWER = "{'event':'AnswerRead','node':'a','value':'r'}\n";
+
+    /** Events by which c elects a server, whose no-op entry then has the index {@code length}. */
+    private static String election(String server, int term, int length) {
+        return """
+            {'event':'StartElection','node':'%1$s','state':{'currentTerm':%2$d,'role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'c','msg':{'term':%2$d},'sent':{'voteGranted':true}}
+            {'event':'HandleRequestVoteResponse','node':'%1$s','msg':{'term':%2$d},'state':{'role':'Leader','log':{'length':%3$d}}}
+            """.formatted(server, term, length);
+    }
+
+    private static Verdict verdict(String trace) throws IOException {
+        byte[] text = trace.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+        try (TraceReader reader = TraceReader.open(new ByteArrayInputStream(text), "t", TraceLimits.DEFAULT)) {
+            return TraceValidator.validate(reader, ValidatorOptions.DEFAULT.anyRaft());
+        }
+    }
+
+    private static void assertTooEarly(String why, String trace) throws IOException {
+        String headline = assertInstanceOf(Verdict.Unsafe.class, verdict(trace)).headline();
+        assertTrue(headline.contains("answered too early: " + why), headline);
+    }
+
+    @Test
+    void acceptsReadKeptForLaterLeadershipsWithNewConfirmations() throws IOException {
+        String twice = election("a", 2, 2) + election("a", 3, 3);
+        assertInstanceOf(Verdict.Accepted.class, verdict(FIRST_TERM + twice + CONFIRM + ANSWER));
+        assertTooEarly("only a confirmed it in term 3", FIRST_TERM + CONFIRM + twice + ANSWER);
+    }
+
+    /** The entry of b may have been committed before the read arrived. */
+    @Test
+    void rejectsReadKeptAfterEntryOfAnotherLeader() throws IOException {
+        String other = election("b", 2, 2) + """
+            {'event':'SendAppendEntries','node':'b','msg':{'to':'a','prevLogIndex':1,'prevLogTerm':1,'entries':{'length':1},'leaderCommit':1}}
+            {'event':'HandleAppendEntries','node':'a','msg':{'from':'b'},'state':{'currentTerm':2,'log':{'length':2}}}
+            """;
+        assertTooEarly("a has not committed", FIRST_TERM + other + election("a", 3, 3) + CONFIRM + ANSWER);
+    }
+
+    @Test
+    void rejectsKeptReadThatArrivedBeforeFirstCommit() throws IOException {
+        String early = election("a", 2, 2) + "{'event':'StartRead','node':'a','value':'s'}\n" + election("a", 3, 3);
+        assertTooEarly("a has not committed", FIRST_TERM + early + (CONFIRM + ANSWER).replace("'r'", "'s'"));
     }
 
     @Test
