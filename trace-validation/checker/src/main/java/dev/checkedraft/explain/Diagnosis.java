@@ -69,7 +69,8 @@ final class Diagnosis {
      *     to have been handled
      * @param handled that message; null if the event handles none, or none was available
      * @param after the states after the action, none of which agrees with the event; empty if it is not enabled
-     * @param any the action of AnyRaft.tla if Raft.tla has none with the event's name; otherwise null
+     * @param any the action of AnyRaft.tla if Raft.tla has none with the event's name, or counts other quorums; otherwise
+     *     null
      */
     record TriedStep(
             TLCState before,
@@ -128,6 +129,18 @@ final class Diagnosis {
     }
 
     private boolean isExplainedWithout(String field) {
+        for (SpecState before : first(divergence.states(), MAX_ATTEMPTS)) {
+            for (PackedMessage packet : inputs(before, MAX_ATTEMPTS)) {
+                if (!stepsWithout(field, before, packet).isEmpty()) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** The states after steps of AnyRaft.tla that explain the event if a field is ignored. */
+    private List<TLCState> stepsWithout(String field, SpecState before, @Nullable PackedMessage packet) {
         Map<String, Object> state = new HashMap<>(event.state());
         Map<String, Object> response = event.sent();
         Map<String, Object> sent = response == null ? null : new HashMap<>(response);
@@ -141,15 +154,9 @@ final class Diagnosis {
         TraceEvent without = new TraceEvent(
                 event.action(), event.node(), event.msg(), sent, event.value(), event.voters(), state, unknown);
         EventValues remaining = new EventValues(without, cluster);
-        for (SpecState before : first(divergence.states(), MAX_ATTEMPTS)) {
-            for (PackedMessage packet : inputs(before, MAX_ATTEMPTS)) {
-                StepQuery query = query(remaining, before, packet, (after, message) -> responses(after, packet));
-                if (!new AnySteps(query, false).find().isEmpty()) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        StepQuery query = query(remaining, before, packet, (after, message) -> responses(after, packet));
+        return new AnySteps(query, false)
+                .find().stream().map(AnySteps.AnyStep::after).toList();
     }
 
     private List<PackedMessage> responses(TLCState after, @Nullable PackedMessage handled) {
@@ -245,8 +252,31 @@ final class Diagnosis {
             List<TLCState> raised =
                     restartsInNextTerm(state) ? anySteps(state, null).others() : List.of();
             after = raised.isEmpty() ? spec.enumeratedSteps(event.action().label(), before) : raised;
+            List<TLCState> closer = closerSteps(state, packet);
+            if (!closer.isEmpty() || (hasOtherQuorums() && after.stream().anyMatch(step -> agrees(before, step)))) {
+                after = closer;
+                any = anySteps(state, packet).first();
+            }
         }
         return new TriedStep(before, sentMessage(packet), first(after, MAX_STEPS), any);
+    }
+
+    /** Steps of AnyRaft.tla that differ from the event in one field for which Raft.tla's step is no guide. */
+    private List<TLCState> closerSteps(SpecState state, @Nullable PackedMessage packet) {
+        List<TLCState> steps = hasOtherQuorums() ? stepsWithout("commitIndex", state, packet) : List.of();
+        // The voters depend on the entries that a crash has lost.
+        boolean restarts = divergence.any() && !spec.isFixed() && event.action().is(Action.RESTART);
+        return steps.isEmpty() && restarts ? stepsWithout(TraceEvent.VOTERS, state, packet) : steps;
+    }
+
+    /** Whether the trace counts votes and commits otherwise than Raft.tla, whose steps would then mislead. */
+    private boolean hasOtherQuorums() {
+        return divergence.any()
+                && !(spec.isFixed() ? spec.hasMajorities() : spec.membership().onAppend());
+    }
+
+    private boolean agrees(TLCState before, TLCState after) {
+        return Differences.of(divergence, before, after).isEmpty();
     }
 
     /** Tries all steps of AnyRaft.tla for the event. */

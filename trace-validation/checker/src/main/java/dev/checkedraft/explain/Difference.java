@@ -16,6 +16,8 @@ public record Difference(String field, String spec, String trace) {
     /** How many characters of a longer text are shown before the first difference. */
     private static final int BEFORE = 24;
 
+    private static final String UNREPORTED = " (not reported, so unchanged)";
+
     /** A difference between two texts. Long texts are cut to the part around the first difference. */
     static Difference between(String field, String spec, String trace) {
         if (spec.length() <= SHORT && trace.length() <= SHORT) {
@@ -32,7 +34,12 @@ public record Difference(String field, String spec, String trace) {
 
     /** This difference in a field that the trace does not report after each event. */
     Difference unreported() {
-        return new Difference(field, spec, trace + " (not reported, so unchanged)");
+        return new Difference(field, spec, trace + UNREPORTED);
+    }
+
+    /** This difference for a user whose server reports its whole state, of which only changes were traced. */
+    Difference reported() {
+        return new Difference(field, spec, trace.replace(UNREPORTED, " (unchanged)"));
     }
 
     /** The state field or message field, without the server or index in its name. */

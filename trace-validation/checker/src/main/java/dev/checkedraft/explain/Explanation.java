@@ -81,7 +81,9 @@ public final class Explanation {
         reasons.replaceAll(reason -> new Reason(
                 reason.handled(),
                 reason.falseGuard(),
-                diagnosis.decisive(reason.differences()),
+                diagnosis.decisive(reason.differences()).stream()
+                        .map(difference -> isComplete ? difference.reported() : difference)
+                        .toList(),
                 reason.definitions(),
                 reason.left()));
         best = reasons.get(0);

@@ -60,6 +60,10 @@ final class Hints {
         leaderRemoves();
         singleServer();
         responseMatchIndex();
+        keepsConflict();
+        removesCommitted();
+        followerAppends();
+        newLeaderMatchIndex();
         // Only AnyRaft.tla models disks.
         if (divergence.any() && event.action().is(Action.RESTART)) {
             lostEntries();
@@ -204,7 +208,9 @@ final class Hints {
     /** A leader that removes entries from its log. */
     private void leaderRemoves() {
         Integer length = values.logLength();
-        if (at("role").equals(Variables.LEADER) && length != null && length < logLength()) {
+        boolean staysLeader =
+                at("role").equals(Variables.LEADER) && after("role").equals(Variables.LEADER);
+        if (staysLeader && length != null && length < logLength()) {
             texts.add(node + " leads term " + number("currentTerm") + " and removes entries from its log: a leader"
                     + " only appends (5.3), because followers may have the entries and commit them later");
         }
@@ -227,6 +233,59 @@ final class Hints {
                 && difference("sent.success") == null) {
             texts.add("matchIndex in a response is the last index that the request covers (prevLogIndex plus the number"
                     + " of entries) or, if the request is rejected, its prevLogIndex");
+        }
+    }
+
+    /** A follower that keeps the rest of its log after it has replaced conflicting entries. */
+    private void keepsConflict() {
+        Value log = after("log");
+        int end = LogValue.length(log);
+        Integer length = values.logLength();
+        if (event.action().is(Action.HANDLE_APPEND_ENTRIES)
+                && length != null
+                && end < length
+                && length == logLength()
+                && LogValue.commonPrefix(at("log"), log) < end) {
+            texts.add("the message conflicts with the log of " + node + ", so the entries after index " + end
+                    + " must be removed, too. If " + node + " does remove them when it installs a snapshot, report"
+                    + " that as a change of the log from index " + (end + 1));
+        }
+    }
+
+    /** Whether the event removes or replaces an entry that the server knows to be committed. */
+    private boolean losesCommitted() {
+        if (!event.action().is(Action.HANDLE_APPEND_ENTRIES)) {
+            return false;
+        }
+        Integer length = values.logLength();
+        int kept = Math.min(LogValue.commonPrefix(at("log"), after("log")), length == null ? logLength() : length);
+        return kept < number("commitIndex");
+    }
+
+    private void removesCommitted() {
+        if (losesCommitted()) {
+            texts.add(node + " removes an entry that it knows to be committed (its commitIndex is "
+                    + number("commitIndex") + "): this loses acknowledged writes");
+        }
+    }
+
+    private void followerAppends() {
+        Integer length = values.logLength();
+        if (event.action() == TraceAction.IGNORE
+                && !at("role").equals(Variables.LEADER)
+                && length != null
+                && length > logLength()) {
+            texts.add(node + " adds entries to its log although it is not the leader, and handles no AppendEntries");
+        }
+    }
+
+    /** A new leader that already counts entries of other servers. */
+    private void newLeaderMatchIndex() {
+        if (!at("role").equals(Variables.LEADER)
+                && "Leader".equals(event.state().get("role"))
+                && reason.differsIn("matchIndex")) {
+            texts.add("a new leader starts with matchIndex 0 for all servers (figure 2): entries that they acknowledged"
+                    + " in an earlier term may have been replaced since");
         }
     }
 
@@ -283,7 +342,8 @@ final class Hints {
         int before = number("commitIndex");
         if (!(event.state().get("commitIndex") instanceof Long index)
                 || index >= before
-                || event.action().is(Action.RESTART)) {
+                || event.action().is(Action.RESTART)
+                || losesCommitted()) {
             return;
         }
         SentMessage handled = reason.handled();

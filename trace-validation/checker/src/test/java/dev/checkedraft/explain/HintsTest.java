@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks the hints in explanations of traces from other implementations than this one. */
@@ -87,6 +88,52 @@ class HintsTest {
                     {'event':'Ignore','node':'n1','state':{'currentTerm':2,'votedFor':null,'role':'Follower'}}
                     {'event':'SendHeartbeat','node':'n1','msg':{'term':1,'to':'n3','leaderCommit':1}}
                     """));
+    }
+
+    @Test
+    void hintSaysThatNewLeaderCountsNothing() throws IOException {
+        List<String> causes = causes("""
+            {'event':'StartElection','node':'n1','state':{'currentTerm':2,'role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'n3','msg':{'from':'n1','term':2},'sent':{'voteGranted':true},'state':{'currentTerm':2}}
+            {'event':'HandleRequestVoteResponse','node':'n1','msg':{'from':'n3','term':2},'state':{'role':'Leader','log':{'length':3},'matchIndex':{'n3':1}}}
+            """);
+        assertTrue(causes.get(0).startsWith("a new leader starts with matchIndex 0"), causes::toString);
+    }
+
+    @Test
+    void hintSaysThatEntriesAfterConflictMustBeRemoved() throws IOException {
+        List<String> causes = explainTrace(
+                        TRACE.lines().limit(6).collect(Collectors.joining("\n", "", "\n")) + """
+            {'event':'StartElection','node':'n3','state':{'currentTerm':2,'votedFor':'n3','role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'n2','msg':{'from':'n3'},'sent':{'voteGranted':true},'state':{'currentTerm':2,'votedFor':'n3'}}
+            {'event':'HandleRequestVoteResponse','node':'n3','msg':{'from':'n2'},'state':{'role':'Leader','log':{'length':1}}}
+            {'event':'SendAppendEntries','node':'n3','msg':{'to':'n1','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':1},'leaderCommit':0}}
+            {'event':'HandleAppendEntries','node':'n1','msg':{'from':'n3'},'sent':{'success':true,'matchIndex':1},'state':{'currentTerm':2,'votedFor':null,'role':'Follower','log':{'length':2}}}
+            """, false)
+                .causes();
+        assertEquals(1, causes.size(), causes::toString);
+        assertTrue(causes.get(0).contains("the entries after index 1 must be removed"), causes::toString);
+    }
+
+    @Test
+    void hintTellsLossOfCommittedEntryFromLowerCommitIndex() throws IOException {
+        String committed = """
+            {'event':'HandleAppendEntriesResponse','node':'n1','msg':{'from':'n3'},'state':{'commitIndex':1}}
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n3','prevLogIndex':1,'prevLogTerm':1,'entries':{'length':0},'leaderCommit':1}}
+            {'event':'HandleAppendEntries','node':'n3','msg':{'leaderCommit':1},'state':{'commitIndex':1}}
+            {'event':'HandleAppendEntries','node':'n3','msg':{'leaderCommit':0},'state':{'commitIndex':0,'log':{'length':%d}}}
+            """;
+        assertEquals(
+                List.of(
+                        "n3 removes an entry that it knows to be committed (its commitIndex is 1): this loses acknowledged writes"),
+                causes(committed.formatted(0)));
+        assertTrue(causes(committed.formatted(1)).get(0).contains("the leaderCommit of the message"));
+    }
+
+    @Test
+    void hintSaysThatFollowerAppendsByItself() throws IOException {
+        List<String> causes = causes("{'event':'Ignore','node':'n3','state':{'log':{'length':2}}}");
+        assertTrue(causes.get(0).startsWith("n3 adds entries to its log although"), causes::toString);
     }
 
     @Test

@@ -96,6 +96,18 @@ class MembershipExplanationTest {
                 explanation.causes());
     }
 
+    /** A majority has voted, as Raft.tla requires. */
+    @Test
+    void namesElectionQuorumThatIsLargerThanMajority() throws IOException {
+        String header = HEADER.replace(
+                        "'voters':[['a','b','c'],['a','b','d']],'votersTakeEffect':'appended'",
+                        "'quorums':{'election':4,'commit':1}")
+                .replace("'version':3", "'version':2");
+        Explanation explanation = explain(header, VOTE.formatted("c", "Candidate") + VOTE.formatted("d", "Leader"));
+        assertTrue(explanation.why().startsWith("requires MayLead"), explanation::toString);
+        assertTrue(explanation.causes().get(0).contains("the votes of 4 of 4"), explanation::toString);
+    }
+
     @Test
     void acceptsNewVotersOnlyIfQuorumsOverlap() throws IOException {
         String change =
