@@ -16,6 +16,7 @@ import (
 	"os"
 	"reflect"
 	"runtime"
+	"slices"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -51,6 +52,8 @@ type (
 	Reconfigurer interface{ ChangeVoters(voters [][]string) }
 	// Compactor supports "snapshots".
 	Compactor interface{ Compact() }
+	// Reader supports "reads": it waits until a read may be answered, and returns false if it never may.
+	Reader interface{ Read() bool }
 	// Slicer supports "slices": it converts an AppendEntries to a request of the Raft.
 	Slicer interface{ Request(m *AppendEntries) any }
 )
@@ -85,6 +88,7 @@ type input struct {
 	Message      *message
 	Receive      *AppendEntries
 	Propose      *struct{ Value string }
+	Read         *struct{ Value string }
 	Transfer     *struct{ To string }
 	ChangeVoters *struct{ Voters [][]string }
 }
@@ -94,6 +98,7 @@ type message struct {
 	Call, From, To    string
 	Request, Response *body  `json:",omitempty"`
 	Error             string `json:",omitempty"`
+	Read              string `json:",omitempty"` // the last read that had arrived when the request was sent. The response confirms it
 }
 
 type body struct {
@@ -115,6 +120,7 @@ type Node struct {
 	did   []Fields
 	life  string
 	calls int
+	reads []string // those that wait for an answer, oldest first
 	waits map[string]chan *message
 }
 
@@ -209,6 +215,8 @@ func (n *Node) handle(i *input) {
 		n.request(&message{From: i.Receive.From, To: n.ID}, n.raft.(Slicer).Request(i.Receive))
 	case i.Propose != nil:
 		go n.raft.Propose(i.Propose.Value)
+	case i.Read != nil:
+		go n.read(i.Read.Value)
 	case i.Transfer != nil:
 		go n.raft.(Transferrer).Transfer(i.Transfer.To)
 	case i.Compact != nil:
@@ -217,6 +225,24 @@ func (n *Node) handle(i *input) {
 		go n.raft.(Reconfigurer).ChangeVoters(i.ChangeVoters.Voters)
 		time.Sleep(time.Microsecond) // a change that cannot begin now should be given up
 	}
+}
+
+func (n *Node) read(name string) {
+	n.mu.Lock()
+	n.reads = append(n.reads, name)
+	n.did = append(n.did, readEvent("StartRead", name))
+	n.mu.Unlock()
+	answers := n.raft.(Reader).Read()
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.reads = slices.DeleteFunc(n.reads, func(other string) bool { return other == name })
+	if answers {
+		n.did = append(n.did, readEvent("AnswerRead", name))
+	}
+}
+
+func readEvent(event, name string) Fields {
+	return Fields{"read": Fields{"event": event, "value": name}}
 }
 
 // Did reports an action, such as {"apply": ...}.
@@ -243,14 +269,24 @@ func (n *Node) Wrote(record any, is Fields) {
 }
 
 // Call sends a request to another server, and returns its response, or an error if there is none in time.
-func (n *Node) Call(to string, request any) (any, error) {
+func (n *Node) Call(to string, request any) (any, error) { return n.Send(to, request)() }
+
+// Send sends a request, and returns a function that waits for its result as Call does. A pipeline sends several before it waits.
+func (n *Node) Send(to string, request any) func() (any, error) {
 	answer := make(chan *message, 1)
 	n.mu.Lock()
+	defer n.mu.Unlock()
 	n.calls++
 	m := &message{Call: fmt.Sprint(n.life, ".", n.calls), From: n.ID, To: to, Request: pack(request)}
+	if len(n.reads) > 0 {
+		m.Read = n.reads[len(n.reads)-1]
+	}
 	n.waits[m.Call] = answer
 	n.did = append(n.did, Fields{"send": m, "to": to, "is": n.raft.Describe(request, nil)})
-	n.mu.Unlock()
+	return func() (any, error) { return n.await(m, answer) }
+}
+
+func (n *Node) await(m *message, answer chan *message) (any, error) {
 	defer func() {
 		n.mu.Lock()
 		delete(n.waits, m.Call)
@@ -263,7 +299,7 @@ func (n *Node) Call(to string, request any) (any, error) {
 		}
 		return n.port.unpack(a.Response), nil
 	case <-time.After(n.port.Timeout):
-		return nil, fmt.Errorf("no response from %s", to)
+		return nil, fmt.Errorf("no response from %s", m.To)
 	case <-n.Stopped:
 		return nil, fmt.Errorf("%s was stopped", n.ID)
 	}
@@ -292,6 +328,9 @@ func (n *Node) request(m *message, request any) {
 			back.Error = err.Error()
 		} else {
 			back.Response, is = pack(response), n.raft.Describe(request, response)
+		}
+		if err == nil && m.Read != "" {
+			n.Did(readEvent("ConfirmRead", m.Read))
 		}
 		n.Did(Fields{"send": back, "to": back.To, "is": is})
 	}()

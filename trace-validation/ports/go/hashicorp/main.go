@@ -21,7 +21,7 @@ const tick = 100 * time.Millisecond // with this, the timeouts that `conform` as
 
 // port is extended by prevote.go.
 var port = &conform.Port{
-	Supports: conform.Fields{"with": []string{"transfer", "members", "snapshots", "slices"}, "votersTakeEffect": "appended"},
+	Supports: conform.Fields{"with": []string{"transfer", "reads", "members", "snapshots", "slices"}, "votersTakeEffect": "appended"},
 	Tick:     tick,
 	Timeout:  5 * tick,
 	Messages: []any{&raft.RequestVoteRequest{}, &raft.RequestVoteResponse{}, &raft.AppendEntriesRequest{}, &raft.AppendEntriesResponse{},
@@ -54,6 +54,7 @@ type server struct {
 	snapshot  raft.SnapshotMeta // the one with the highest index
 	compacts  bool              // it is writing a snapshot of its own
 	members   bool
+	pipelines bool
 	fresh     bool   // nothing was written to the disk yet
 	since     uint64 // the term in which the role last changed
 	led       uint64 // the last term in which a leader has sent it a request
@@ -61,6 +62,7 @@ type server struct {
 
 func start(node *conform.Node, s *conform.Start) conform.Raft {
 	me := &server{InmemStore: raft.NewInmemStore(), Node: node, requests: make(chan raft.RPC), members: slices.Contains(s.With, "members"), fresh: len(s.Disk) == 0}
+	me.pipelines = s.Seed%7%2 == 1 // in some runs, since it depends on the transport
 	me.snapshots = map[string]raft.SnapshotMeta{}
 	c := raft.DefaultConfig()
 	c.LocalID = raft.ServerID(s.ID)
@@ -129,6 +131,15 @@ func (s *server) commitIndex() uint64 {
 }
 
 func (s *server) Propose(value string) { s.raft.Apply([]byte(value), 0) }
+
+// Read does what the library's users do: a leader that has committed an entry of its term verifies its leadership.
+func (s *server) Read() bool {
+	last := raft.Log{Term: s.snapshot.Term}
+	if index := s.commitIndex(); index > s.snapshot.Index {
+		check(s.GetLog(index, &last))
+	}
+	return last.Term == s.number("CurrentTerm") && s.raft.VerifyLeader().Error() == nil
+}
 
 func (s *server) Transfer(to string) {
 	s.raft.LeadershipTransferToServer(raft.ServerID(to), raft.ServerAddress(to))
@@ -259,9 +270,6 @@ func (s *server) AppendEntries(id raft.ServerID, _ raft.ServerAddress, a *raft.A
 }
 func (s *server) TimeoutNow(id raft.ServerID, _ raft.ServerAddress, a *raft.TimeoutNowRequest, r *raft.TimeoutNowResponse) error {
 	return call(s, id, a, r)
-}
-func (s *server) AppendEntriesPipeline(raft.ServerID, raft.ServerAddress) (raft.AppendPipeline, error) {
-	return nil, raft.ErrPipelineReplicationNotSupported
 }
 func (s *server) Consumer() <-chan raft.RPC                               { return s.requests }
 func (s *server) LocalAddr() raft.ServerAddress                           { return raft.ServerAddress(s.ID) }
