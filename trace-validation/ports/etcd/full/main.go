@@ -166,10 +166,6 @@ func (me *server) apply(entry pb.Entry) {
 		me.did = append(me.did, object{"apply": object{"index": entry.Index, "value": string(entry.Data)}})
 		return
 	}
-	// Report the state before the change: with the new voters, a leader may commit more, which is a step of its own.
-	between := me.state()
-	delete(between, "voters")
-	me.did = append(me.did, object{"state": between})
 	var change pb.ConfChangeV2
 	change.Unmarshal(entry.Data)
 	me.voters = *me.node.ApplyConfChange(change)

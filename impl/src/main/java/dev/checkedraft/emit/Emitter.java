@@ -104,6 +104,11 @@ public final class Emitter {
         log.truncate(from);
     }
 
+    /** Reports that the log has these entries from an index on, and no later ones. It may have had some before. */
+    public void changed(LogChange change) {
+        log.replace(change.from(), change.entries());
+    }
+
     /**
      * Reports that the server installed a snapshot, whose last entry has this index and term. Log entries after that
      * index remain until they are {@link #truncated}.
@@ -114,7 +119,7 @@ public final class Emitter {
 
     /** Reports the whole log, for a server that does not report its changes. Takes time linear in the log's length. */
     public void log(List<Entry> whole) {
-        log.replaceWith(whole);
+        log.replace(1, whole);
     }
 
     /** Reports that the whole log, as it is now, is on disk. */

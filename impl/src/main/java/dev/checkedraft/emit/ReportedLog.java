@@ -76,15 +76,15 @@ final class ReportedLog {
         snapshot = Math.max(snapshot, index);
     }
 
-    /** Replaces the log by this one, keeping the common prefix. */
-    void replaceWith(List<Entry> whole) {
+    /** Replaces the log from an index on by these entries, keeping the common prefix. */
+    void replace(long from, List<Entry> rest) {
         int same = 0;
-        while (same < Math.min(entries.size(), whole.size())
-                && entries.get(same).equals(whole.get(same))) {
+        while (same < Math.min(entries.size() - from + 1, rest.size())
+                && at((int) from + same).equals(rest.get(same))) {
             same++;
         }
-        truncate(same + 1L);
-        append(whole.subList(same, whole.size()));
+        truncate(from + same);
+        append(rest.subList(same, rest.size()));
     }
 
     void flush() {

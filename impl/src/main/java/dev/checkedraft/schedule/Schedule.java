@@ -39,7 +39,7 @@ public record Schedule(Setup setup, List<Decision> decisions) {
 
     /** The text form: a few lines that describe the cluster, then one line per decision. */
     public String text() {
-        return ScheduleText.print(this);
+        return ScheduleText.print(this, List.of());
     }
 
     /**
@@ -85,6 +85,15 @@ public record Schedule(Setup setup, List<Decision> decisions) {
      * @param comment comment lines that describe the schedule; may be empty
      */
     public void save(Path file, String comment) throws IOException {
+        save(file, comment, List.of());
+    }
+
+    /**
+     * Writes the schedule to a file, with comments beside its decisions.
+     *
+     * @param notes a line of comment for each decision, or for the first ones; empty for a decision without one
+     */
+    public void save(Path file, String comment, List<String> notes) throws IOException {
         Path directory = file.toAbsolutePath().getParent();
         if (directory != null) {
             Files.createDirectories(directory);
@@ -92,6 +101,6 @@ public record Schedule(Setup setup, List<Decision> decisions) {
         StringBuilder out = new StringBuilder();
         comment.lines()
                 .forEach(line -> out.append("# ".concat(line).stripTrailing()).append('\n'));
-        Files.writeString(file, out.append(text()));
+        Files.writeString(file, out.append(ScheduleText.print(this, notes)));
     }
 }

@@ -50,7 +50,7 @@ final class ScheduleText {
 
     private ScheduleText() {}
 
-    static String print(Schedule schedule) {
+    static String print(Schedule schedule, List<String> notes) {
         Setup setup = schedule.setup();
         StringJoiner lines = new StringJoiner("\n", "", "\n");
         lines.add("nodes " + setup.nodes());
@@ -73,7 +73,10 @@ final class ScheduleText {
         if (!setup.options().isEmpty()) {
             lines.add("with " + String.join(" ", setup.options()));
         }
-        schedule.decisions().forEach(decision -> lines.add(decision.text()));
+        for (int k = 0; k < schedule.size(); k++) {
+            String note = k < notes.size() ? notes.get(k).lines().findFirst().orElse("") : "";
+            lines.add(schedule.decisions().get(k).text() + (note.isEmpty() ? "" : "  # " + note));
+        }
         return lines.toString();
     }
 

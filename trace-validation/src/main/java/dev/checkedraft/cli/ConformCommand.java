@@ -80,7 +80,9 @@ final class ConformCommand implements Callable<Integer> {
                     + " includes crashes); default: all")
     private String level = "all";
 
-    @Option(names = "--members", description = "also test membership changes: see \"Members\" in WRITING.md")
+    @Option(
+            names = "--members",
+            description = "test membership changes in all runs; see --with, and \"Members\" in WRITING.md")
     private boolean members;
 
     @Option(
@@ -89,8 +91,9 @@ final class ConformCommand implements Callable<Integer> {
             split = ",",
             converter = StrippedText.class,
             description =
-                    "also test these options: prevote, checkquorum, transfer, reads, snapshots; see \"Options\" in"
-                            + " WRITING.md")
+                    "test these options in all runs, and no others: prevote, checkquorum, transfer, reads, snapshots;"
+                            + " see \"Options\" in WRITING.md. By default, runs of an existing Raft vary all options that"
+                            + " it lists, including members")
     private List<String> with = new ArrayList<>();
 
     @Option(

@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -50,6 +52,9 @@ record ConformOutput(
 
     /** The number of lines on a terminal. */
     private static final int TERMINAL_LINES = 24;
+
+    private static final Pattern OWN_MESSAGE =
+            Pattern.compile("\\S+ gets (a message outside the spec, .*?) from n[0-9]");
 
     /** Creates missing directories, and checks that all files can be written, before the test begins. */
     void prepare() throws IOException {
@@ -107,10 +112,19 @@ record ConformOutput(
     /**
      * Saves the schedule of a failed run and prints it. If saving fails, only warns, so that the verdict is not lost.
      */
+    /** Names a message that the spec does not have, which a schedule calls a RequestVote or a response to one. */
+    private static String note(String step) {
+        Matcher message = OWN_MESSAGE.matcher(step);
+        return message.lookingAt() ? String.valueOf(message.group(1)) : "";
+    }
+
     private void saveSchedule(ConformReport report, Schedule schedule, Path file) {
         boolean isSaved = true;
         try {
-            schedule.save(file, report.text());
+            schedule.save(
+                    file,
+                    report.text(),
+                    report.schedule().stream().map(ConformOutput::note).toList());
         } catch (IOException e) {
             isSaved = false;
             System.err.println("raft: the schedule could not be saved: " + e.getMessage());

@@ -327,17 +327,18 @@ public final class Conformance {
                     }
                 }
             }
+            FailureLog found = new FailureLog(options.known());
+            found.add(0, result);
             failure = failure == null && complete ? firstMissing(schedule, result) : failure;
-            if (failure != null) {
-                return report(new FailedRun(0, failure, result), result, List.of());
+            if (failure != null && (result.failure() == null || found.decisive() != null)) {
+                return report(new FailedRun(0, failure, result), result, List.of())
+                        .withDetails(found.knownLines());
             }
             return new ConformReport(
                     ConformReport.Verdict.CONFORMS,
                     0,
                     "conforms in this schedule of " + result.steps().size() + " steps",
-                    result.checker().knownDivergences().stream()
-                            .map(name -> "found: " + name + " (known)")
-                            .toList(),
+                    found.knownLines(),
                     result.stepTexts(),
                     result.checker().events(),
                     schedule,
@@ -363,6 +364,10 @@ public final class Conformance {
                             && !(decision instanceof Decision.Heartbeat));
             if (needed && !done.contains(item.id())) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
+                if (decision instanceof Decision.ChangeVoters change
+                        && change.names().size() == 1) {
+                    why = ", because the test never asks an existing Raft for a single voter";
+                }
                 String text = "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id()
                         + " of " + schedule.size() + ", has no effect" + why;
                 return new Failure(Failure.Kind.UNDECIDED, result.steps().size(), text, List.of());

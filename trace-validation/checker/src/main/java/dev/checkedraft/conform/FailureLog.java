@@ -11,6 +11,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects the failed runs of a test. Thread-safe. */
 final class FailureLog {
+    private static final String FOLLOWS = ", perhaps because of a known failure";
+
     /** The names of failures that do not count; null if the test ends at the first failure. */
     private final @Nullable Set<String> known;
 
@@ -45,7 +47,7 @@ final class FailureLog {
         if (failure == null) {
             return;
         } else if (!knownDivergences.isEmpty() && mayFollow(failure.kind())) {
-            found.merge(failure.name() + ", perhaps because of a known failure", new Found(run, 1), Found::plus);
+            found.merge(failure.name() + FOLLOWS, new Found(run, 1), Found::plus);
             return;
         }
         FailedRun failed = new FailedRun(run, failure, result);
@@ -88,6 +90,15 @@ final class FailureLog {
     /** The failed run on which the verdict depends; null if there is none. */
     synchronized @Nullable FailedRun decisive() {
         return first == null ? undecided : first;
+    }
+
+    /** Names the failures of a single run that do not count. */
+    synchronized List<String> knownLines() {
+        Set<String> names = known == null ? Set.of() : known;
+        return found.keySet().stream()
+                .filter(name -> names.contains(name) || name.endsWith(FOLLOWS))
+                .map(name -> "found: " + name + (names.contains(name) ? " (known)" : ""))
+                .toList();
     }
 
     /** Describes all failures, if the test goes on after the first, and undecided runs. */

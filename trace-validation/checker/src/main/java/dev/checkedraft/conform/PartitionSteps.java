@@ -6,6 +6,7 @@ import dev.checkedraft.port.Extra;
 import dev.checkedraft.safety.ProgressCheck;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Cut;
+import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Partition;
 import dev.checkedraft.schedule.Decision.Propose;
@@ -25,7 +26,11 @@ final class PartitionSteps implements Scheduler {
 
     private final Rng rng;
 
-    PartitionSteps(long seed) {
+    private final boolean losesMessages;
+
+    /** @param losesMessages whether messages may be lost that wait at a cut link, so that a follower needs a snapshot */
+    PartitionSteps(long seed, boolean losesMessages) {
+        this.losesMessages = losesMessages;
         this.rng = new Rng(seed);
     }
 
@@ -47,6 +52,9 @@ final class PartitionSteps implements Scheduler {
             }
             progress.rounds(phase + rng.below(run.setup().minElectionTimeout()));
             useOptions(run, progress, k);
+            if (losesMessages && k % 2 == 0) {
+                List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
+            }
             run.step(new HealAll());
             int leader = progress.leader();
             if (leader > 0) {

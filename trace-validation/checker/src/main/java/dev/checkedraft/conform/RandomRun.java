@@ -91,7 +91,10 @@ record RandomRun(ConformOptions options, int number) {
         if (with.remove(PortCapabilities.MEMBERS)) {
             // Without slices, since a server cannot create its own entry from a description of voters.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
-            return setup.doing(with).with(size, setup.maxEntries()).voting(Math.min(3, size));
+            // Most clusters grow from one server. Without --nodes and --with, other runs have a single voter anyway.
+            boolean growsFromOne =
+                    is(0, 30) && options.nodes() == 0 && options.extras().isEmpty();
+            return setup.doing(with).with(size, setup.maxEntries()).voting(growsFromOne ? 1 : Math.min(3, size));
         } else if (can.contains(PortCapabilities.SLICES)) {
             with.add(PortCapabilities.SLICES);
         }
@@ -105,7 +108,7 @@ record RandomRun(ConformOptions options, int number) {
         if (isPort && is(FIRST_BY_CLOCK, 20)) {
             return new ClockSteps();
         } else if (isPort ? hasOptions && is(3, 4) : !hasMembers && is(4, 5)) {
-            return new PartitionSteps(seed());
+            return new PartitionSteps(seed(), !isPort && setup.options().contains(Extra.SNAPSHOTS.label()));
         } else if (hasMembers && (isPort ? is(1, hasOptions ? 4 : 8) : is(21, 24))) {
             return new OverlappingChangeSteps(seed());
         }

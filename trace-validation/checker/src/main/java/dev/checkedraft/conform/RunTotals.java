@@ -212,9 +212,8 @@ final class RunTotals {
                         .sorted((a, b) ->
                                 Long.compare(b.getValue().count(), a.getValue().count()))
                         .limit(MOST_CHOICES)
-                        .map(choice -> format(
-                                "%s (%,d times)",
-                                choice.getKey(), choice.getValue().count())));
+                        .map(choice -> choice.getKey() + " ("
+                                + Plurals.of(choice.getValue().count(), "times") + ")"));
         lines.add(format(
                 "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
                 counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times")));
@@ -225,6 +224,18 @@ final class RunTotals {
                     ", ",
                     optionRuns.entrySet().stream()
                             .map(option -> option.getKey() + " in " + Plurals.of(option.getValue(), "runs")));
+            // Runs with changes of members never compare matchIndex.
+            boolean hasFixedVoters = optionRuns.getOrDefault(PortCapabilities.MEMBERS, 0) < runs;
+            add(
+                    lines,
+                    "not checked, since the port does not report it: ",
+                    ", ",
+                    (hasFixedVoters ? Stream.of("votedFor", "matchIndex") : Stream.of("votedFor"))
+                            .filter(field -> evidence.checked().getOrDefault(field, 0L) == 0));
+            if (!options.extras().isEmpty()) {
+                lines.add("not tested: any other options of your port; without --with and --members, runs use all"
+                        + " that it lists");
+            }
             if (!optionRuns.containsKey(PortCapabilities.SLICES)) {
                 lines.add("not tested: messages that your own leader never sends, but another correct one might;"
                         + " they need the option \"" + PortCapabilities.SLICES

@@ -149,7 +149,11 @@ final class Shrinker {
 
     private boolean fails(RunResult result) {
         Failure found = result.failure();
-        return found != null && found.isLike(failure);
+        // An existing Raft may have several bugs in one action, and --known tells them apart by name.
+        boolean isExisting = original.counts().protocol == PortCapabilities.PROTOCOL;
+        return found != null
+                && found.isLike(failure)
+                && (!isExisting || found.name().equals(failure.name()));
     }
 
     /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */

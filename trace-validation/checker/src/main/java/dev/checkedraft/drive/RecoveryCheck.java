@@ -9,9 +9,11 @@ import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.text.Plurals;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -27,6 +29,9 @@ final class RecoveryCheck {
     private final ClusterRun run;
     private final boolean isExact;
     private final StallDiagnosis steps;
+
+    /** The highest term when the faults ended. */
+    private long firstTerm = 0;
 
     private int proposals = 0;
     /** The term of the leader that got the last proposal, and its last index before that. */
@@ -54,6 +59,7 @@ final class RecoveryCheck {
         }
         ProgressCheck progress = new ProgressCheck(run, steps);
         progress.endFaults();
+        firstTerm = highestTerm();
         String missing = isExact ? progress.settle(ticks, "after the last fault") : null;
         missing = missing == null ? commitProposal(progress, ticks) : missing;
         missing = missing == null && isExact ? progress.settle(ticks, "after a proposal") : missing;
@@ -61,12 +67,33 @@ final class RecoveryCheck {
         return missing == null && isExact && run.hasOption(Extra.READS) ? answerRead(progress, ticks) : missing;
     }
 
-    /** The likely cause of a failed recovery; empty if it is unclear. */
+    /** The likely cause of a failed recovery, if it is clear, and the last state of an existing Raft's servers. */
     List<String> why() {
         // The diagnosis does not understand these options in an existing Raft's own messages.
         boolean isOpaque =
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
-        return isExact || !isOpaque ? steps.why(leader()) : List.of();
+        List<String> lines = new ArrayList<>(isExact || !isOpaque ? steps.why(leader()) : List.of());
+        if (!isExact && highestTerm() > firstTerm + 1) {
+            lines.add("since the last fault, the highest term has risen from " + firstTerm + " to " + highestTerm());
+        }
+        for (int node = 1; !isExact && node <= run.setup().nodes(); node++) {
+            lines.add(
+                    "at the end, " + NodeIds.name(node) + ": " + (run.isUp(node) ? state(run.node(node)) : "stopped"));
+        }
+        return lines;
+    }
+
+    private long highestTerm() {
+        return IntStream.rangeClosed(1, run.setup().nodes())
+                .mapToLong(run::currentTerm)
+                .max()
+                .orElse(0);
+    }
+
+    private String state(DrivenNode node) {
+        return (node.leads() ? "leads term " : "term ") + node.currentTerm() + ", commitIndex " + node.commitIndex()
+                + ", log of " + Plurals.of(node.lastIndex(), "entries")
+                + (run.hasOption(Extra.MEMBERS) ? ", voters " + node.voters() : "");
     }
 
     /** The leader of the highest term; 0 if there is none. */
@@ -121,8 +148,11 @@ final class RecoveryCheck {
             String name = NodeIds.name(node);
             if (leader.voters().include(name) && Math.min(run.commitIndex(node), run.lastIndex(node)) < index) {
                 return leader.name + " leads with a log of " + Plurals.of(leader.lastIndex(), "entries") + ", but "
-                        + name + " has " + Plurals.of(run.lastIndex(node), "entries") + " and commitIndex "
-                        + run.commitIndex(node);
+                        + name
+                        + (run.isUp(node)
+                                ? " has " + Plurals.of(run.lastIndex(node), "entries") + " and commitIndex "
+                                        + run.commitIndex(node)
+                                : ", one of its voters, has stopped");
             }
         }
         return null;

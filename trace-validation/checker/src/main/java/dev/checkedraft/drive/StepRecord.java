@@ -19,6 +19,7 @@ public final class StepRecord {
     private final List<Supplier<List<String>>> effects = new ArrayList<>();
     private boolean startsElection = false;
     private boolean sends = false;
+    private boolean hasInput = false;
 
     /** @param message the message that the decision is about; null if none */
     StepRecord(int id, Decision decision, @Nullable NetworkMessage message) {
@@ -41,6 +42,15 @@ public final class StepRecord {
     public void acted(boolean hasStartedElection, boolean hasSent) {
         startsElection |= hasStartedElection;
         sends |= hasSent;
+    }
+
+    /** Records that the step's node got an input. A replay must repeat it even if it had no visible effect. */
+    public void gaveInput() {
+        hasInput = true;
+    }
+
+    boolean hasInput() {
+        return hasInput;
     }
 
     /** Describes the step in one line. */

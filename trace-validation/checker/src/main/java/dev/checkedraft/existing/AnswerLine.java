@@ -199,7 +199,8 @@ final class AnswerLine {
             TraceAction event = READS.get(READ_LABELS.indexOf(read.oneOf("event", READ_LABELS)));
             actions.add(new Deeds.Told(event, read.string("value")));
         } else if (deed.has("state")) {
-            actions.stepped(state(deed.only(List.of("state")).object("state")));
+            JsonFields between = deed.only(List.of("state")).object("state");
+            actions.stepped(between.has("log") ? state(between).log(between.logChange("log")) : state(between));
         } else if (deed.has("stop")) {
             if (deed.only(List.of("stop")).flag("stop")) {
                 actions.ended();

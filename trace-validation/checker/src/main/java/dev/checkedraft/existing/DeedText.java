@@ -51,6 +51,8 @@ final class DeedText {
                     .map(change -> change.getKey() + " " + PortText.value(change.getValue()))
                     .collect(Collectors.joining(", "));
             return "writes " + (changes.isEmpty() ? "a record" : changes);
+        } else if (deed instanceof Deeds.Changed changed) {
+            return "has in memory log " + PortText.value(changed.log());
         } else if (deed instanceof Sent sent) {
             return "sends " + sent;
         } else if (deed instanceof Applied applied && !applied.value().isEmpty()) {

@@ -100,6 +100,7 @@ public final class ExistingAdapter implements Adapter {
             processes.forEach(DrivenProcess::kill);
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
+        run.checker.rewordWith((divergence, lines) -> PortMistakes.explain(lines));
         StateMachineCheck machines = new StateMachineCheck(setup.nodes());
         AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();

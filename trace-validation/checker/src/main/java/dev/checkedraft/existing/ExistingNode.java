@@ -15,6 +15,7 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Stepped;
 import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Decision;
@@ -33,6 +34,7 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -56,6 +58,8 @@ final class ExistingNode extends DrivenNode {
     private Deeds actions = new Deeds();
     /** The last state that it reported. */
     private Map<String, Object> state = Map.of();
+    /** Its commit index before the last input that had an effect. */
+    private long committedBefore = 0;
     /** Whether it is handling a message, so that messages it sends now are responses. */
     private boolean isResponding = false;
 
@@ -232,6 +236,7 @@ final class ExistingNode extends DrivenNode {
      */
     private boolean give(Consumer<RaftServer> input, @Nullable MessageFields is, @Nullable CrashWithin crash) {
         run.checker.setActiveNode(name);
+        run.record().gaveInput();
         StateFields after = call(input);
         List<Deed> deeds = actions.take();
         Map<String, Object> now = after.map();
@@ -242,6 +247,7 @@ final class ExistingNode extends DrivenNode {
         if (acts || is != null) {
             boolean sends = deeds.stream().anyMatch(Sent.class::isInstance);
             run.record().acted(sends && !leads(), sends);
+            committedBefore = commitIndex();
             state = now;
             handled(deeds, after, is, crash);
         }
@@ -285,7 +291,7 @@ final class ExistingNode extends DrivenNode {
     private void apply(Deed deed) {
         if (deed instanceof Written written && written.snapshotIndex > 0 && isResponding) {
             // The server installed a snapshot from another one. Its own snapshots only have what it has applied.
-            machines.tookSnapshot(number, written.snapshotIndex);
+            machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
         } else if (deed instanceof Applied applied) {
             run.counts.applied++;
             String wrong = machines.wrong(number, applied.index(), applied.value(), commitIndex());
@@ -342,12 +348,12 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected long currentTerm() {
-        return StepTracer.number(state, "currentTerm");
+        return ReportedFields.number(state, "currentTerm");
     }
 
     @Override
     protected long commitIndex() {
-        return StepTracer.number(state, "commitIndex");
+        return ReportedFields.number(state, "commitIndex");
     }
 
     @Override
@@ -362,8 +368,13 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected Voters voters() {
-        return state.get("voters") instanceof Voters voters
-                ? voters
-                : run.setup().firstVoters();
+        if (state.get("voters") instanceof Voters reported) {
+            return reported;
+        }
+        Voters last = run.setup().firstVoters();
+        for (Entry entry : run.hasOption(Extra.MEMBERS) ? disk.log() : List.<Entry>of()) {
+            last = Objects.requireNonNullElse(entry.voters(), last);
+        }
+        return last;
     }
 }

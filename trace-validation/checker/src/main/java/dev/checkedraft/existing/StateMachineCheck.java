@@ -3,7 +3,10 @@ package dev.checkedraft.existing;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.schedule.NodeIds;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -17,26 +20,43 @@ public final class StateMachineCheck {
     /** For each node, the last index that it has applied since it started; 0 if none. */
     private final long[] last;
 
-    /** For each node, the index of the snapshot that it has installed since it last applied a value; 0 if none. */
-    private final long[] installed;
+    /** For each node, the snapshots that it has installed, and that its state machine may not have loaded yet. */
+    private final Map<Integer, List<Snapshot>> installed = new HashMap<>();
+
+    /** @param committed the node's commit index before; values up to there may still wait to be applied */
+    private record Snapshot(long index, long committed) {}
 
     public StateMachineCheck(int nodes) {
         last = new long[nodes + 1];
-        installed = new long[nodes + 1];
     }
 
     public void restarted(int node) {
         last[node] = 0;
-        installed[node] = 0;
+        installed.remove(node);
     }
 
     /**
-     * The node installed a snapshot, which includes everything up to this index. If it had applied more, it may keep its
-     * state, or go back to the snapshot and apply the later values again.
+     * The node installed a snapshot, which includes everything up to this index. Its state machine may first apply values
+     * that were committed before. If it had applied more, it may keep its state, or go back to the snapshot and apply
+     * the later values again.
      */
-    void tookSnapshot(int node, long index) {
-        installed[node] = index;
-        last[node] = Math.max(last[node], index);
+    void tookSnapshot(int node, long index, long committedBefore) {
+        installed.computeIfAbsent(node, first -> new ArrayList<>()).add(new Snapshot(index, committedBefore));
+    }
+
+    /** The index after which a node's state machine continues with this one. Forgets the snapshots that it has loaded. */
+    private long continuesAfter(int node, long index) {
+        long before = last[node];
+        Iterator<Snapshot> snapshots = installed.getOrDefault(node, List.of()).iterator();
+        while (snapshots.hasNext()) {
+            Snapshot snapshot = snapshots.next();
+            if (before < index && index <= Math.min(snapshot.index, snapshot.committed)) {
+                break;
+            }
+            before = index <= before ? snapshot.index : Math.max(before, snapshot.index);
+            snapshots.remove();
+        }
+        return before;
     }
 
     /**
@@ -45,10 +65,10 @@ public final class StateMachineCheck {
      * @return what is wrong, to continue a sentence after the server's name; null if nothing
      */
     public @Nullable String wrong(int node, long index, String value, long commitIndex) {
-        long before = index <= last[node] && installed[node] > 0 ? installed[node] : last[node];
-        installed[node] = 0;
+        long before = continuesAfter(node, index);
         last[node] = index;
-        String what = "applied " + JsonFields.shorten(value) + " at index " + index;
+        String what =
+                "applied " + (value.equals(Entry.NO_OP) ? "a no-op" : JsonFields.shorten(value)) + " at index " + index;
         FirstApplied first = applied.putIfAbsent(index, new FirstApplied(value, node));
         if (first != null && !first.value().equals(value)) {
             return what + ", where " + NodeIds.name(first.node()) + " applied " + JsonFields.shorten(first.value());

@@ -1,10 +1,18 @@
 package dev.checkedraft.existing;
 
+import static dev.checkedraft.existing.ReportedFields.isOfTerm;
+import static dev.checkedraft.existing.ReportedFields.isResponse;
+import static dev.checkedraft.existing.ReportedFields.isResponseTo;
+import static dev.checkedraft.existing.ReportedFields.isVote;
+import static dev.checkedraft.existing.ReportedFields.maySend;
+import static dev.checkedraft.existing.ReportedFields.number;
+
+import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.emit.Emitter;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Changed;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
 import dev.checkedraft.existing.Deeds.Sent;
@@ -12,12 +20,7 @@ import dev.checkedraft.existing.Deeds.Stepped;
 import dev.checkedraft.existing.Deeds.Synced;
 import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
-import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.JsonFields;
-import dev.checkedraft.port.PortJson;
-import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.schedule.Decision.CrashWithin;
-import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -29,6 +32,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -43,95 +47,25 @@ final class StepTracer {
     private final SimulatedDisk disk;
     private final Consumer<Sent> sender;
 
-    private final boolean changesVoters;
     private final SpecChecker specChecker;
+    private final TracedStates states;
+    private final StepSplitter splitter;
+    private final ReceivedMessages received = new ReceivedMessages();
 
     /** The steps that are not traced yet: a crash would lose their writes, and no other server knows of them. */
     private final Deque<Step> untraced = new ArrayDeque<>();
-
-    /**
-     * A step of the spec.
-     *
-     * @param after the fields of the state that go into the trace
-     * @param input the message that it handles; null if it handles none
-     */
-    private record Step(
-            List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
-        List<Written> writes() {
-            List<Written> writes = new ArrayList<>();
-            for (Deed deed : deeds) {
-                if (deed instanceof Written written) {
-                    writes.add(written);
-                }
-            }
-            return writes;
-        }
-
-        /** Whether this step may have caused a message that is sent later. */
-        boolean causes(MessageFields message) {
-            return isResponse(message)
-                    ? isAnsweredBy(message) && isOfTerm(message, after) && !hasResponse() && isCovered(message)
-                    : maySend(message, after);
-        }
-
-        /** Whether a response has the receiver and the type that fit this step's input. */
-        boolean isAnsweredBy(MessageFields response) {
-            return input != null
-                    && Objects.equals(response.map().get("to"), input.map().get("from"))
-                    && !isResponse(input)
-                    && isVote(response) == isVote(input);
-        }
-
-        /** Whether this step's input asks for everything that a response grants or acknowledges. */
-        private boolean isCovered(MessageFields response) {
-            Map<String, Object> request = input == null ? Map.of() : input.map();
-            Map<String, Object> fields = response.map();
-            if (!Boolean.TRUE.equals(fields.get(isVote(response) ? "voteGranted" : "success"))) {
-                return true;
-            }
-            Object entries = request.get("entries");
-            long count =
-                    entries instanceof LogSize size ? size.length() : entries instanceof List<?> list ? list.size() : 0;
-            return number(request, "term") == number(fields, "term")
-                    && number(fields, "matchIndex") <= number(request, "prevLogIndex") + count;
-        }
-
-        /** Whether it sends a response of its own term. Those of older terms belong to earlier steps. */
-        boolean hasResponse() {
-            return deeds.stream()
-                    .anyMatch(deed -> deed instanceof Sent sent
-                            && sent.is != null
-                            && isResponse(sent.is)
-                            && isOfTerm(sent.is, after));
-        }
-    }
-
-    private static boolean isResponse(@Nullable MessageFields message) {
-        return message != null && String.valueOf(message.map().get("type")).endsWith("Response");
-    }
-
-    private static boolean isVote(MessageFields message) {
-        return String.valueOf(message.map().get("type")).startsWith("RequestVote");
-    }
-
-    private static boolean isOfTerm(MessageFields message, StateFields state) {
-        return Objects.equals(message.map().get("term"), state.map().get("currentTerm"));
-    }
-
-    /** Whether a server in this state may send a request. */
-    private static boolean maySend(MessageFields request, StateFields state) {
-        Object role = state.map().get("role");
-        return isOfTerm(request, state) && (isVote(request) ? !"Follower".equals(role) : "Leader".equals(role));
-    }
-
-    /** The messages that have arrived since the last start, in order. */
-    private final List<Sent> received = new ArrayList<>();
 
     /** The last state that was traced. */
     private StateFields lastState;
 
     /** The term after the last step that was traced. */
-    private long tracedTerm = 0;
+    private long tracedTerm;
+
+    /** Whether a later step of the same answer writes, so that this step's changes may be in memory only. */
+    private boolean writesLater = false;
+
+    /** The commit index after the last step that was traced. */
+    private long tracedCommit = 0;
 
     /** The fields of all responses that were traced. */
     private final Set<Map<String, Object>> responses = new HashSet<>();
@@ -149,17 +83,22 @@ final class StepTracer {
             Consumer<Sent> sender) {
         this.name = name;
         this.emitter = new Emitter(name, header, specChecker);
-        this.changesVoters = header.membership() != null;
+        this.states = new TracedStates(name, header.membership(), disk);
+        this.splitter = new StepSplitter(header.membership(), disk, specChecker.isStrict());
         this.specChecker = specChecker;
         this.disk = disk;
         this.lastState = first;
+        this.tracedTerm = number(first.map(), "currentTerm");
         this.sender = sender;
     }
 
     void restarted(StateFields after) {
         emitter.log(disk.log());
         emitter.flushed();
-        emitter.restarted(tracedState(after, null));
+        states.restarted(after, tracedCommit);
+        StateFields traced = states.of(lastState, after, null);
+        emitter.restarted(traced);
+        tracedCommit = number(traced.map(), "commitIndex");
         tracedTerm = number(after.map(), "currentTerm");
         lastState = after;
     }
@@ -172,69 +111,45 @@ final class StepTracer {
      */
     void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields input, @Nullable CrashWithin crash) {
         MessageFields handles = input;
+        int lastWrite = deeds.size() - 1;
+        while (lastWrite >= 0 && !(deeds.get(lastWrite) instanceof Written)) {
+            lastWrite--;
+        }
         int from = 0;
         for (int k = 0; k <= deeds.size(); k++) {
             Deed deed = k == deeds.size() ? new Stepped(after) : deeds.get(k);
             if (deed instanceof Handles next && k == from) {
-                handles = find(next); // the input itself has no effect yet
+                handles = take(next); // the input itself has no effect yet
                 from = k + 1;
             } else if (deed instanceof Stepped || deed instanceof Handles) {
                 StateFields itsState = deed instanceof Stepped stepped ? stepped.state() : lastState;
                 List<Deed> step = deeds.subList(from, k);
+                writesLater = k < lastWrite;
+                boolean waits = deed instanceof Stepped
+                        && handles != null
+                        && !specChecker.isStrict()
+                        && StepSplitter.isBeforeHandling(lastState, step, itsState)
+                        && respondsNext(deeds.subList(Math.min(k + 1, deeds.size()), deeds.size()), handles);
+                MessageFields own = waits ? null : handles;
                 if (crash != null && (crash.deeds() <= k || k == deeds.size())) {
-                    traceCrashedStep(
-                            step, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept(), itsState, handles);
+                    traceCrashedStep(step, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept(), itsState, own);
                     return;
                 }
-                String role = roleBeforeStepDown(step, itsState);
-                if (role != null) {
-                    step(step, itsState.without("matchIndex").role(role), handles);
-                    step(List.of(), itsState, null);
-                } else if (handles != null && forgetsMatchAtRefusal(handles, itsState)) {
-                    step(List.of(), lastState, handles);
-                    step(step, itsState, null);
-                } else {
-                    step(step, itsState, handles);
+                for (StepSplitter.Part part : splitter.split(lastState, new StepSplitter.Part(step, itsState, own))) {
+                    step(part.deeds(), part.after(), part.input());
                 }
-                handles = deed instanceof Handles next ? find(next) : null;
+                handles = deed instanceof Handles next ? take(next) : waits ? handles : null;
                 from = k + 1;
             }
         }
     }
 
-    /**
-     * The role in which a server sent messages that belong neither before the step nor after it, because it then stepped
-     * down in the same term; null if there are none. A leader that has removed itself may commit and send its new commit
-     * index, and a server may start an election while another thread makes it a follower.
-     */
-    private @Nullable String roleBeforeStepDown(List<Deed> deeds, StateFields after) {
-        if (!"Follower".equals(after.map().get("role"))) {
-            return null;
-        }
-        Map<String, Object> before = lastState.map();
-        boolean isNewTerm = number(before, "currentTerm") != number(after.map(), "currentTerm");
-        for (Deed deed : deeds) {
-            MessageFields message = deed instanceof Sent sent ? sent.is : null;
-            if (message == null || isResponse(message) || !isOfTerm(message, after)) {
-                continue;
-            }
-            if (isNewTerm && isVote(message)) {
-                return "Candidate";
-            }
-            boolean hasCommitted = number(message.map(), "leaderCommit") > number(before, "commitIndex");
-            if (!isNewTerm && hasCommitted && "Leader".equals(before.get("role"))) {
-                return "Leader";
-            }
-        }
-        return null;
-    }
-
-    /** Whether a leader lowers the matchIndex of a follower that refuses. In AnyRaft.tla, that is a separate step. */
-    private boolean forgetsMatchAtRefusal(MessageFields input, StateFields after) {
-        return Boolean.FALSE.equals(input.map().get("success"))
-                && !specChecker.isStrict()
-                && "Leader".equals(after.map().get("role"))
-                && matchOfSender(after, input) < matchOfSender(lastState, input);
+    /** Whether the first step of these actions responds to a request. */
+    private boolean respondsNext(List<Deed> deeds, MessageFields request) {
+        return deeds.stream()
+                .takeWhile(deed -> !(deed instanceof Stepped)
+                        && !(deed instanceof Handles other && !request.equals(received.find(other))))
+                .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && isResponseTo(request, sent.is));
     }
 
     /** The server receives a message. */
@@ -242,56 +157,12 @@ final class StepTracer {
         received.add(message);
     }
 
-    /** The earlier message that a server handles now, in terms of the spec; null if the spec has no such message. */
-    private @Nullable MessageFields find(Handles handles) {
-        for (int k = received.size() - 1; k >= 0; k--) {
-            if (isMeant(received.get(k), handles.message())) {
-                return received.get(k).is;
-            }
-        }
-        throw specChecker.failed(
-                Failure.Kind.MISBEHAVED,
-                name + " handles a message that it has not received since its start: "
-                        + JsonFields.shorten(String.valueOf(handles.message())));
-    }
-
-    /** Whether a server means this message by what it received. Processes may write the same JSON in another way. */
-    private static boolean isMeant(Sent sent, Object received) {
-        Object message = sent.message instanceof ExistingNode.Slice slice ? slice.message() : sent.message;
-        if (!(received instanceof String text)) {
-            return message == received || message.equals(received);
-        }
-        try {
-            String json =
-                    message instanceof AppendEntries slice ? PortJson.write(slice.fields()) : String.valueOf(message);
-            return text.equals(message) || Objects.equals(PortJson.read(text), PortJson.read(json));
-        } catch (ProtocolException e) {
-            return false;
-        }
-    }
-
-    /**
-     * The fields of a state that go into the trace: voters only if they change in this run, otherwise matchIndex. The
-     * trace format cannot express that a leader drops the matchIndex of a removed server. The validator then derives
-     * matchIndex from acknowledgements, so it is only traced where a refusal raises it.
-     *
-     * @param input the message that the server handled since {@link #lastState}; null if none
-     */
-    private StateFields tracedState(StateFields reported, @Nullable MessageFields input) {
-        if (!changesVoters) {
-            return reported.without(TraceEvent.VOTERS);
-        }
-        boolean countsRefusal = input != null
-                && Boolean.FALSE.equals(input.map().get("success"))
-                && matchOfSender(reported, input) > matchOfSender(lastState, input);
-        return countsRefusal ? reported : reported.without("matchIndex");
-    }
-
-    private static long matchOfSender(StateFields state, MessageFields message) {
-        return state.map().get("matchIndex") instanceof Map<?, ?> matches
-                        && matches.get(String.valueOf(message.map().get("from"))) instanceof Long index
-                ? index
-                : 0;
+    /** Begins to handle an earlier message, whose response then belongs to the next step, not to its arrival. */
+    private @Nullable MessageFields take(Handles handles) {
+        MessageFields message = received.find(handles);
+        untraced.removeIf(step ->
+                step.effect() != Step.Effect.SOME && step.deeds().isEmpty() && Objects.equals(step.input(), message));
+        return message;
     }
 
     private void begin(@Nullable MessageFields input) {
@@ -305,12 +176,24 @@ final class StepTracer {
     /** Takes note of a complete step, and traces it once it may matter to others. */
     private void step(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
         carryOut(deeds);
-        untraced.add(new Step(withoutLateMessages(deeds, after), tracedState(after, input), input));
+        boolean isIdle = deeds.stream().noneMatch(deed -> isChange(deed) || isVisible(deed))
+                && after.map().equals(lastState.map());
+        Step.Effect effect = !isIdle
+                ? Step.Effect.SOME
+                : input == null || hasEntries(input) ? Step.Effect.NONE : Step.Effect.LACKS_ENTRIES;
+        untraced.add(new Step(withoutLateMessages(deeds, after), states.of(lastState, after, input), input, effect));
         lastState = after;
-        boolean tracesAll = disk.isSynced() || deeds.stream().anyMatch(StepTracer::isVisible);
+        boolean tracesAll = (disk.isSynced() && !writesLater) || deeds.stream().anyMatch(StepTracer::isVisible);
         while (tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) {
             traceNextStep();
         }
+    }
+
+    /** Whether the log has the last entry that a message covers, if it covers any. */
+    private boolean hasEntries(MessageFields message) {
+        long last = ReportedFields.lastIndex(message);
+        List<Entry> log = disk.log();
+        return last == 0 || (last <= log.size() && log.get((int) last - 1).term() == ReportedFields.lastTerm(message));
     }
 
     /** Passes writes and syncs to the disk, and sends the messages that the spec does not have. */
@@ -318,6 +201,8 @@ final class StepTracer {
         for (Deed deed : deeds) {
             if (deed instanceof Written written) {
                 disk.write(written);
+            } else if (deed instanceof Changed changed) {
+                disk.changeInMemory(changed.log());
             } else if (deed instanceof Synced synced) {
                 disk.sync(synced.file());
             } else if (deed instanceof Sent sent && sent.is == null) {
@@ -347,9 +232,13 @@ final class StepTracer {
                     cause = step.causes(message) && (cause == null || !isFirst) ? step : cause;
                 }
             }
-            (cause == null ? rest : cause.deeds).add(deed);
+            (cause == null ? rest : cause.deeds()).add(deed);
         }
         return rest;
+    }
+
+    private static boolean isChange(Deed deed) {
+        return deed instanceof Written || deed instanceof Changed;
     }
 
     /** Whether no crash can undo the steps before this action. */
@@ -368,8 +257,8 @@ final class StepTracer {
 
     private void traceNextStep() {
         Step step = untraced.remove();
-        trace(step, step.deeds.size(), false);
-        traceReads(step.deeds);
+        trace(step, step.deeds().size(), false);
+        traceReads(step.deeds());
     }
 
     /**
@@ -379,11 +268,13 @@ final class StepTracer {
      * @param isStored whether all its writes are durable, although the server may not know that yet
      */
     private void trace(Step step, int end, boolean isStored) {
-        begin(step.input);
-        for (int k = 0; k < step.deeds.size(); k++) {
-            Deed deed = step.deeds.get(k);
+        begin(step.input());
+        for (int k = 0; k < step.deeds().size(); k++) {
+            Deed deed = step.deeds().get(k);
             if (deed instanceof Written written) {
                 traceWrite(written);
+            } else if (deed instanceof Changed changed) {
+                emitter.changed(changed.log());
             } else if (deed instanceof Synced && (k < end || isStored)) {
                 emitter.flushed();
             } else if (deed instanceof Sent sent && sent.is != null && (k < end || isStored)) {
@@ -399,9 +290,21 @@ final class StepTracer {
             emitter.flushed();
         }
         traceMissingResponse(step);
-        emitter.state(step.after);
-        emitter.end();
-        tracedTerm = number(step.after.map(), "currentTerm");
+        emitter.state(step.after());
+        emitter.end(onlyRaisesTerm(step) ? TraceAction.IGNORE : null);
+        tracedTerm = number(step.after().map(), "currentTerm");
+        tracedCommit = number(step.after().map(), "commitIndex");
+    }
+
+    /** Whether a step adopts a newer term from a message that the spec does not have, such as a PreVote. */
+    private boolean onlyRaisesTerm(Step step) {
+        Map<String, Object> after = step.after().map();
+        return step.input() == null
+                && !specChecker.isStrict()
+                && number(after, "currentTerm") > tracedTerm
+                && "Follower".equals(after.get("role"))
+                && Optional.empty().equals(after.get("votedFor"))
+                && step.deeds().stream().noneMatch(deed -> deed instanceof Sent sent && sent.is != null);
     }
 
     /**
@@ -411,7 +314,7 @@ final class StepTracer {
     private void traceSend(Step step, MessageFields message, Runnable transmit) {
         Map<String, Object> fields = message.map();
         boolean isNew = !isResponse(message) || responses.add(fields);
-        if (!isNew && !isOfTerm(message, step.after) && !specChecker.isStrict()) {
+        if (!isNew && !isOfTerm(message, step.after()) && !specChecker.isStrict()) {
             // It is not the response to this step's input, even if it goes to the same server.
             transmit.run();
         } else if (isResponse(message) && isNew && number(fields, "term") < tracedTerm && !step.isAnsweredBy(message)) {
@@ -424,23 +327,21 @@ final class StepTracer {
         }
     }
 
-    static long number(Map<String, Object> fields, String name) {
-        return fields.get(name) instanceof Long number ? number : 0;
-    }
-
     /**
      * Traces that a follower acknowledges nothing while it waits for its disk. Without a response in the event, the
      * validator would have to consider every response that the follower might have sent.
      */
     private void traceMissingResponse(Step step) {
-        MessageFields input = step.input;
+        MessageFields input = step.input();
         if (input != null
                 && !isVote(input)
                 && !isResponse(input)
                 && !specChecker.isStrict()
-                && (!disk.isSynced() || !step.writes().isEmpty())
+                && (!disk.isSynced() || step.deeds().stream().anyMatch(StepTracer::isChange))
                 && !step.hasResponse()
-                && step.after.map().get("currentTerm") instanceof Long term) {
+                && "Follower".equals(step.after().map().get("role"))
+                && isOfTerm(input, step.after())
+                && step.after().map().get("currentTerm") instanceof Long term) {
             String leader = String.valueOf(input.map().get("from"));
             emitter.send(MessageFields.appendEntriesResponse(term, name, leader, true, 0), () -> {});
         }
@@ -473,7 +374,7 @@ final class StepTracer {
         }
         List<Deed> last = new ArrayList<>(completed);
         last.addAll(deeds.subList(end, deeds.size()));
-        untraced.add(new Step(last, tracedState(after, input), input));
+        untraced.add(new Step(last, states.of(lastState, after, input), input, Step.Effect.SOME));
         // Other servers may have messages of the last step. Otherwise, the steps up to the last write on disk remain.
         while (!untraced.isEmpty() && (hasSent || hasUntracedOnDisk())) {
             Step step = untraced.remove();
@@ -481,10 +382,10 @@ final class StepTracer {
             List<Written> writes = step.writes();
             boolean isStored = writes.stream().allMatch(disk::isDurable);
             if ((hasSent && isLast) || isStored || hasUntracedOnDisk()) {
-                trace(step, isLast ? completed.size() : step.deeds.size(), isStored && !writes.isEmpty());
-                traceReads(isLast ? completed : step.deeds);
+                trace(step, isLast ? completed.size() : step.deeds().size(), isStored && !writes.isEmpty());
+                traceReads(isLast ? completed : step.deeds());
             } else {
-                begin(step.input);
+                begin(step.input());
                 for (Written written : writes) {
                     if (disk.isDurable(written)) {
                         traceWrite(written);
@@ -513,8 +414,7 @@ final class StepTracer {
         }
         LogChange change = written.log;
         if (change != null) {
-            emitter.truncated(change.from());
-            emitter.appended(change.entries());
+            emitter.changed(change);
         }
     }
 }

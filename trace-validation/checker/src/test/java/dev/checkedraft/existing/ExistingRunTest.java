@@ -99,6 +99,13 @@ class ExistingRunTest {
                 (input, did) -> did.stepped(STATE.without("commitIndex").commitIndex(4)));
     }
 
+    /** The ticks of a timeout that has no visible effect still advance the server's clock. */
+    @Test
+    void scheduleKeepsInputsWithoutEffect() {
+        ConformReport report = run("timeout n1\ntick n2\n", (input, did) -> {});
+        assertEquals(2, report.mustConform().schedule().size());
+    }
+
     /** Each message is answered by two, so that the run would soon need all memory. */
     @Test
     void reportsMessagesThatMultiply() {

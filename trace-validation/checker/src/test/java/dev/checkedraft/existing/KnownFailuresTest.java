@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.StateFields;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -47,6 +49,33 @@ class KnownFailuresTest {
         }
         report.mustConform();
         assertTrue(found(report).toString().contains("(known)"), report.details()::toString);
+    }
+
+    /** A recovery within one tick fails, which no single step shows. */
+    @Test
+    void replayAcceptsKnownFailureThatEndsRun() {
+        Schedule schedule = Schedule.parse("nodes 3\nrecover 1\n");
+        ConformReport report = Conformance.redrive(() -> new SlowServer(0, true), OPTIONS, schedule);
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
+        assertTrue(
+                report.details().contains("at the end, n3: term 0, commitIndex 0, log of 0 entries"), report::toString);
+        report = Conformance.redrive(() -> new SlowServer(0, true), OPTIONS.withKnown(Set.of("stuck")), schedule);
+        assertEquals(List.of("found: stuck (known)"), report.mustConform().details());
+    }
+
+    @Test
+    void reportNamesFieldsThatWereNotChecked() {
+        ConformReport report = Conformance.drive(
+                () -> new SlowServer(0, true) {
+                    @Override
+                    public StateFields state() {
+                        return super.state().without("matchIndex");
+                    }
+                },
+                OPTIONS.withRuns(3, 100));
+        assertTrue(
+                report.mustConform().details().contains("not checked, since the port does not report it: matchIndex"),
+                report::toString);
     }
 
     @Test

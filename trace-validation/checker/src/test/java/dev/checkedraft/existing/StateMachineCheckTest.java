@@ -16,7 +16,7 @@ class StateMachineCheckTest {
         for (int index = 1; index <= 4; index++) {
             assertNull(apply(index));
         }
-        check.tookSnapshot(1, 2);
+        check.tookSnapshot(1, 2, 4);
     }
 
     private @Nullable String apply(int index) {
@@ -38,6 +38,22 @@ class StateMachineCheckTest {
     @Test
     void mustNotApplyValuesOfSnapshot() {
         assertEquals("applied v2 at index 2, but had already applied index 2", apply(2));
+    }
+
+    /** A thread applies values from a queue, in which the snapshots come after what was committed before. */
+    @Test
+    void mayApplyCommittedValuesBeforeItLoadsSnapshots() {
+        check.tookSnapshot(1, 7, 5);
+        check.tookSnapshot(1, 8, 7);
+        assertNull(apply(5));
+        assertNull(apply(9));
+    }
+
+    @Test
+    void mustNotApplyValuesThatOnlySnapshotCommitted() {
+        check.tookSnapshot(1, 7, 5);
+        assertNull(apply(5));
+        assertEquals("applied v6 at index 6, but had already applied index 7", apply(6));
     }
 
     @Test

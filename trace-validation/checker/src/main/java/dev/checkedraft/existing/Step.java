@@ -1,0 +1,77 @@
+package dev.checkedraft.existing;
+
+import static dev.checkedraft.existing.ReportedFields.isOfTerm;
+import static dev.checkedraft.existing.ReportedFields.isResponse;
+import static dev.checkedraft.existing.ReportedFields.isResponseTo;
+import static dev.checkedraft.existing.ReportedFields.isVote;
+import static dev.checkedraft.existing.ReportedFields.maySend;
+import static dev.checkedraft.existing.ReportedFields.number;
+
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.trace.StateFields;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A step of the spec.
+ *
+ * @param after the fields of the state that go into the trace
+ * @param input the message that it handles; null if it handles none
+ */
+record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, Effect effect) {
+    enum Effect {
+        SOME,
+        /** The step changed nothing. The server may only have queued the message. */
+        NONE,
+        /** It changed nothing, and the log lacks entries of the message, so it cannot have acknowledged them. */
+        LACKS_ENTRIES
+    }
+
+    List<Written> writes() {
+        List<Written> writes = new ArrayList<>();
+        for (Deed deed : deeds) {
+            if (deed instanceof Written written) {
+                writes.add(written);
+            }
+        }
+        return writes;
+    }
+
+    /** Whether this step may have caused a message that is sent later. */
+    boolean causes(MessageFields message) {
+        return isResponse(message)
+                ? isAnsweredBy(message) && isOfTerm(message, after) && !hasResponse() && isCovered(message)
+                : maySend(message, after);
+    }
+
+    /** Whether a response has the receiver and the type that fit this step's input. */
+    boolean isAnsweredBy(MessageFields response) {
+        return input != null && isResponseTo(input, response);
+    }
+
+    /** Whether this step's input asks for everything that a response grants or acknowledges. */
+    private boolean isCovered(MessageFields response) {
+        Map<String, Object> fields = response.map();
+        if (!Boolean.TRUE.equals(fields.get(isVote(response) ? "voteGranted" : "success"))) {
+            return true;
+        }
+        return input != null
+                && effect != Effect.LACKS_ENTRIES
+                && number(input.map(), "term") == number(fields, "term")
+                && number(fields, "matchIndex") <= ReportedFields.lastIndex(input);
+    }
+
+    /** Whether it sends a response of its own term. Those of older terms belong to earlier steps. */
+    boolean hasResponse() {
+        return deeds.stream()
+                .anyMatch(deed -> deed instanceof Sent sent
+                        && sent.is != null
+                        && isResponse(sent.is)
+                        && isOfTerm(sent.is, after));
+    }
+}

@@ -1,0 +1,172 @@
+package dev.checkedraft.existing;
+
+import static dev.checkedraft.existing.ReportedFields.isOfTerm;
+import static dev.checkedraft.existing.ReportedFields.isResponse;
+import static dev.checkedraft.existing.ReportedFields.isVote;
+import static dev.checkedraft.existing.ReportedFields.leads;
+import static dev.checkedraft.existing.ReportedFields.matchOfSender;
+import static dev.checkedraft.existing.ReportedFields.matches;
+import static dev.checkedraft.existing.ReportedFields.number;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Synced;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Splits what a server did between two reported states into the steps of AnyRaft.tla that it consists of. */
+final class StepSplitter {
+    /** Actions, the state after them, and the message that they handle; null if they handle none. */
+    record Part(
+            List<Deed> deeds, StateFields after, @Nullable MessageFields input) {}
+
+    private final SimulatedDisk disk;
+
+    /** Whether steps are checked against Raft.tla, whose leader handles a response in one step. */
+    private final boolean isStrict;
+
+    /** Whether a change of voters takes effect only once it is committed. */
+    private final boolean votersWaitForCommit;
+
+    StepSplitter(@Nullable Membership membership, SimulatedDisk disk, boolean isStrict) {
+        this.isStrict = isStrict;
+        this.disk = disk;
+        votersWaitForCommit = membership != null && !membership.onAppend();
+    }
+
+    /** @param lastState the state before */
+    List<Part> split(StateFields lastState, Part whole) {
+        List<Deed> deeds = whole.deeds();
+        StateFields after = whole.after();
+        MessageFields input = whole.input();
+        String role = roleBeforeStepDown(lastState, deeds, after, input);
+        if (role != null) {
+            List<Part> parts = new ArrayList<>(
+                    split(lastState, new Part(deeds, after.without("matchIndex").role(role), input)));
+            parts.add(new Part(List.of(), after, null));
+            return parts;
+        } else if (input == null || isStrict) {
+            return List.of(whole);
+        }
+        StateFields first = lowersMatchOfSender(lastState, input, after)
+                ? lastState
+                : stateAfterCounting(lastState, deeds, after, input);
+        return first == null
+                ? List.of(whole)
+                : List.of(new Part(List.of(), first, input), new Part(deeds, after, null));
+    }
+
+    /** Whether a step only makes the server a follower, perhaps of a newer term, which needs no message. */
+    static boolean isBeforeHandling(StateFields lastState, List<Deed> deeds, StateFields after) {
+        Map<String, Object> state = after.map();
+        Map<String, Object> before = lastState.map();
+        Object vote = state.get("votedFor");
+        boolean isSameTerm = number(state, "currentTerm") == number(before, "currentTerm");
+        return "Follower".equals(state.get("role"))
+                && number(state, "commitIndex") == number(before, "commitIndex")
+                && Objects.equals(vote, isSameTerm ? before.get("votedFor") : Optional.empty())
+                && deeds.stream()
+                        .allMatch(deed -> deed instanceof Synced
+                                || (deed instanceof Written written
+                                        && written.log == null
+                                        && written.snapshotIndex == 0));
+    }
+
+    /**
+     * The role in which a server acted before it stepped down in the same term, if these are two steps; otherwise null. A
+     * leader that has removed itself may commit and send its new commit index, a server may start an election while
+     * another thread makes it a follower, and a timer may expire during an input that cannot end a role.
+     */
+    private static @Nullable String roleBeforeStepDown(
+            StateFields lastState, List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+        if (!"Follower".equals(after.map().get("role"))) {
+            return null;
+        }
+        Map<String, Object> before = lastState.map();
+        boolean isNewTerm = number(before, "currentTerm") != number(after.map(), "currentTerm");
+        boolean keepsRole = input != null
+                && (number(input.map(), "term") < number(before, "currentTerm")
+                        || (isVote(input) && !isResponse(input)));
+        if (keepsRole && !isNewTerm && !"Follower".equals(before.get("role"))) {
+            return String.valueOf(before.get("role"));
+        }
+        for (Deed deed : deeds) {
+            MessageFields message = deed instanceof Sent sent ? sent.is : null;
+            if (message == null || isResponse(message) || !isOfTerm(message, after)) {
+                continue;
+            }
+            if (isNewTerm && isVote(message)) {
+                return "Candidate";
+            }
+            boolean hasCommitted = number(message.map(), "leaderCommit") > number(before, "commitIndex");
+            if (!isNewTerm && hasCommitted && leads(lastState)) {
+                return "Leader";
+            }
+        }
+        return null;
+    }
+
+    /** Whether a leader lowers the matchIndex at a refusal or a late response. In AnyRaft.tla, that is a separate step. */
+    private static boolean lowersMatchOfSender(StateFields lastState, MessageFields input, StateFields after) {
+        return input.map().containsKey("success")
+                && leads(after)
+                && matchOfSender(after, input) < matchOfSender(lastState, input);
+    }
+
+    /**
+     * The state of a leader that has only counted a response, if it then does more; otherwise null. It may append
+     * entries, commit more by the voters that it has just committed, or lower the matchIndex of servers that it counted.
+     */
+    private @Nullable StateFields stateAfterCounting(
+            StateFields lastState, List<Deed> deeds, StateFields after, MessageFields input) {
+        if (!isResponse(input) || !isOfTerm(input, lastState) || !leads(after)) {
+            return null;
+        }
+        List<Entry> appended = appended(deeds);
+        StateFields counted = after.without(TraceEvent.VOTERS);
+        long before = number(lastState.map(), "commitIndex");
+        if (!leads(lastState)) {
+            boolean isOneStep = appended.size() <= 1 && appended.stream().allMatch(Entry::isNoOp);
+            return isOneStep || !isOfTerm(input, after) ? null : counted.commitIndex(before);
+        }
+        long commit = Math.min(number(after.map(), "commitIndex"), disk.log().size());
+        long first = firstCommit(before, commit);
+        Map<String, Long> matches = matches(after);
+        if (commit > before) {
+            matches(lastState)
+                    .forEach((server, index) -> matches.computeIfPresent(server, (same, now) -> Math.max(index, now)));
+        }
+        boolean lowers = !matches.equals(matches(after));
+        counted.commitIndex(first);
+        return lowers ? counted.matchIndex(matches) : first < commit || !appended.isEmpty() ? counted : null;
+    }
+
+    private static List<Entry> appended(List<Deed> deeds) {
+        List<Entry> entries = new ArrayList<>();
+        for (Deed deed : deeds) {
+            LogChange change = deed instanceof Written written ? written.log : null;
+            entries.addAll(change == null ? List.of() : change.entries());
+        }
+        return entries;
+    }
+
+    /** Where other voters take effect between two commit indexes; the higher one if they do not. */
+    private long firstCommit(long before, long after) {
+        return LongStream.range(before + 1, votersWaitForCommit ? after : 0)
+                .filter(index -> disk.log().get((int) index - 1).voters() != null)
+                .findFirst()
+                .orElse(after);
+    }
+}
