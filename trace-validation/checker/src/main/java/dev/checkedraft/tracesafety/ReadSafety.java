@@ -17,7 +17,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
@@ -51,17 +50,8 @@ public final class ReadSafety {
      */
     private record Read(String node, long number, long committed, int knownIn) {}
 
-    /**
-     * The last confirmation by a server. It also confirms all earlier reads at the same leader.
-     *
-     * @param read the number of the read
-     * @param terms the term of the server, in each state that explains the trace
-     */
-    private record Confirmation(long read, Set<Integer> terms) {
-        Confirmation then(Confirmation next) {
-            return terms.equals(next.terms) && read > next.read ? this : next;
-        }
-    }
+    /** The confirmations that a server gave in a term, of reads at a leader. */
+    private record Confirmer(String leader, String server, int term) {}
 
     private final SpecEvaluator spec;
 
@@ -89,8 +79,8 @@ public final class ReadSafety {
         }
     });
 
-    /** By the leader that received the reads, and by the server that confirmed them. */
-    private final Map<String, Map<String, Confirmation>> confirmed = new HashMap<>();
+    /** The number of the last read that each has confirmed. That also confirms all earlier reads at the same leader. */
+    private final Map<Confirmer, Long> confirmed = new HashMap<>();
 
     /** The terms that each server led while reads were pending. */
     private final Map<String, Set<Integer>> led = new HashMap<>();
@@ -188,12 +178,10 @@ public final class ReadSafety {
             case CONFIRM_READ -> {
                 Read read = pending.get(id);
                 if (read != null) {
-                    confirmed
-                            .computeIfAbsent(read.node, leader -> new TreeMap<>())
-                            .merge(
-                                    values.event.node(),
-                                    new Confirmation(read.number, terms(values, states)),
-                                    Confirmation::then);
+                    for (TLCState state : states) {
+                        int term = Variables.term(state, values.node);
+                        confirmed.merge(new Confirmer(read.node, values.event.node(), term), read.number, Math::max);
+                    }
                 }
                 return null;
             }
@@ -218,12 +206,6 @@ public final class ReadSafety {
     public boolean isDecided(TraceEvent event) {
         boolean isAnswer = event.action() == TraceAction.ANSWER_READ || event.action() == TraceAction.LEASE_READ;
         return !isAnswer || (hasOrder && commits.containsKey(event.node()));
-    }
-
-    private static Set<Integer> terms(EventValues values, List<TLCState> states) {
-        Set<Integer> terms = new HashSet<>();
-        states.forEach(state -> terms.add(Variables.term(state, values.node)));
-        return terms;
     }
 
     private @Nullable String staleness(TraceEvent answer, long then) {
@@ -287,11 +269,11 @@ public final class ReadSafety {
             return null;
         }
         Set<String> confirming = new TreeSet<>(Set.of(node));
-        confirmed.getOrDefault(node, Map.of()).forEach((server, last) -> {
-            if (last.read >= read.number && last.terms.contains(term)) {
+        for (String server : spec.cluster().servers()) {
+            if (confirmed.getOrDefault(new Confirmer(node, server, term), -1L) >= read.number) {
                 confirming.add(server);
             }
-        });
+        }
         return voters(state, values.node).stream().anyMatch(voters -> isQuorum(voters, confirming))
                 ? null
                 : "only " + String.join(", ", confirming) + " confirmed it in term " + term + ", which is not a quorum";

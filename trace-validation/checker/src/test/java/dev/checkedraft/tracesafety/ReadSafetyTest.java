@@ -231,6 +231,13 @@ class ReadSafetyTest {
         assertTooEarly("only a confirmed it in term 3", FIRST_TERM + CONFIRM + twice + ANSWER);
     }
 
+    @Test
+    void confirmationStaysValidAfterServerRespondsAgainInLaterTerm() throws IOException {
+        String later = "{'event':'StartElection','node':'c','state':{'currentTerm':2}}\n";
+        assertInstanceOf(Verdict.Accepted.class, verdict(FIRST_TERM + CONFIRM + later + CONFIRM + ANSWER));
+        assertTooEarly("only a confirmed it in term 1", FIRST_TERM + later + CONFIRM + ANSWER);
+    }
+
     /** The entry of b may have been committed before the read arrived. */
     @Test
     void rejectsReadKeptAfterEntryOfAnotherLeader() throws IOException {
