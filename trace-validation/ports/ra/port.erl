@@ -85,7 +85,7 @@ input(In, S) ->
     put(did, []), put(wal, maps:get(wal, S)),
     Next = case In of
                #{<<"tick">> := _} -> snapshot_timers(tick(S));
-               #{<<"electionTimeout">> := _} -> case member(S) of true -> step([{cast, election_timeout}], S); false -> S end;
+               #{<<"electionTimeout">> := _} -> case has_timeout(S) of true -> step([{cast, election_timeout}], S); false -> S end;
                #{<<"changeVoters">> := #{<<"voters">> := [To | _]}} -> change([binary_to_atom(N) || N <- To], S);
                #{<<"transfer">> := #{<<"to">> := To}} -> as_leader({transfer_leadership, id(To)}, S);
                #{<<"read">> := #{<<"value">> := Name}} -> read(Name, S);
@@ -100,12 +100,13 @@ input(In, S) ->
 answer(S) -> {#{did => lists:reverse(get(did)), state => state(S)}, S#{wal => get(wal)}}.
 
 %% A follower's commit_index is what its leader last announced: it may go back, or be beyond the log. What it has committed is last_applied.
+%% A server that is not among the first voters adds itself to them. That has no effect until it is a candidate, and is reported from then on.
 state(#{ra := #{current_term := T, voted_for := Vote, last_applied := C, cluster := Cluster, cluster_index_term := {CI, _}},
         fsm := Fsm, me := Me, others := Others, voters := Voters} = S) ->
     Role = case {leads(S), Fsm} of {true, _} -> 'Leader'; {_, candidate} -> 'Candidate'; _ -> 'Follower' end,
     Matches = #{name(P) => I || P := #{match_index := I} <- Cluster, P =/= Me, Role =:= 'Leader'},
     #{currentTerm => T, votedFor => name(Vote), role => Role, commitIndex => C, matchIndex => maps:merge(#{name(P) => 0 || P <- Others}, Matches),
-      voters => [case CI of 0 -> Voters; _ -> names(Cluster) end]}.
+      voters => [case {CI, Role} of {0, 'Follower'} -> Voters; _ -> names(Cluster) end]}.
 
 %% Ra adds or removes one member at a time
 change(To, #{fsm := leader, ra := #{cluster := Cluster}} = S) ->
@@ -118,8 +119,8 @@ change(To, #{fsm := leader, ra := #{cluster := Cluster}} = S) ->
     case Command of none -> S; _ -> step([{cast, {command, Command}}], S) end;
 change(_, S) -> S.
 
-%% Until a server has an entry that makes it a voter, it only accepts entries: Ra starts a new server after it was added.
-member(#{ra := #{cluster_index_term := {I, _}}, me := Me, voters := Voters}) -> I > 0 orelse lists:member(name(Me), Voters).
+%% With an empty log, Ra starts an election only when asked to. Only the first voters are asked.
+has_timeout(#{ra := Ra, me := Me, voters := Voters}) -> not ra_server:is_new(Ra) orelse lists:member(name(Me), Voters).
 
 as_leader(Event, #{fsm := leader} = S) -> step([{cast, Event}], S);
 as_leader(_, S) -> S.
@@ -273,7 +274,7 @@ tick(#{now := Then, beat := Beat, others := Others, min := Min, heard := Heard, 
     Suspect = not leads(S3) andalso element(2, maps:get(Leader, Heard, {1, 0})) + Min < Now,
     case S3 of
         #{timer := {Event, At}} when At =< Now ->
-            case Event =/= election_timeout orelse member(S3) of true -> step([{cast, Event}], S3#{timer => none}); false -> S3 end;
+            case Event =/= election_timeout orelse has_timeout(S3) of true -> step([{cast, Event}], S3#{timer => none}); false -> S3 end;
         #{fsm := follower} when Suspect -> timer(S3);
         #{fsm := await_condition} when Suspect -> enter(follower, S3);
         _ -> S3
@@ -305,14 +306,11 @@ receive_({From, Boot, Kind, M}, #{heard := Heard, now := Now} = S0) ->
     S = case Last of Boot -> S1; _ -> down(From, S1) end,
     case {Kind, M} of
         {_, ping} -> heard(From, S);
-        {_, #append_entries_rpc{}} -> take(From, Kind, M, S);
         {{chunk, Call}, _} -> step([{{chunk, Call, M}, M}], S);
         {{reply, Call, _}, _} -> step(sender:replied(Call, M, S));
-        _ -> case member(S) of true -> take(From, Kind, M, S); false -> S end
+        {call, _} -> step([{{call, From}, M}], S);
+        _ -> step([{Kind, M}], S)
     end.
-
-take(From, call, M, S) -> step([{{call, From}, M}], S);
-take(_, Kind, M, S) -> step([{Kind, M}], S).
 
 word({_, M}) -> word(M);
 word(M) when is_tuple(M) -> element(1, M);
