@@ -96,10 +96,7 @@ final class StepSplitter {
         }
         Map<String, Object> before = lastState.map();
         boolean isNewTerm = number(before, "currentTerm") != number(after.map(), "currentTerm");
-        boolean keepsRole = input != null
-                && (number(input.map(), "term") < number(before, "currentTerm")
-                        || (isVote(input) && !isResponse(input)));
-        if (keepsRole && !isNewTerm && !"Follower".equals(before.get("role"))) {
+        if (input != null && !isNewTerm && !"Follower".equals(before.get("role")) && !mayEndRole(lastState, input)) {
             return String.valueOf(before.get("role"));
         }
         for (Deed deed : deeds) {
@@ -116,6 +113,19 @@ final class StepSplitter {
             }
         }
         return null;
+    }
+
+    /** Whether the spec lets a leader or a candidate step down in its term when it handles this message. */
+    private static boolean mayEndRole(StateFields state, MessageFields message) {
+        long term = number(message.map(), "term");
+        long own = number(state.map(), "currentTerm");
+        if (term < own || !isResponse(message)) {
+            return term >= own && !isVote(message);
+        }
+        return isVote(message)
+                ? !leads(state)
+                : term > own
+                        || (leads(state) && Boolean.TRUE.equals(message.map().get("success")));
     }
 
     /** Whether a leader lowers the matchIndex at a refusal or a late response. In AnyRaft.tla, that is a separate step. */

@@ -297,6 +297,24 @@ class SeveralStepsTest {
     }
 
     @Test
+    void leaderStepsDownAtRefusalOfItsTerm() {
+        String schedule = "nodes 3\n" + ELECTION + "propose n1 x\n" + replication("n2", 1);
+        ConformReport report = run(schedule, () -> new Server() {
+            @Override
+            public void receive(Object message) {
+                if (message instanceof AppendEntries) {
+                    send(new AppendEntriesResponse(1, "n2", "n1", false, 0));
+                } else if (message instanceof AppendEntriesResponse) {
+                    role = "Follower";
+                } else {
+                    super.receive(message);
+                }
+            }
+        });
+        assertEquals(List.of("Candidate", "Leader", "Follower"), reported(report, "role"));
+    }
+
+    @Test
     void serverAdoptsTermBeforeItHandlesRequest() {
         ConformReport report = run("nodes 3\ntimeout n2\ndeliver n2 n1 RequestVote 1\n", () -> new Server() {
             private String vote;
