@@ -36,15 +36,17 @@ ReadsInit == reads = {} /\ promised = [i \in Server |-> Nil] /\ lease = [i \in S
 ----------------------------------------------------------------------------
 \* ReadIndex
 
-\* A read arrives at a leader, which records its commit index. That may be too low, unless it is `known`.
+\* A read arrives at a leader, which records its voters and its commit index. That may be too low, unless it is `known`.
 StartRead(i) ==
     /\ role[i] = Leader
-    /\ reads' = reads \cup {[leader    |-> i,
-                             term      |-> currentTerm[i],
-                             index     |-> commitIndex[i],
-                             known     |-> KnowsCommitted(i),
-                             committed |-> Len(committed),
-                             heard     |-> {i}]}
+    /\ \E k \in InUse(i, log[i], Len(log[i])) :
+           reads' = reads \cup {[leader    |-> i,
+                                 term      |-> currentTerm[i],
+                                 voters    |-> ConfigAt(log[i], k),
+                                 index     |-> commitIndex[i],
+                                 known     |-> KnowsCommitted(i),
+                                 committed |-> Len(committed),
+                                 heard     |-> {i}]}
     /\ UNCHANGED <<promised, lease>>
 
 Replace(read, next) == reads' = (reads \ {read}) \cup {next} /\ UNCHANGED <<promised, lease>>
@@ -66,14 +68,21 @@ NoOtherLeaderAfter(i, term) == \A k \in DOMAIN log[i] : log[i][k].term > term =>
 \* A server that leads again keeps a read of an earlier term, which needs new confirmations. The index stays
 \* valid unless another leader may have committed something in between.
 KeepRead(read) ==
-    /\ role[read.leader] = Leader /\ currentTerm[read.leader] > read.term
-    /\ \E known \in BOOLEAN :
-           /\ known => read.known /\ NoOtherLeaderAfter(read.leader, read.term)
-           /\ Replace(read, [read EXCEPT !.term = currentTerm[read.leader], !.known = known, !.heard = {read.leader}])
+    LET i == read.leader
+    IN /\ role[i] = Leader /\ currentTerm[i] > read.term
+       /\ \E known \in BOOLEAN : \E k \in InUse(i, log[i], Len(log[i])) :
+              /\ known => read.known /\ NoOtherLeaderAfter(read.leader, read.term)
+              /\ Replace(read, [read EXCEPT !.term = currentTerm[i], !.voters = ConfigAt(log[i], k),
+                                            !.known = known, !.heard = {i}])
 
-\* The leader may answer while it leads the same term. Its current configuration decides how many
-\* servers are enough.
-MayAnswer(i, read) == read.known /\ role[i] = Leader /\ currentTerm[i] = read.term /\ IsEnough(i, read.heard)
+IsQuorumOf(config, servers) == IsElectionQuorum(config, servers) \/ IsCommitQuorum(config, servers)
+
+\* A read may be answered once a quorum of its voters has confirmed it, even if the leader has stepped down
+\* since. While it leads the same term, it may also count by its current configuration.
+MayAnswer(i, read) ==
+    /\ read.known
+    /\ \/ IsQuorumOf(read.voters, read.heard)
+       \/ role[i] = Leader /\ currentTerm[i] = read.term /\ IsEnough(i, read.heard)
 
 ReadsAreCurrent == \A i \in Server : \A read \in reads : MayAnswer(i, read) => read.index >= read.committed
 

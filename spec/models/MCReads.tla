@@ -65,7 +65,9 @@ ViewReads == <<ViewEvent, readVars>>
 NeverAnsweredLater == \A read \in reads : ~(Reads!MayAnswer(read.leader, read) /\ read.term = 2 /\ read.committed > 1)
 
 \* A server that leads again answers a read of its earlier term, before it has committed anything new.
-NeverAnsweredKept == \A read \in reads : Reads!MayAnswer(read.leader, read) => Reads!KnowsCommitted(read.leader)
+NeverAnsweredKept ==
+    \A read \in reads : read.term = 3 /\ role[read.leader] = Leader /\ Reads!MayAnswer(read.leader, read) =>
+                            Reads!KnowsCommitted(read.leader)
 
 \* A leader has a lease after another had led.
 NeverLeasedLater == \A i \in Server : ~(Reads!HasLease(i) /\ currentTerm[i] = 2 /\ commitIndex[i] > 1)

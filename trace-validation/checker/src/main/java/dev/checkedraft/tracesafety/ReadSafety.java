@@ -46,9 +46,13 @@ public final class ReadSafety {
      *
      * @param number the number of earlier reads
      * @param committed the highest commit index that any server had reported when the read arrived
-     * @param knownIn the term of the server if it then led, and had committed an entry of that term; otherwise 0
+     * @param term the term that the server led then; 0 if it did not lead
+     * @param voters the configurations that it may have been using then
      */
-    private record Read(String node, long number, long committed, int knownIn) {}
+    private record Read(String node, long number, long committed, int term, Set<Voters> voters) {}
+
+    /** A leader had committed an entry of this term when this many reads had arrived, so these have a known index. */
+    private record Indexed(int term, long reads) {}
 
     /** The confirmations that a server gave in a term, of reads at a leader. */
     private record Confirmer(String leader, String server, int term) {}
@@ -81,6 +85,9 @@ public final class ReadSafety {
 
     /** The number of the last read that each has confirmed. That also confirms all earlier reads at the same leader. */
     private final Map<Confirmer, Long> confirmed = new HashMap<>();
+
+    /** For each server, the last time that it gave reads an index. */
+    private final Map<String, Indexed> indexed = new HashMap<>();
 
     /** The terms that each server led while reads were pending. */
     private final Map<String, Set<Integer>> led = new HashMap<>();
@@ -118,6 +125,7 @@ public final class ReadSafety {
         TraceEvent event = values.event;
         if (!pending.isEmpty() && Variables.leads(after, values.node)) {
             led.computeIfAbsent(event.node(), node -> new HashSet<>()).add(Variables.term(after, values.node));
+            recordIndex(values, after);
         }
         if (event.state().get(COMMIT_INDEX) instanceof Long index) {
             recordCommit(event.node(), index);
@@ -138,6 +146,12 @@ public final class ReadSafety {
             });
             pending.keySet().removeAll(ended);
             finished.addAll(ended);
+        }
+    }
+
+    private void recordIndex(EventValues values, TLCState state) {
+        if (knowsCommitted(state, values.node)) {
+            indexed.put(values.event.node(), new Indexed(Variables.term(state, values.node), started));
         }
     }
 
@@ -165,12 +179,17 @@ public final class ReadSafety {
         String id = String.valueOf(values.event.value());
         switch (values.event.action()) {
             case START_READ -> {
-                int knownIn = states.stream()
-                        .filter(state -> knowsCommitted(state, values.node))
-                        .mapToInt(state -> Variables.term(state, values.node))
-                        .max()
-                        .orElse(0);
-                Read read = new Read(values.event.node(), started++, committed, knownIn);
+                int term = 0;
+                Set<Voters> voters = new HashSet<>();
+                long number = started++;
+                for (TLCState state : states) {
+                    if (Variables.leads(state, values.node)) {
+                        term = Variables.term(state, values.node);
+                        voters.addAll(voters(state, values.node));
+                        recordIndex(values, state);
+                    }
+                }
+                Read read = new Read(values.event.node(), number, committed, term, voters);
                 return pending.put(id, read) == null
                         ? null
                         : "the read " + id + " was started twice without an answer in between";
@@ -239,17 +258,33 @@ public final class ReadSafety {
                 && Entries.get(Variables.log(state, node), commit).term() == Variables.term(state, node);
     }
 
-    /** Whether the server knew the committed entries when the read arrived, and {@code NoOtherLeaderAfter} holds. */
+    /** The last term in which the server that answers a read gave it an index; 0 if it has none. */
+    private int indexedIn(Read read, EventValues values) {
+        Indexed last = read.node.equals(values.event.node()) ? indexed.get(read.node) : null;
+        return last != null && read.number < last.reads ? last.term : 0;
+    }
+
+    /** Whether the read has an index, and {@code NoOtherLeaderAfter} holds for its term. */
     private boolean keepsIndex(Read read, EventValues values, TLCState state) {
-        if (read.knownIn == 0 || !read.node.equals(values.event.node())) {
-            return false;
-        }
+        int since = indexedIn(read, values);
         Value log = Variables.log(state, values.node);
         Set<Integer> own = led.getOrDefault(read.node, Set.of());
-        return IntStream.iterate(LogValue.length(log), index -> index > 0, index -> index - 1)
-                .map(index -> (int) Entries.get(log, index).term())
-                .takeWhile(term -> term > read.knownIn)
-                .allMatch(own::contains);
+        return since > 0
+                && IntStream.iterate(LogValue.length(log), index -> index > 0, index -> index - 1)
+                        .map(index -> (int) Entries.get(log, index).term())
+                        .takeWhile(term -> term > since)
+                        .allMatch(own::contains);
+    }
+
+    /** The leader of a read, and the servers that have confirmed it in a term. */
+    private Set<String> confirming(Read read, String leader, int term) {
+        Set<String> confirming = new TreeSet<>(Set.of(leader));
+        for (String server : spec.cluster().servers()) {
+            if (confirmed.getOrDefault(new Confirmer(leader, server, term), -1L) >= read.number) {
+                confirming.add(server);
+            }
+        }
+        return confirming;
     }
 
     /**
@@ -259,8 +294,15 @@ public final class ReadSafety {
     private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, TLCState state) {
         String node = values.event.node();
         int term = Variables.term(state, values.node);
+        if (read != null
+                && read.term > 0
+                && indexedIn(read, values) == read.term
+                && read.voters.stream().anyMatch(voters -> isQuorum(voters, confirming(read, node, read.term)))) {
+            return null;
+        }
         if (!Variables.leads(state, values.node)) {
-            return node + " is not the leader";
+            return node + " is not the leader"
+                    + (read == null ? "" : ", and lacks the confirmations of a term in which it committed");
         }
         if (!knowsCommitted(state, values.node) && (read == null || !keepsIndex(read, values, state))) {
             return node + " has not committed an entry of its term";
@@ -268,12 +310,7 @@ public final class ReadSafety {
         if (read == null) {
             return null;
         }
-        Set<String> confirming = new TreeSet<>(Set.of(node));
-        for (String server : spec.cluster().servers()) {
-            if (confirmed.getOrDefault(new Confirmer(node, server, term), -1L) >= read.number) {
-                confirming.add(server);
-            }
-        }
+        Set<String> confirming = confirming(read, node, term);
         return voters(state, values.node).stream().anyMatch(voters -> isQuorum(voters, confirming))
                 ? null
                 : "only " + String.join(", ", confirming) + " confirmed it in term " + term + ", which is not a quorum";

@@ -228,7 +228,7 @@ class ReadSafetyTest {
     void acceptsReadKeptForLaterLeadershipsWithNewConfirmations() throws IOException {
         String twice = election("a", 2, 2) + election("a", 3, 3);
         assertInstanceOf(Verdict.Accepted.class, verdict(FIRST_TERM + twice + CONFIRM + ANSWER));
-        assertTooEarly("only a confirmed it in term 3", FIRST_TERM + CONFIRM + twice + ANSWER);
+        assertTooEarly("only a confirmed it in term 3", FIRST_TERM + twice + ANSWER);
     }
 
     @Test
@@ -236,6 +236,29 @@ class ReadSafetyTest {
         String later = "{'event':'StartElection','node':'c','state':{'currentTerm':2}}\n";
         assertInstanceOf(Verdict.Accepted.class, verdict(FIRST_TERM + CONFIRM + later + CONFIRM + ANSWER));
         assertTooEarly("only a confirmed it in term 1", FIRST_TERM + later + CONFIRM + ANSWER);
+    }
+
+    @Test
+    void formerLeaderMayAnswerReadThatQuorumConfirmedInItsTerm() throws IOException {
+        String stepsDown = "{'event':'StepDown','node':'a','state':{'role':'Follower'}}\n";
+        assertInstanceOf(Verdict.Accepted.class, verdict(FIRST_TERM + stepsDown + CONFIRM + ANSWER));
+        assertTooEarly("a is not the leader", FIRST_TERM + stepsDown + ANSWER);
+        assertTooEarly("a is not the leader", FIRST_TERM + election("b", 2, 2) + stepsDown + CONFIRM + ANSWER);
+        String early = election("a", 2, 2) + "{'event':'StartRead','node':'a','value':'s'}\n" + stepsDown;
+        assertTooEarly("a is not the leader", FIRST_TERM + early + (CONFIRM + ANSWER).replace("'r'", "'s'"));
+    }
+
+    @Test
+    void acceptsKeptReadThatGotItsIndexAfterItArrived() throws IOException {
+        String commits = election("a", 2, 2) + """
+            {'event':'StartRead','node':'a','value':'s'}
+            {'event':'SendAppendEntries','node':'a','msg':{'to':'c','prevLogIndex':1,'prevLogTerm':1,'entries':{'length':1},'leaderCommit':1}}
+            {'event':'HandleAppendEntries','node':'c','msg':{'from':'a'},'sent':{'success':true,'matchIndex':2},'state':{'log':{'length':2}}}
+            {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'c'},'state':{'commitIndex':2}}
+            """;
+        assertInstanceOf(
+                Verdict.Accepted.class,
+                verdict(FIRST_TERM + commits + election("a", 3, 3) + (CONFIRM + ANSWER).replace("'r'", "'s'")));
     }
 
     /** The entry of b may have been committed before the read arrived. */
