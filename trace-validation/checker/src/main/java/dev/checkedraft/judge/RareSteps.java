@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
@@ -40,7 +39,7 @@ public final class RareSteps {
     private final TLCState before;
     private final @Nullable RecordValue message;
     private final EarlierStates earlier;
-    private final IntFunction<List<RecordValue>> acknowledgements;
+    private final Acknowledgements acknowledgements;
     private final Value node;
     private final List<RareStep> found = new ArrayList<>();
 
@@ -51,13 +50,18 @@ public final class RareSteps {
      */
     public record RareStep(AnyStep step, String choice) {}
 
+    /** Finds acknowledgements in the trace so far. */
+    public interface Acknowledgements {
+        /** The highest that each server has sent to a leader in a term, as records of the spec. */
+        List<RecordValue> to(String leader, int term);
+    }
+
     /**
      * Prepares to find an event's steps from one state.
      *
      * @param earlier the servers' earlier states
-     * @param acknowledgements the acknowledgements sent to the event's server in a term, as records of the spec
      */
-    public RareSteps(StepQuery query, EarlierStates earlier, IntFunction<List<RecordValue>> acknowledgements) {
+    public RareSteps(StepQuery query, EarlierStates earlier, Acknowledgements acknowledgements) {
         this.query = query;
         this.earlier = earlier;
         this.acknowledgements = acknowledgements;
@@ -81,6 +85,7 @@ public final class RareSteps {
             case HANDLE_APPEND_ENTRIES -> {
                 storeFirstEntries();
                 removeExtraEntries();
+                commitAcknowledged();
             }
             case HANDLE_APPEND_ENTRIES_RESPONSE -> {
                 countNamedEntry();
@@ -159,14 +164,37 @@ public final class RareSteps {
                 ? List.of(Variables.field(message, "from"))
                 : spec.cluster().names();
         for (Value sender : senders) {
-            for (TLCState then : statesOf(sender)) {
-                RecordValue sent = sentBy("SendCommitIndex", then, sender, node, number(commit));
-                if (reached != null && sent != null && found.isEmpty()) {
-                    tryAfter(
-                            spec.anyRaftStep("HandleCommitIndex", reached, sent, node, sent),
-                            "a server learns the commit index from a vote");
-                }
+            learnCommitIndex(reached, sender, commit, "a server learns the commit index from a vote");
+        }
+    }
+
+    private void learnCommitIndex(@Nullable TLCState from, Value sender, int commit, String choice) {
+        for (TLCState then : statesOf(sender)) {
+            RecordValue sent = sentBy("SendCommitIndex", then, sender, node, number(commit));
+            if (from != null && sent != null && found.isEmpty()) {
+                tryAfter(spec.anyRaftStep("HandleCommitIndex", from, sent, node, sent), choice);
             }
+        }
+    }
+
+    /**
+     * Tries to commit entries that the message does not cover, but that the follower has acknowledged to the same leader
+     * before. The spec only requires that they are the leader's; a follower that has not acknowledged them cannot know.
+     */
+    private void commitAcknowledged() {
+        Integer commit = raisedCommitIndex();
+        if (message == null
+                || commit == null
+                || commit > query.field("leaderCommit")
+                || query.field("term") != query.term()) {
+            return;
+        }
+        Value leader = Variables.field(message, "from");
+        boolean isAcknowledged = acknowledgements.to(Variables.text(leader), query.term()).stream()
+                .anyMatch(each -> Variables.field(each, "from").equals(node)
+                        && ((IntValue) Variables.field(each, "matchIndex")).val >= commit);
+        if (isAcknowledged) {
+            learnCommitIndex(before, leader, commit, "a follower commits entries that it has acknowledged before");
         }
     }
 
@@ -189,7 +217,7 @@ public final class RareSteps {
     }
 
     private void commitLate(TLCState then, int term, int index, int commit) {
-        List<Value> counted = new ArrayList<>(acknowledgements.apply(term));
+        List<Value> counted = new ArrayList<>(acknowledgements.to(values.event.node(), term));
         // The server counts itself if it flushed the entry while it led. A trace need not report that.
         TLCState flushedThen = query.flushed(then, index);
         TLCState flushedNow = query.flushed(before, index);

@@ -18,7 +18,6 @@ import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntFunction;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
 import tlc2.tool.impl.ReplayTool;
@@ -120,7 +119,7 @@ final class EventSteps {
             TLCState from,
             @Nullable RecordValue message,
             EarlierStates earlier,
-            IntFunction<List<RecordValue>> acknowledgements) {
+            RareSteps.Acknowledgements acknowledgements) {
         List<AnyStep> explained = new ArrayList<>();
         StepQuery query = new StepQuery(spec, agreement, values, from, message, this::sent);
         for (RareSteps.RareStep rare : new RareSteps(query, earlier, acknowledgements).find()) {

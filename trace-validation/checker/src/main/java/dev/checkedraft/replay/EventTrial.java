@@ -201,12 +201,11 @@ final class EventTrial {
     }
 
     /** The last acknowledgement that each server sent to the event's server in a term. */
-    private List<RecordValue> acknowledgements(int term) {
+    private List<RecordValue> acknowledgements(String leader, int term) {
         TlcValues cluster = inputs.spec.cluster();
         Map<Integer, PackedMessage> last = new HashMap<>();
         PackedMessage pattern = cluster.pattern(
-                PackedMessage.Kind.APPEND_ENTRIES_RESPONSE,
-                Map.of("term", (long) term, "to", values.event.node(), "success", true));
+                PackedMessage.Kind.APPEND_ENTRIES_RESPONSE, Map.of("term", (long) term, "to", leader, "success", true));
         for (PackedMessage each : inputs.messages.matching(pattern, Integer.MAX_VALUE)) {
             last.merge(
                     each.get(PackedMessage.FROM),

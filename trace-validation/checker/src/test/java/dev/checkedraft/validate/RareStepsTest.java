@@ -75,7 +75,30 @@ class RareStepsTest {
         {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','prevLogIndex':2},'sent':{'success':true,'matchIndex':4},'state':{'log':{'length':4,'lastTerm':1}}}
         """;
 
+    /** Server a leads term 2 and has committed three entries, of which b has two of term 1. */
+    private static final String COMMITTED_WITHOUT_B = REPLICATED + """
+        {'event':'StartElection','node':'a','state':{'currentTerm':2,'role':'Candidate'}}
+        {'event':'HandleRequestVote','node':'c','msg':{'from':'a','term':2},'sent':{'voteGranted':true},'state':{'currentTerm':2,'votedFor':'a'}}
+        {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'c','term':2},'state':{'role':'Leader','log':{'length':3,'lastTerm':2}}}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'c','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':3},'leaderCommit':0}}
+        {'event':'HandleAppendEntries','node':'c','msg':{'from':'a','term':2},'sent':{'success':true,'matchIndex':3},'state':{'log':{'length':3,'lastTerm':2}}}
+        {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'c','term':2},'state':{'commitIndex':3}}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':1,'prevLogTerm':1,'entries':{'length':0},'leaderCommit':0}}
+        {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','term':2},'sent':{'success':true,'matchIndex':1},'state':{'currentTerm':2,'votedFor':null}}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':0},'leaderCommit':3}}
+        """;
+
     private static final List<Rare> ALL = List.of(
+            new Rare(
+                    "commits what it has acknowledged, at a message that covers less",
+                    "a follower commits entries that it has acknowledged before",
+                    COMMITTED_WITHOUT_B,
+                    """
+                    {'event':'HandleAppendEntries','node':'b','msg':{'leaderCommit':3},'sent':{'success':true,'matchIndex':0},'state':{'commitIndex':1}}
+                    """,
+                    """
+                    {'event':'HandleAppendEntries','node':'b','msg':{'leaderCommit':3},'sent':{'success':true,'matchIndex':0},'state':{'commitIndex':2}}
+                    """),
             new Rare(
                     "commits by the former voters, and steps down",
                     "a leader that has removed itself commits by the former voters",
