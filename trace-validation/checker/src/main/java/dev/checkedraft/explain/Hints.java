@@ -55,6 +55,7 @@ final class Hints {
     /** Facts about the state before that explain the divergence, one per line; may be empty. */
     List<String> facts() {
         texts = new ArrayList<>();
+        lateResponse();
         quorum();
         isNotLeader();
         leaderRemoves();
@@ -84,6 +85,7 @@ final class Hints {
         electionQuorum();
         quorumsDoNotOverlap();
         pendingChange();
+        earlyChange();
         removedVoters();
         entriesSent();
         commitIndexInIgnore();
@@ -170,7 +172,9 @@ final class Hints {
         List<String> holders = new ArrayList<>();
         for (String server : spec.cluster().servers()) {
             boolean itself = server.equals(node);
-            int upTo = itself ? LogValue.length(log) : ((IntValue) Variables.at(match, server)).val;
+            int upTo = itself
+                    ? LogValue.length(log)
+                    : Math.max(((IntValue) Variables.at(match, server)).val, uncountedMatch(server));
             held.add(server + (itself ? " itself " : " ") + upTo);
             if (upTo >= commit) {
                 holders.add(server);
@@ -187,6 +191,46 @@ final class Hints {
                     + ", so it is committed only together with a later entry of term " + term + " (5.4.2)";
         }
         texts.add(text);
+    }
+
+    /** The handled message if it is a response that the spec counts, but the spec has no step that shows it counted. */
+    private Map<String, Object> uncountedResponse() {
+        SentMessage handled = reason.handled();
+        Map<String, Object> fields = handled == null || !attempt.after().isEmpty() ? Map.of() : handled.fields();
+        boolean agrees = Boolean.TRUE.equals(fields.get("success")) || Boolean.TRUE.equals(fields.get("voteGranted"));
+        return agrees && Long.valueOf(number("currentTerm")).equals(fields.get("term")) ? fields : Map.of();
+    }
+
+    private int uncountedMatch(String server) {
+        Map<String, Object> response = uncountedResponse();
+        return server.equals(response.get("from")) && response.get("matchIndex") instanceof Long index
+                ? index.intValue()
+                : 0;
+    }
+
+    /** A response to an earlier leadership of the same server. */
+    private void lateResponse() {
+        SentMessage handled = reason.handled();
+        if (handled != null
+                && event.action().is(Action.HANDLE_APPEND_ENTRIES_RESPONSE)
+                && handled.fields().get("term") instanceof Long term
+                && term < number("currentTerm")
+                && (reason.differsIn("matchIndex") || reason.differsIn("commitIndex"))) {
+            texts.add("the response is of term " + term + ", and must not count in term " + number("currentTerm")
+                    + ": the entries that it acknowledges may have been replaced since");
+        }
+    }
+
+    /** A change of voters that takes effect at once, by a leader that has not committed in its term. */
+    private void earlyChange() {
+        Voters voters = event.voters();
+        if (voters != null && reason.condition().startsWith("OnAppend =>")) {
+            texts.add(node
+                    + " changes the voters before it has committed an entry of its term, so a change by an earlier leader may still take effect"
+                    + (voters.sets().size() > 1
+                            ? ". The paper allows that for entering joint consensus, but the proof of AnyRaft.tla does not cover it"
+                            : ", with quorums that do not overlap"));
+        }
     }
 
     /** Explains why a leader cannot commit an entry that it appends in this step; returns whether it does so. */
@@ -375,6 +419,10 @@ final class Hints {
         }
         Value granted = after("votesGranted");
         String votes = ValueText.of(granted).replaceAll("[\\[\\]]", "");
+        if (uncountedResponse().get("from") instanceof String from
+                && !List.of(votes.split(", ", -1)).contains(from)) {
+            votes += (votes.isEmpty() ? "" : ", ") + from;
+        }
         texts.add(node + " needs the votes of " + needed(Quorums::election, null) + " to lead; it has those of " + votes
                 + (spec.isFixed() && granted.size() > 1 ? ". The header may list servers that do not vote" : ""));
     }

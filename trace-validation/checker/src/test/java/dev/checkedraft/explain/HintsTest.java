@@ -91,6 +91,18 @@ class HintsTest {
     }
 
     @Test
+    void hintNamesResponseOfEarlierTerm() throws IOException {
+        List<String> causes = causes("""
+            {'event':'StartElection','node':'n1','state':{'currentTerm':2,'role':'Candidate'}}
+            {'event':'HandleRequestVote','node':'n3','msg':{'from':'n1','term':2},'sent':{'voteGranted':true},'state':{'currentTerm':2}}
+            {'event':'HandleRequestVoteResponse','node':'n1','msg':{'from':'n3','term':2},'state':{'role':'Leader'}}
+            {'event':'HandleAppendEntriesResponse','node':'n1','msg':{'from':'n3','term':1},'state':{'matchIndex':{'n3':1}}}
+            """);
+        assertTrue(
+                causes.get(0).startsWith("the response is of term 1, and must not count in term 2"), causes::toString);
+    }
+
+    @Test
     void hintSaysThatNewLeaderCountsNothing() throws IOException {
         List<String> causes = causes("""
             {'event':'StartElection','node':'n1','state':{'currentTerm':2,'role':'Candidate'}}

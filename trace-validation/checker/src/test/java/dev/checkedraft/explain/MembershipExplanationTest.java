@@ -105,7 +105,18 @@ class MembershipExplanationTest {
                 .replace("'version':3", "'version':2");
         Explanation explanation = explain(header, VOTE.formatted("c", "Candidate") + VOTE.formatted("d", "Leader"));
         assertTrue(explanation.why().startsWith("requires MayLead"), explanation::toString);
-        assertTrue(explanation.causes().get(0).contains("the votes of 4 of 4"), explanation::toString);
+        assertTrue(
+                explanation.causes().get(0).contains("the votes of 4 of 4 servers to lead; it has those of a, c, d"),
+                explanation::toString);
+    }
+
+    @Test
+    void explainsChangeBeforeFirstCommit() throws IOException {
+        Explanation explanation =
+                explain(VOTE.formatted("b", "Leader") + "{'event':'ChangeVoters','node':'a','voters':[['a','b','d']]}");
+        assertTrue(
+                explanation.causes().get(0).startsWith("a changes the voters before it has committed"),
+                explanation::toString);
     }
 
     @Test
