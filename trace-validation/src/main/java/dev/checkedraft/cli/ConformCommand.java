@@ -67,6 +67,12 @@ final class ConformCommand implements Callable<Integer> {
             description = "the number of runs; default: 500, or with --minutes as many as fit in that time")
     private @Nullable Integer runs;
 
+    @Option(
+            names = "--only",
+            paramLabel = "RUN",
+            description = "make only this run, such as one that --go-on has named")
+    private @Nullable Integer only;
+
     @Option(names = "--minutes", paramLabel = "M", description = "start no new run after M minutes")
     private @Nullable Double minutes;
 
@@ -183,7 +189,9 @@ final class ConformCommand implements Callable<Integer> {
         try {
             report = schedule != null
                     ? conformance.replay(schedule)
-                    : cover ? conformance.cover(paths(), progress::show) : conformance.check(progress::show);
+                    : cover
+                            ? conformance.cover(paths(), progress::show)
+                            : conformance.checkFrom(only == null ? 1 : only, progress::show);
         } finally {
             atExit.remove();
         }
@@ -276,6 +284,9 @@ final class ConformCommand implements Callable<Integer> {
         if (nodes != null && nodes < 1) {
             throw new WrongUsage("--nodes must be 1 to 7, not " + nodes);
         }
+        if (only != null && (only < 1 || minutes != null || replay != null || cover)) {
+            throw new WrongUsage("--only needs the number of a run, from 1, and no --minutes, --replay or --cover");
+        }
         if (minutes != null && !(minutes > 0 && minutes < 1e6)) {
             throw new WrongUsage("--minutes must be more than 0");
         }
@@ -293,7 +304,9 @@ final class ConformCommand implements Callable<Integer> {
             return defaults.withNodes(nodes == null ? 0 : nodes)
                     .withSeed(seed)
                     .withRuns(
-                            runs != null ? runs : minutes != null ? Integer.MAX_VALUE : defaults.runs(),
+                            only != null
+                                    ? only
+                                    : runs != null ? runs : minutes != null ? Integer.MAX_VALUE : defaults.runs(),
                             steps == null ? defaults.steps() : steps)
                     .withLimit(minutes == null ? null : Duration.ofMillis((long) (minutes * 60_000)))
                     .withLevel(level())

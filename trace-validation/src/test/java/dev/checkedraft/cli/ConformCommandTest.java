@@ -67,6 +67,41 @@ class ConformCommandTest {
      * event.
      */
     @Test
+    void makesOnlyTheRunThatIsNamed() throws Exception {
+        CommandRun run = conform(
+                "--only", "7", "--shorten", "0", "--save", dir.resolve("s").toString());
+        assertTrue(run.out().startsWith("does not conform: seed 1, run 7, "), run.out());
+        assertEquals(ExitCode.USAGE, conform("--only", "0").exit());
+    }
+
+    @Test
+    void savedScheduleNamesMessagesOutsideTheSpec() throws Exception {
+        assumeTrue(PortingKit.hasPython(), "python3 is not installed");
+        Path port = Files.writeString(dir.resolve("pings.py"), """
+            import json, sys
+            for line in sys.stdin:
+                asked = json.loads(line)
+                state = {"currentTerm": 0, "role": "Leader" if "message" in asked else "Follower", "commitIndex": 0}
+                answer = {"did": [{"send": "ping", "to": "n2"}] if "tick" in asked else [], "state": state}
+                print(json.dumps({"protocol": 3} if "disk" not in asked.get("start", {"disk": 0}) else answer), flush=True)
+            """);
+        Path schedule = dir.resolve("pings.schedule");
+        raft(
+                "conform",
+                "--nodes",
+                "2",
+                "--shorten",
+                "0",
+                "--save",
+                schedule.toString(),
+                "--",
+                "python3",
+                port.toString());
+        String saved = Files.readString(schedule);
+        assertTrue(saved.contains("RequestVote 1  # a message outside the spec, \"ping\"\n"), saved);
+    }
+
+    @Test
     void pageOfStalledRunOpensWhereProgressEnds() throws Exception {
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         String text = Files.readString(Path.of("ports/python/raft.py"));

@@ -139,6 +139,18 @@ public final class Conformance {
         return inProtocolOfPort(test -> test.checkAll(progress));
     }
 
+    /**
+     * Like {@link #check(Consumer)}, but begins with a later run, such as one that an earlier test has named.
+     *
+     * @param firstRun from 1 to the options' number of runs, which is the last
+     */
+    public ConformReport checkFrom(int firstRun, Consumer<ConformReport.Totals> progress) throws InterruptedException {
+        return inProtocolOfPort(test -> {
+            test.nextRun.set(firstRun);
+            return test.checkAll(progress);
+        });
+    }
+
     private interface Test {
         ConformReport run(Conformance conformance) throws InterruptedException;
     }

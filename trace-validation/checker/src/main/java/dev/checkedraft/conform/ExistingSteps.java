@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortCapabilities;
@@ -9,6 +10,7 @@ import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Heartbeat;
 import dev.checkedraft.schedule.Decision.Propose;
@@ -20,6 +22,7 @@ import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.search.RandomSchedules.Plan;
 import dev.checkedraft.search.Rng;
+import dev.checkedraft.trace.LogSize;
 
 /**
  * Random steps for an existing Raft implementation. Uses the same {@linkplain Plan plans} as tests of the core, and
@@ -58,6 +61,9 @@ final class ExistingSteps implements Scheduler {
             return input instanceof Decision.Input its && !(its instanceof Send)
                     ? new CrashWithin(its, rng.below(MOST_DEEDS), rng.oneOf(0, 0, 1, 2))
                     : new Crash(crash.node());
+        } else if (crashes && decision instanceof Deliver deliver && isSnapshot(deliver, run) && rng.chance(0.3)) {
+            // Installing a snapshot takes several writes, and snapshots are too rare for other crashes to hit them.
+            return new CrashWithin(deliver, rng.below(MOST_DEEDS), rng.oneOf(0, 0, 1, 2));
         } else if (run.hasOption(Extra.SNAPSHOTS) && endsOutage(decision)) {
             // Servers that were partitioned or down now need entries that the leaders no longer have.
             run.leaders().forEach(leader -> run.step(new Compact(leader)));
@@ -75,6 +81,11 @@ final class ExistingSteps implements Scheduler {
             return new Tick(decision.node());
         }
         return decision;
+    }
+
+    private static boolean isSnapshot(Deliver deliver, ClusterRun run) {
+        NetworkMessage message = run.links().find(deliver.message());
+        return message != null && message.message().get("entries") instanceof LogSize;
     }
 
     /** Sends reads to deposed leaders, which must not answer them: other servers have committed more entries since. */

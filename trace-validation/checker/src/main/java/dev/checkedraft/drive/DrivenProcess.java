@@ -101,7 +101,11 @@ public final class DrivenProcess implements AutoCloseable {
             latest.answers().add(answer);
             return answer;
         } catch (PortException e) {
-            throw new RunAborted(e.kind(), e.getMessage());
+            // If an earlier process of this run has answered, the command is right, and the server fails to restart.
+            boolean restarts = e.kind() == Failure.Kind.NOT_STARTED
+                    && conversations.stream()
+                            .anyMatch(earlier -> !earlier.answers().isEmpty());
+            throw new RunAborted(restarts ? Failure.Kind.DIED : e.kind(), e.getMessage());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new RunAborted(Failure.Kind.DIED, "was interrupted");

@@ -7,6 +7,7 @@ import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
@@ -120,6 +121,10 @@ final class RecoveryCheck {
             missing = leader() == 0 ? "no server leads" : missingCommit(run.node(leader()));
             if (missing == null) {
                 return null;
+            }
+            if (!isExact && leader() == 0 && tick > ticks / 3 && tick % 3 == 0) {
+                // Real clocks drift, which ends split votes even if a Raft keeps the same election timeout.
+                steps.accept(new Tick(1 + tick / (4 * patience) % run.setup().nodes()));
             }
             progress.round();
             String flood = progress.flood();

@@ -4,6 +4,7 @@ import static dev.checkedraft.existing.ReportedFields.isOfTerm;
 import static dev.checkedraft.existing.ReportedFields.isResponse;
 import static dev.checkedraft.existing.ReportedFields.isResponseTo;
 import static dev.checkedraft.existing.ReportedFields.isVote;
+import static dev.checkedraft.existing.ReportedFields.leads;
 import static dev.checkedraft.existing.ReportedFields.maySend;
 import static dev.checkedraft.existing.ReportedFields.number;
 
@@ -67,6 +68,11 @@ final class StepTracer {
     /** The commit index after the last step that was traced. */
     private long tracedCommit = 0;
 
+    private boolean isTracedAsLeader = false;
+
+    /** The message of a step of which a crash has left only some writes; null if there is none. */
+    private @Nullable MessageFields interrupted = null;
+
     /** The fields of all responses that were traced. */
     private final Set<Map<String, Object>> responses = new HashSet<>();
 
@@ -83,7 +89,7 @@ final class StepTracer {
             Consumer<Sent> sender) {
         this.name = name;
         this.emitter = new Emitter(name, header, specChecker);
-        this.states = new TracedStates(name, header.membership(), disk);
+        this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
         this.splitter = new StepSplitter(header.membership(), disk, specChecker.isStrict());
         this.specChecker = specChecker;
         this.disk = disk;
@@ -95,12 +101,30 @@ final class StepTracer {
     void restarted(StateFields after) {
         emitter.log(disk.log());
         emitter.flushed();
-        states.restarted(after, tracedCommit);
+        boolean resumes = leads(after) && number(after.map(), "currentTerm") == tracedTerm && !specChecker.isStrict();
+        if (resumes) {
+            states.resumed(tracedCommit);
+        } else {
+            states.restarted(after, tracedCommit);
+        }
         StateFields traced = states.of(lastState, after, null);
-        emitter.restarted(traced);
-        tracedCommit = number(traced.map(), "commitIndex");
-        tracedTerm = number(after.map(), "currentTerm");
+        if (resumes) {
+            // To the others, it has only paused. The spec requires the same log, and the votes of a quorum.
+            begin(isTracedAsLeader ? null : interrupted);
+            emitter.state(traced);
+            emitter.end(isTracedAsLeader ? TraceAction.IGNORE : null);
+        } else {
+            emitter.restarted(traced);
+        }
+        interrupted = null;
+        recordTraced(traced);
         lastState = after;
+    }
+
+    private void recordTraced(StateFields state) {
+        tracedTerm = number(state.map(), "currentTerm");
+        tracedCommit = number(state.map(), "commitIndex");
+        isTracedAsLeader = leads(state);
     }
 
     /**
@@ -268,6 +292,7 @@ final class StepTracer {
      * @param isStored whether all its writes are durable, although the server may not know that yet
      */
     private void trace(Step step, int end, boolean isStored) {
+        traceSkippedTerms(step);
         begin(step.input());
         for (int k = 0; k < step.deeds().size(); k++) {
             Deed deed = step.deeds().get(k);
@@ -292,8 +317,26 @@ final class StepTracer {
         traceMissingResponse(step);
         emitter.state(step.after());
         emitter.end(onlyRaisesTerm(step) ? TraceAction.IGNORE : null);
-        tracedTerm = number(step.after().map(), "currentTerm");
-        tracedCommit = number(step.after().map(), "commitIndex");
+        recordTraced(step.after());
+    }
+
+    /** Traces that a server which skips terms in an election has first entered the term before. */
+    private void traceSkippedTerms(Step step) {
+        long before = number(step.after().map(), "currentTerm") - 1;
+        if (step.input() == null
+                && before > tracedTerm
+                && !"Follower".equals(step.after().map().get("role"))
+                && !specChecker.isStrict()) {
+            StateFields state = new StateFields()
+                    .currentTerm(before)
+                    .votedFor(null)
+                    .role("Follower")
+                    .commitIndex(tracedCommit);
+            emitter.begin();
+            emitter.state(state);
+            emitter.end(TraceAction.IGNORE);
+            recordTraced(state);
+        }
     }
 
     /** Whether a step adopts a newer term from a message that the spec does not have, such as a PreVote. */
@@ -351,8 +394,21 @@ final class StepTracer {
     private void traceReads(List<Deed> deeds) {
         for (Deed deed : deeds) {
             if (deed instanceof Told read) {
+                checkKnowsCommitted(read);
                 emitter.read(read.event(), read.read());
             }
+        }
+    }
+
+    /** The validator cannot see that a leader has forgotten commits in a restart, since the trace keeps them. */
+    private void checkKnowsCommitted(Told read) {
+        long forgotten = states.forgottenCommits(lastState);
+        if (forgotten > 0 && (read.event() == TraceAction.ANSWER_READ || read.event() == TraceAction.LEASE_READ)) {
+            long commit = number(lastState.map(), "commitIndex");
+            throw specChecker.staleRead(
+                    read.event(),
+                    "the answer to the read " + read.read() + " is out of date: " + name + " has commitIndex " + commit
+                            + ", but had " + (commit + forgotten) + " before it restarted");
         }
     }
 
@@ -385,6 +441,10 @@ final class StepTracer {
                 trace(step, isLast ? completed.size() : step.deeds().size(), isStored && !writes.isEmpty());
                 traceReads(isLast ? completed : step.deeds());
             } else {
+                interrupted = step.input();
+                if (writes.stream().anyMatch(written -> written.term != null && disk.isDurable(written))) {
+                    traceSkippedTerms(step);
+                }
                 begin(step.input());
                 for (Written written : writes) {
                     if (disk.isDurable(written)) {
@@ -406,8 +466,10 @@ final class StepTracer {
 
     private void traceWrite(Written written) {
         Long term = written.term;
-        if (term != null) {
+        if (term != null && !states.isUnrequested(term, written.vote)) {
             emitter.persisted(term, written.vote);
+        } else if (term != null && term > tracedTerm) {
+            emitter.persisted(term, null);
         }
         if (written.snapshotIndex > 0) {
             emitter.installed(written.snapshotIndex, written.snapshotTerm);

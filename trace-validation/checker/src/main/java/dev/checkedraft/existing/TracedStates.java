@@ -1,5 +1,7 @@
 package dev.checkedraft.existing;
 
+import static dev.checkedraft.existing.ReportedFields.isResponse;
+import static dev.checkedraft.existing.ReportedFields.isVote;
 import static dev.checkedraft.existing.ReportedFields.matchOfSender;
 import static dev.checkedraft.existing.ReportedFields.number;
 
@@ -9,9 +11,12 @@ import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceEvent;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Selects what the trace gets of a server's reported states. */
@@ -23,10 +28,25 @@ final class TracedStates {
     /** Whether a change of voters takes effect only once it is committed. */
     private final boolean votersWaitForCommit;
 
-    /** The index of the voters with which the server restarted. It knows them to be committed, whatever it reports. */
-    private long votersCommitted = 0;
+    private final boolean isStrict;
 
-    TracedStates(String name, @Nullable Membership membership, SimulatedDisk disk) {
+    /**
+     * The least commit index in the trace since the last restart, whatever the server reports: that of its stored voters,
+     * or all that it had committed if it continues to lead.
+     */
+    private long leastCommit = 0;
+
+    /** A server's term, and the server in its votedFor. */
+    private record Vote(long term, String server) {}
+
+    /**
+     * Votes that nobody requested: the server has recorded its leader, or a vote that it heard of. They only keep it from
+     * voting for others, so the trace omits them, and the spec checks each grant against the votes that were requested.
+     */
+    private final Set<Vote> unrequested = new HashSet<>();
+
+    TracedStates(String name, @Nullable Membership membership, SimulatedDisk disk, boolean isStrict) {
+        this.isStrict = isStrict;
         this.name = name;
         this.disk = disk;
         changesVoters = membership != null;
@@ -41,7 +61,39 @@ final class TracedStates {
         while (index > 0 && !Objects.equals(voters, log.get(index - 1).voters())) {
             index--;
         }
-        votersCommitted = index;
+        leastCommit = index;
+    }
+
+    /** The server restarts as the leader that it was, with this commit index. */
+    void resumed(long committed) {
+        leastCommit = committed;
+    }
+
+    /** How far the trace's commit index is ahead of one that the server reports; 0 if it is not. */
+    long forgottenCommits(StateFields reported) {
+        return Math.max(0, leastCommit - number(reported.map(), "commitIndex"));
+    }
+
+    boolean isUnrequested(long term, @Nullable String vote) {
+        return vote != null && unrequested.contains(new Vote(term, vote));
+    }
+
+    private static @Nullable Vote vote(StateFields state) {
+        return state.map().get("votedFor") instanceof Optional<?> vote && vote.isPresent()
+                ? new Vote(number(state.map(), "currentTerm"), vote.get().toString())
+                : null;
+    }
+
+    private StateFields withoutUnrequestedVote(StateFields before, StateFields state, @Nullable MessageFields input) {
+        Vote vote = vote(state);
+        if (vote == null) {
+            return state;
+        }
+        boolean isOtherMessage = input != null && (isResponse(input) || !isVote(input));
+        if (isOtherMessage && !isStrict && !vote.server.equals(name) && !Objects.equals(vote, vote(before))) {
+            unrequested.add(vote);
+        }
+        return unrequested.contains(vote) ? state.without("votedFor") : state;
     }
 
     /**
@@ -52,12 +104,14 @@ final class TracedStates {
      * @param input the message that the server handled since {@code before}; null if none
      */
     StateFields of(StateFields before, StateFields reported, @Nullable MessageFields input) {
-        if (!changesVoters) {
-            return reported.without(TraceEvent.VOTERS);
+        StateFields state = withoutUnrequestedVote(before, reported, input);
+        if (forgottenCommits(reported) > 0) {
+            state = state.without("commitIndex").commitIndex(leastCommit);
         }
-        StateFields state = hasUnusedVoters(before, reported) ? reported.without(TraceEvent.VOTERS) : reported;
-        if (number(state.map(), "commitIndex") < votersCommitted) {
-            state = state.without("commitIndex").commitIndex(votersCommitted);
+        if (!changesVoters) {
+            return state.without(TraceEvent.VOTERS);
+        } else if (hasUnusedVoters(before, reported)) {
+            state = state.without(TraceEvent.VOTERS);
         }
         boolean countsRefusal = input != null
                 && Boolean.FALSE.equals(input.map().get("success"))

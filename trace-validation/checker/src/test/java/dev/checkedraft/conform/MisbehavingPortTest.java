@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.PortProcess;
+import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -276,6 +278,25 @@ class MisbehavingPortTest {
         ConformReport report = PortingKit.check(List.of("/no/such/command"), PortingKit.options(3, 1, Level.ALL));
         assertEquals(ConformReport.Verdict.NOT_STARTED, report.verdict());
         assertTrue(report.text().contains("n1 cannot be started"), report.text());
+    }
+
+    @Test
+    void programThatExitsAtRestartIsReportedAsDead() throws InterruptedException {
+        String program = """
+            import json, sys
+            for line in sys.stdin:
+                start = json.loads(line).get("start")
+                if start is not None and start.get("disk"):
+                    sys.exit(7)
+                state = {"currentTerm": 0, "role": "Follower", "commitIndex": 0}
+                answer = {"did": [{"write": 1}, {"sync": True}], "state": state}
+                print(json.dumps({"protocol": 3} if start is not None and "disk" not in start else answer), flush=True)
+            """;
+        ConformReport report = new Conformance(
+                        () -> PortProcess.start(List.of("python3", "-c", program)), PortingKit.options(1, 1, Level.ALL))
+                .replay(Schedule.parse("nodes 1\ncrash n1\nrestart n1\n"));
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
+        assertTrue(report.text().contains("step 2: n1 exited with code 7"), report.text());
     }
 
     @Test

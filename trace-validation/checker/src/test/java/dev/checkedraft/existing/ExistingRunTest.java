@@ -106,6 +106,19 @@ class ExistingRunTest {
         assertEquals(2, report.mustConform().schedule().size());
     }
 
+    /** Both servers have the same fixed election timeout. */
+    @Test
+    void clocksDriftIfVotesStaySplit() {
+        Supplier<RaftServer> servers = () -> new SlowServer(0, true) {
+            @Override
+            public void start(Config config, List<String> with, List<?> disk, Deeds did) {
+                super.start(new Config(config.id(), config.servers(), 10, 10, 3, 16, 0), with, disk, did);
+            }
+        };
+        Conformance.redrive(servers, ConformOptions.DEFAULT, Schedule.parse("nodes 2\nrecover 600\n"))
+                .mustConform();
+    }
+
     /** Each message is answered by two, so that the run would soon need all memory. */
     @Test
     void reportsMessagesThatMultiply() {

@@ -19,6 +19,7 @@ import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,7 +55,7 @@ class SeveralStepsTest {
         long commitIndex = 0;
         String role = "Follower";
         long term = 0;
-        private String id = "";
+        String id = "";
         private List<String> peers = List.of();
         Deeds did = new Deeds();
 
@@ -315,6 +316,18 @@ class SeveralStepsTest {
     }
 
     @Test
+    void electionMaySkipTerms() {
+        ConformReport report = run("nodes 3\ntimeout n1\n", () -> new Server() {
+            @Override
+            public void electionTimeout() {
+                term += 4;
+                super.electionTimeout();
+            }
+        });
+        assertEquals(List.of(4L, 5L), reported(report, "currentTerm"));
+    }
+
+    @Test
     void serverAdoptsTermBeforeItHandlesRequest() {
         ConformReport report = run("nodes 3\ntimeout n2\ndeliver n2 n1 RequestVote 1\n", () -> new Server() {
             private String vote;
@@ -386,6 +399,96 @@ class SeveralStepsTest {
                     }
                 })
                 .mustConform();
+    }
+
+    /** Reports as its vote the sender of its last message, and grants all votes. */
+    private static final class RecordsSender extends Server {
+        private String vote;
+
+        @Override
+        public void electionTimeout() {
+            super.electionTimeout();
+            vote = id;
+        }
+
+        @Override
+        public void receive(Object message) {
+            super.receive(message);
+            vote = role.equals("Follower") ? ((Message) message).from() : vote;
+        }
+
+        @Override
+        public StateFields state() {
+            return super.state().votedFor(vote);
+        }
+    }
+
+    @Test
+    void followerMayRecordItsLeaderAsItsVoteButNotGrantTwo() {
+        String schedule = "nodes 3\ntimeout n3\n" + ELECTION + "propose n1 x\n";
+        run("nodes 3\n" + ELECTION + "propose n1 x\n" + replication("n3", 1), RecordsSender::new)
+                .mustConform();
+        ConformReport report =
+                run(schedule + "deliver n1 n2 AppendEntries 1\ndeliver n3 n2 RequestVote 1\n", RecordsSender::new);
+        assertTrue(report.text().contains("n2 HandleRequestVote"), report::toString);
+    }
+
+    /** A leader that restarts as one, without its commit index, and answers reads at once. */
+    private static final class ResumingServer extends Server {
+        @Override
+        public List<String> abilities() {
+            return List.of("reads");
+        }
+
+        @Override
+        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+            super.start(config, with, disk, deeds);
+            if (!disk.isEmpty()) {
+                term = 1;
+                role = "Leader";
+                disk.stream().skip(1).forEach(entry -> log.add((Entry) entry));
+            }
+        }
+
+        @Override
+        public void read(String name) {
+            did.read(TraceAction.LEASE_READ, name);
+        }
+    }
+
+    @Test
+    void leaderMayRestartAsLeaderButNotAnswerReadsWithOldCommitIndex() {
+        String schedule =
+                "nodes 3\nwith reads\n" + ELECTION + "propose n1 x\n" + replication("n2", 1) + "crash n1\nrestart n1\n";
+        assertEquals(
+                List.of(1L, 2L),
+                reported(
+                        run(schedule + "propose n1 y\n" + replication("n2", 2) + "read n1\n", ResumingServer::new),
+                        "commitIndex"));
+        ConformReport report = run(schedule + "read n1\n", ResumingServer::new);
+        assertTrue(report.text().endsWith("n1 has commitIndex 0, but had 1 before it restarted"), report::toString);
+    }
+
+    @Test
+    void serverMustNotRestartAsLeaderWithoutVotesOrWithShorterLog() {
+        ConformReport report = run("nodes 3\ntimeout n1\ncrash n1\nrestart n1\n", ResumingServer::new);
+        assertTrue(report.text().contains("n1 Lead: requires MayLead"), report::toString);
+        report = run("nodes 3\n" + ELECTION + "propose n1 x\ncrash n1\nrestart n1\n", () -> new Server() {
+            @Override
+            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+                super.start(config, with, disk, deeds);
+                term = disk.size();
+                role = disk.isEmpty() ? "Follower" : "Leader";
+            }
+
+            @Override
+            public void propose(String value) {
+                log.add(new Entry(term, value));
+                did.wrote("unsynced").log(1, log);
+                send(new AppendEntries(term, id, "n2", 0, 0, log, 0));
+            }
+        });
+        assertTrue(report.text().contains("n1 Ignore: log"), report::toString);
     }
 
     /** The server stores its voters, but not its commit index. */
