@@ -60,9 +60,12 @@ final class StepSplitter {
         } else if (input == null || isStrict) {
             return List.of(whole);
         }
-        StateFields first = lowersMatchOfSender(lastState, input, after)
-                ? lastState
-                : stateAfterCounting(lastState, deeds, after, input);
+        StateFields first = stateAfterCounting(lastState, deeds, after, input);
+        if (lowersMatchOfSender(lastState, input, after)) {
+            // If it has committed, it first counted the response, with a matchIndex that it does not report.
+            boolean commits = number(after.map(), "commitIndex") > number(lastState.map(), "commitIndex");
+            first = commits && first != null ? first.without("matchIndex") : lastState;
+        }
         return first == null
                 ? List.of(whole)
                 : List.of(new Part(List.of(), first, input), new Part(deeds, after, null));
@@ -155,8 +158,7 @@ final class StepSplitter {
         long first = firstCommit(before, commit);
         Map<String, Long> matches = matches(after);
         if (commit > before) {
-            matches(lastState)
-                    .forEach((server, index) -> matches.computeIfPresent(server, (same, now) -> Math.max(index, now)));
+            matches(lastState).forEach((server, index) -> matches.merge(server, index, Math::max));
         }
         boolean lowers = !matches.equals(matches(after));
         counted.commitIndex(first);

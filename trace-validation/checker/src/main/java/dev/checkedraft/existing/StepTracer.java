@@ -155,13 +155,12 @@ final class StepTracer {
                         && StepSplitter.isBeforeHandling(lastState, step, itsState)
                         && respondsNext(deeds.subList(Math.min(k + 1, deeds.size()), deeds.size()), handles);
                 MessageFields own = waits ? null : handles;
+                List<StepSplitter.Part> parts = splitter.split(lastState, new StepSplitter.Part(step, itsState, own));
                 if (crash != null && (crash.deeds() <= k || k == deeds.size())) {
-                    traceCrashedStep(step, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept(), itsState, own);
+                    traceCrashedStep(parts, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept());
                     return;
                 }
-                for (StepSplitter.Part part : splitter.split(lastState, new StepSplitter.Part(step, itsState, own))) {
-                    step(part.deeds(), part.after(), part.input());
-                }
+                parts.forEach(part -> step(part.deeds(), part.after(), part.input()));
                 handles = deed instanceof Handles next ? take(next) : waits ? handles : null;
                 from = k + 1;
             }
@@ -415,11 +414,22 @@ final class StepTracer {
     /**
      * Traces a step in which the server crashed.
      *
+     * @param parts the steps of the spec that it consists of
      * @param end how many actions it completed before the crash
      * @param kept how many unsynced writes are not lost
      */
-    private void traceCrashedStep(
-            List<Deed> deeds, int end, int kept, StateFields after, @Nullable MessageFields input) {
+    private void traceCrashedStep(List<StepSplitter.Part> parts, int end, int kept) {
+        // Only one part has actions. Those before it remain only if some of its actions do, and those after it never.
+        int acts = 0;
+        for (; acts < parts.size() - 1 && parts.get(acts).deeds().isEmpty(); acts++) {
+            StepSplitter.Part part = parts.get(acts);
+            StateFields traced = states.of(lastState, part.after(), part.input());
+            untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Effect.SOME));
+            lastState = part.after();
+        }
+        List<Deed> deeds = parts.get(acts).deeds();
+        StateFields after = parts.get(acts).after();
+        MessageFields input = parts.get(acts).input();
         carryOut(deeds.subList(0, end));
         disk.syncOldest(kept);
         boolean isSeen = deeds.subList(0, end).stream().anyMatch(StepTracer::isVisible);

@@ -233,6 +233,24 @@ class SeveralStepsTest {
         assertEquals(2, reported(report, "log").size());
     }
 
+    /** The response of n2 commits one change, and the leader appends the next, which removes n2. */
+    @Test
+    void leaderRemovesServerWhoseResponseItHasCounted() {
+        String schedule = "nodes 4\nvoters 3\n" + ELECTION + "propose n1 x\n" + replication("n2", 1)
+                + "change-voters n1 n1 n2 n3 n4\ndeliver n1 n2 AppendEntries 2\ndeliver n2 n1 AppendEntriesResponse 2";
+        Supplier<RaftServer> servers = () -> new Server() {
+            @Override
+            void counted() {
+                if (commitIndex == 2) {
+                    changeVoters(Voters.of(List.of("n1", "n3", "n4")));
+                    matchIndex.remove("n2");
+                }
+            }
+        };
+        assertEquals(List.of(1L, 2L), reported(run(schedule, servers), "commitIndex"));
+        assertEquals(List.of(1L, 2L), reported(run(schedule + " crash-after-deeds 2", servers), "commitIndex"));
+    }
+
     @Test
     void newLeaderAppendsSeveralEntries() {
         ConformReport report = run("nodes 3\n" + ELECTION, () -> new Server() {
