@@ -57,8 +57,10 @@ final class StepSplitter {
                     split(lastState, new Part(deeds, after.without("matchIndex").role(role), input)));
             parts.add(new Part(List.of(), after, null));
             return parts;
-        } else if (input == null || isStrict) {
+        } else if (isStrict) {
             return List.of(whole);
+        } else if (input == null) {
+            return atChangesOfVoters(lastState, whole);
         }
         StateFields first = stateAfterCounting(lastState, deeds, after, input);
         if (lowersMatchOfSender(lastState, input, after)) {
@@ -66,9 +68,66 @@ final class StepSplitter {
             boolean commits = number(after.map(), "commitIndex") > number(lastState.map(), "commitIndex");
             first = commits && first != null ? first.without("matchIndex") : lastState;
         }
-        return first == null
-                ? List.of(whole)
-                : List.of(new Part(List.of(), first, input), new Part(deeds, after, null));
+        if (first == null) {
+            return List.of(whole);
+        }
+        List<Part> parts = new ArrayList<>(List.of(new Part(List.of(), first, input)));
+        parts.addAll(atChangesOfVoters(first, new Part(deeds, after, null)));
+        return parts;
+    }
+
+    /**
+     * Ends a step of a leader before each change of voters that it appends. By then it has committed what its messages
+     * say, and what the change requires if it commits that at all.
+     */
+    private List<Part> atChangesOfVoters(StateFields lastState, Part whole) {
+        List<Deed> deeds = whole.deeds();
+        if (!leads(lastState) || !leads(whole.after()) || !changesVoters(deeds)) {
+            return List.of(whole);
+        }
+        List<Part> parts = new ArrayList<>();
+        List<Entry> log = new ArrayList<>(disk.log());
+        long last = number(whole.after().map(), "commitIndex");
+        long traced = number(lastState.map(), "commitIndex");
+        long commit = traced;
+        int from = 0;
+        for (int k = 0; k < deeds.size(); k++) {
+            List<Deed> deed = deeds.subList(k, k + 1);
+            if (deed.get(0) instanceof Sent sent && sent.is != null) {
+                commit = Math.max(commit, number(sent.is.map(), "leaderCommit"));
+            } else if (changesVoters(deed)) {
+                commit = Math.max(
+                        commit,
+                        Math.min(last, neededForChange(log, number(whole.after().map(), "currentTerm"))));
+                if (k > from || commit > traced) {
+                    StateFields between =
+                            whole.after().without(TraceEvent.VOTERS).commitIndex(commit);
+                    parts.add(new Part(deeds.subList(from, k), between, null));
+                }
+                from = k;
+                traced = commit;
+            }
+            log.addAll(appended(deed));
+        }
+        parts.add(new Part(deeds.subList(from, deeds.size()), whole.after(), null));
+        return parts;
+    }
+
+    private static boolean changesVoters(List<Deed> deeds) {
+        return appended(deeds).stream().anyMatch(entry -> entry.voters() != null);
+    }
+
+    /** The index that a leader must have committed to change the voters: the last change, and an entry of its term. */
+    private long neededForChange(List<Entry> log, long term) {
+        for (int index = log.size(); index > 0; index--) {
+            Entry entry = log.get(index - 1);
+            boolean beginsTerm =
+                    entry.term() == term && (index == 1 || log.get(index - 2).term() != term);
+            if (entry.voters() != null || (beginsTerm && !votersWaitForCommit)) {
+                return index;
+            }
+        }
+        return 0;
     }
 
     /** Whether a step only makes the server a follower, perhaps of a newer term, which needs no message. */
@@ -161,7 +220,8 @@ final class StepSplitter {
             matches(lastState).forEach((server, index) -> matches.merge(server, index, Math::max));
         }
         boolean lowers = !matches.equals(matches(after));
-        counted.commitIndex(first);
+        // What it commits after a change that it appends now may depend on the new voters.
+        counted.commitIndex(first == commit && changesVoters(deeds) ? before : first);
         return lowers ? counted.matchIndex(matches) : first < commit || !appended.isEmpty() ? counted : null;
     }
 

@@ -415,17 +415,28 @@ final class StepTracer {
      * Traces a step in which the server crashed.
      *
      * @param parts the steps of the spec that it consists of
-     * @param end how many actions it completed before the crash
+     * @param completedDeeds how many actions it completed before the crash
      * @param kept how many unsynced writes are not lost
      */
-    private void traceCrashedStep(List<StepSplitter.Part> parts, int end, int kept) {
-        // Only one part has actions. Those before it remain only if some of its actions do, and those after it never.
+    private void traceCrashedStep(List<StepSplitter.Part> parts, int completedDeeds, int kept) {
         int acts = 0;
-        for (; acts < parts.size() - 1 && parts.get(acts).deeds().isEmpty(); acts++) {
+        int end = completedDeeds;
+        int unfinished = parts.stream().mapToInt(part -> part.deeds().size()).sum();
+        for (; acts < parts.size() - 1; acts++) {
             StepSplitter.Part part = parts.get(acts);
-            StateFields traced = states.of(lastState, part.after(), part.input());
-            untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Effect.SOME));
-            lastState = part.after();
+            int size = part.deeds().size();
+            if (size == 0 && unfinished > 0) {
+                // It remains only if some later action does.
+                StateFields traced = states.of(lastState, part.after(), part.input());
+                untraced.add(new Step(new ArrayList<>(), traced, part.input(), Step.Effect.SOME));
+                lastState = part.after();
+            } else if (size < end) {
+                step(part.deeds(), part.after(), part.input());
+            } else {
+                break;
+            }
+            end -= size;
+            unfinished -= size;
         }
         List<Deed> deeds = parts.get(acts).deeds();
         StateFields after = parts.get(acts).after();

@@ -252,6 +252,35 @@ class SeveralStepsTest {
     }
 
     @Test
+    void soleVoterCommitsOneChangeAndAppendsTheNext() {
+        Supplier<RaftServer> servers = () -> new Server() {
+            @Override
+            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+                super.start(config, with, disk, deeds);
+                voters = config.voters();
+            }
+
+            @Override
+            public void electionTimeout() {
+                super.electionTimeout();
+                role = "Leader";
+            }
+
+            @Override
+            public void changeVoters(Voters next) {
+                super.changeVoters(voters);
+                commitIndex = 1;
+                super.changeVoters(next);
+            }
+        };
+        String schedule = "nodes 2\nvoters 1\ntimeout n1\nchange-voters n1 n1 n2";
+        assertEquals(List.of(1L), reported(run(schedule, servers), "commitIndex"));
+        for (int deeds = 0; deeds < 7; deeds++) {
+            run(schedule + " crash-after-deeds " + deeds, servers).mustConform();
+        }
+    }
+
+    @Test
     void newLeaderAppendsSeveralEntries() {
         ConformReport report = run("nodes 3\n" + ELECTION, () -> new Server() {
             @Override

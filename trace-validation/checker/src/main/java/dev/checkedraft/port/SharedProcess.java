@@ -1,7 +1,5 @@
-package dev.checkedraft.existing;
+package dev.checkedraft.port;
 
-import dev.checkedraft.port.Pipe;
-import dev.checkedraft.port.PortException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
