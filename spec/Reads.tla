@@ -36,26 +36,26 @@ ReadsInit == reads = {} /\ promised = [i \in Server |-> Nil] /\ lease = [i \in S
 ----------------------------------------------------------------------------
 \* ReadIndex
 
-\* A read arrives at a leader, which records its voters and its commit index. That may be too low, unless it is `known`.
+\* A read must wait until its index is applied. The leader's commit index is enough once it has committed an entry
+\* of its term. Until then, any entry of an earlier term may be committed.
+IsReadIndex(i, index) ==
+    /\ commitIndex[i] <= index
+    /\ \A k \in DOMAIN log[i] : log[i][k].term < currentTerm[i] => k <= index
+
+\* A read arrives at a leader, which records its voters and chooses an index.
 StartRead(i) ==
     /\ role[i] = Leader
-    /\ \E k \in InUse(i, log[i], Len(log[i])) :
-           reads' = reads \cup {[leader    |-> i,
-                                 term      |-> currentTerm[i],
-                                 voters    |-> ConfigAt(log[i], k),
-                                 index     |-> commitIndex[i],
-                                 known     |-> KnowsCommitted(i),
-                                 committed |-> Len(committed),
-                                 heard     |-> {i}]}
+    /\ \E k \in InUse(i, log[i], Len(log[i])) : \E index \in 0..Len(log[i]) :
+           /\ IsReadIndex(i, index)
+           /\ reads' = reads \cup {[leader    |-> i,
+                                    term      |-> currentTerm[i],
+                                    voters    |-> ConfigAt(log[i], k),
+                                    index     |-> index,
+                                    committed |-> Len(committed),
+                                    heard     |-> {i}]}
     /\ UNCHANGED <<promised, lease>>
 
 Replace(read, next) == reads' = (reads \ {read}) \cup {next} /\ UNCHANGED <<promised, lease>>
-
-\* A read that arrived too early gets its index once the leader knows what is committed.
-IndexRead(read) ==
-    /\ ~read.known
-    /\ KnowsCommitted(read.leader) /\ currentTerm[read.leader] = read.term
-    /\ Replace(read, [read EXCEPT !.index = commitIndex[read.leader], !.known = TRUE])
 
 \* A server answers a heartbeat that the leader sent after the read arrived.
 ConfirmRead(j, read) ==
@@ -70,19 +70,18 @@ NoOtherLeaderAfter(i, term) == \A k \in DOMAIN log[i] : log[i][k].term > term =>
 KeepRead(read) ==
     LET i == read.leader
     IN /\ role[i] = Leader /\ currentTerm[i] > read.term
-       /\ \E known \in BOOLEAN : \E k \in InUse(i, log[i], Len(log[i])) :
-              /\ known => read.known /\ NoOtherLeaderAfter(read.leader, read.term)
+       /\ \E k \in InUse(i, log[i], Len(log[i])) : \E index \in 0..Len(log[i]) :
+              /\ IsReadIndex(i, index) \/ (index = read.index /\ NoOtherLeaderAfter(i, read.term))
               /\ Replace(read, [read EXCEPT !.term = currentTerm[i], !.voters = ConfigAt(log[i], k),
-                                            !.known = known, !.heard = {i}])
+                                            !.index = index, !.heard = {i}])
 
 IsQuorumOf(config, servers) == IsElectionQuorum(config, servers) \/ IsCommitQuorum(config, servers)
 
 \* A read may be answered once a quorum of its voters has confirmed it, even if the leader has stepped down
 \* since. While it leads the same term, it may also count by its current configuration.
 MayAnswer(i, read) ==
-    /\ read.known
-    /\ \/ IsQuorumOf(read.voters, read.heard)
-       \/ role[i] = Leader /\ currentTerm[i] = read.term /\ IsEnough(i, read.heard)
+    \/ IsQuorumOf(read.voters, read.heard)
+    \/ role[i] = Leader /\ currentTerm[i] = read.term /\ IsEnough(i, read.heard)
 
 ReadsAreCurrent == \A i \in Server : \A read \in reads : MayAnswer(i, read) => read.index >= read.committed
 
@@ -135,7 +134,6 @@ LeasesAreCurrent == \A i \in Server : HasLease(i) /\ KnowsCommitted(i) => commit
 \* The steps that reads add. They do not change the variables of Raft.
 ReadStep ==
     \/ \E i \in Server : StartRead(i)
-    \/ \E read \in reads : IndexRead(read)
     \/ \E j \in Server : \E read \in reads : ConfirmRead(j, read)
     \/ \E read \in reads : KeepRead(read)
     \/ \E i, j \in Server : Promise(i, j)

@@ -26,7 +26,6 @@ MCReadsInit == MCInit /\ Reads!ReadsInit
 ReadNext ==
     \/ MCNext /\ Reads!KeepsPromises
     \/ /\ \/ reads = {} /\ \E i \in Server : Reads!StartRead(i) /\ Event("StartRead", i, <<>>)
-          \/ \E read \in reads : Reads!IndexRead(read) /\ Event("IndexRead", read.leader, <<>>)
           \/ \E read \in reads : Reads!KeepRead(read) /\ Event("KeepRead", read.leader, <<>>)
           \/ \E j \in Server, read \in reads :
                  /\ ~IsMajority(read.heard) /\ j \notin read.heard
@@ -54,7 +53,7 @@ LeasesAreCurrent == Reads!LeasesAreCurrent
 ReadBeforeThirdTerm ==
     /\ \A i \in Server : currentTerm[i] > 1 => Len(committed) > 0
     /\ \A i \in Server : currentTerm[i] > 2 => reads # {}
-    /\ \A read \in reads : read.known /\ read.term # 2 /\ read.committed = MaxLog - 1
+    /\ \A read \in reads : read.index = 1 /\ read.term # 2 /\ read.committed = MaxLog - 1
 
 ViewReads == <<ViewEvent, readVars>>
 
@@ -66,8 +65,8 @@ NeverAnsweredLater == \A read \in reads : ~(Reads!MayAnswer(read.leader, read) /
 
 \* A server that leads again answers a read of its earlier term, before it has committed anything new.
 NeverAnsweredKept ==
-    \A read \in reads : read.term = 3 /\ role[read.leader] = Leader /\ Reads!MayAnswer(read.leader, read) =>
-                            Reads!KnowsCommitted(read.leader)
+    \A read \in reads : ~(/\ read.term = 3 /\ role[read.leader] = Leader /\ ~Reads!KnowsCommitted(read.leader)
+                          /\ Reads!MayAnswer(read.leader, read) /\ read.index <= commitIndex[read.leader])
 
 \* A leader has a lease after another had led.
 NeverLeasedLater == \A i \in Server : ~(Reads!HasLease(i) /\ currentTerm[i] = 2 /\ commitIndex[i] > 1)

@@ -48,8 +48,9 @@ public final class ReadSafety {
      * @param committed the highest commit index that any server had reported when the read arrived
      * @param term the term that the server led then; 0 if it did not lead
      * @param voters the configurations that it may have been using then
+     * @param index the least index that it could choose: its commit index, or that of its term's first entry
      */
-    private record Read(String node, long number, long committed, int term, Set<Voters> voters) {}
+    private record Read(String node, long number, long committed, int term, Set<Voters> voters, int index) {}
 
     /** A leader had committed an entry of this term when this many reads had arrived, so these have a known index. */
     private record Indexed(int term, long reads) {}
@@ -181,15 +182,17 @@ public final class ReadSafety {
             case START_READ -> {
                 int term = 0;
                 Set<Voters> voters = new HashSet<>();
+                int index = Integer.MAX_VALUE;
                 long number = started++;
                 for (TLCState state : states) {
                     if (Variables.leads(state, values.node)) {
                         term = Variables.term(state, values.node);
                         voters.addAll(voters(state, values.node));
+                        index = Math.min(index, readIndex(state, values.node));
                         recordIndex(values, state);
                     }
                 }
-                Read read = new Read(values.event.node(), number, committed, term, voters);
+                Read read = new Read(values.event.node(), number, committed, term, voters, index);
                 return pending.put(id, read) == null
                         ? null
                         : "the read " + id + " was started twice without an answer in between";
@@ -251,6 +254,15 @@ public final class ReadSafety {
         return first == null ? null : "the read " + values.event.value() + " was answered too early: " + first;
     }
 
+    private static int readIndex(TLCState state, Value leader) {
+        Value log = Variables.log(state, leader);
+        int index = Math.max(1, Variables.commitIndex(state, leader));
+        while (index <= LogValue.length(log) && Entries.get(log, index).term() < Variables.term(state, leader)) {
+            index++;
+        }
+        return index;
+    }
+
     private static boolean knowsCommitted(TLCState state, Value node) {
         int commit = Variables.commitIndex(state, node);
         return Variables.leads(state, node)
@@ -295,14 +307,14 @@ public final class ReadSafety {
         String node = values.event.node();
         int term = Variables.term(state, values.node);
         if (read != null
-                && read.term > 0
-                && indexedIn(read, values) == read.term
+                && read.node.equals(node)
+                && read.index <= Variables.commitIndex(state, values.node)
                 && read.voters.stream().anyMatch(voters -> isQuorum(voters, confirming(read, node, read.term)))) {
             return null;
         }
         if (!Variables.leads(state, values.node)) {
             return node + " is not the leader"
-                    + (read == null ? "" : ", and lacks the confirmations of a term in which it committed");
+                    + (read == null ? "" : ", and lacks confirmations of its term, or a commit");
         }
         if (!knowsCommitted(state, values.node) && (read == null || !keepsIndex(read, values, state))) {
             return node + " has not committed an entry of its term";

@@ -248,6 +248,24 @@ class ReadSafetyTest {
         assertTooEarly("a is not the leader", FIRST_TERM + early + (CONFIRM + ANSWER).replace("'r'", "'s'"));
     }
 
+    /** The read's index is that of the no-op of a, where b commits its own. */
+    @Test
+    void formerLeaderMayAnswerOnceAnotherHasCommittedTheIndex() throws IOException {
+        String confirmed =
+                election("a", 2, 2) + "{'event':'StartRead','node':'a','value':'s'}\n" + CONFIRM.replace("'r'", "'s'");
+        String commits = "{'event':'StartElection','node':'b','state':{'currentTerm':2}}\n" + election("b", 3, 2) + """
+            {'event':'SendAppendEntries','node':'b','msg':{'to':'a','prevLogIndex':1,'prevLogTerm':1,'entries':{'length':1},'leaderCommit':1}}
+            {'event':'HandleAppendEntries','node':'a','msg':{'from':'b'},'sent':{'success':true,'matchIndex':2}}
+            {'event':'HandleAppendEntriesResponse','node':'b','msg':{'from':'a'},'state':{'commitIndex':2}}
+            {'event':'SendAppendEntries','node':'b','msg':{'to':'a','prevLogIndex':2,'prevLogTerm':3,'entries':{'length':0},'leaderCommit':2}}
+            """;
+        String learns =
+                "{'event':'HandleAppendEntries','node':'a','msg':{'leaderCommit':2},'state':{'commitIndex':2}}\n";
+        String answer = ANSWER.replace("'r'", "'s'");
+        assertInstanceOf(Verdict.Accepted.class, verdict(FIRST_TERM + confirmed + commits + learns + answer));
+        assertTooEarly("a is not the leader", FIRST_TERM + confirmed + commits + answer);
+    }
+
     @Test
     void acceptsKeptReadThatGotItsIndexAfterItArrived() throws IOException {
         String commits = election("a", 2, 2) + """
