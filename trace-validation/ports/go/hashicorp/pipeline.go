@@ -6,8 +6,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// pipeline sends an AppendEntries before the last one was answered. Like that of the library's TCP transport, it has two requests in
-// flight, and delivers their results in order.
+// inFlight is the most requests in a pipeline. With few, a sender can block for ever behind results that the library no longer takes.
+const inFlight = 128
+
+// pipeline sends an AppendEntries before the last one was answered, and delivers the results in order.
 type pipeline struct {
 	server  *server
 	to      string
@@ -20,7 +22,7 @@ func (s *server) AppendEntriesPipeline(id raft.ServerID, _ raft.ServerAddress) (
 	if !s.pipelines {
 		return nil, raft.ErrPipelineReplicationNotSupported
 	}
-	p := &pipeline{s, string(id), make(chan *future), make(chan raft.AppendFuture), make(chan struct{})}
+	p := &pipeline{s, string(id), make(chan *future, inFlight), make(chan raft.AppendFuture, inFlight), make(chan struct{})}
 	go p.receive()
 	return p, nil
 }
