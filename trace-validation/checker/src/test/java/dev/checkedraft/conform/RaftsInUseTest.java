@@ -128,6 +128,7 @@ class RaftsInUseTest {
         diverges(port, schedules.resolve("conflict-kept.schedule"), "log: spec 5 entries, the last of term 4, trace 6");
         diverges(port, schedules.resolve("snapshot-loop.schedule"), "but n1 has 5 entries and commitIndex 3");
         diverges(port, schedules.resolve("stale-read.schedule"), "the answer to the read r1 is out of date");
+        diverges(port, schedules.resolve("removed-read.schedule"), "the answer to the read r1 is out of date");
     }
 
     /** Random runs, which need the corrections of two of these bugs. */
