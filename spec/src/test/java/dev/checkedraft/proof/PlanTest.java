@@ -97,7 +97,7 @@ class PlanTest {
                 "ReadsInduction.tla; \\/ ProofNext /\\ KeepsPromises; \\/ Next /\\ KeepsPromises; no"
                         + " equation gives a value to began",
                 "proof/ReadsInduction.json; \"as\": \"\"; \"as\": \"Any!\"; ReadsOK uses TypeOK, which is no claim",
-                "proof/ReadsInduction.json; AnyRaftInduction; RaftInduction; uses CountedIsChosen, which is no claim",
+                "proof/ReadsInduction.json; AnyRaftInduction; RaftInduction; uses LogsAreLogs, which is no claim",
             })
     void aProofIsTakenOnlyForItsOwnSteps(String file, String right, String wrong, String reason) throws IOException {
         SpecFiles copy = SpecCopy.of(SPEC, directory);

@@ -89,22 +89,26 @@ final class StepSplitter {
         List<Entry> log = new ArrayList<>(disk.log());
         long last = number(whole.after().map(), "commitIndex");
         long traced = number(lastState.map(), "commitIndex");
-        long commit = traced;
+        long term = number(whole.after().map(), "currentTerm");
         int from = 0;
         for (int k = 0; k < deeds.size(); k++) {
             List<Deed> deed = deeds.subList(k, k + 1);
-            if (deed.get(0) instanceof Sent sent && sent.is != null) {
-                commit = Math.max(commit, number(sent.is.map(), "leaderCommit"));
-            } else if (changesVoters(deed)) {
-                commit = Math.max(
-                        commit,
-                        Math.min(last, neededForChange(log, number(whole.after().map(), "currentTerm"))));
-                if (k > from || commit > traced) {
+            if (changesVoters(deed)) {
+                long commit = Math.max(traced, Math.min(last, neededForChange(log, term)));
+                int end = from;
+                for (; end < k; end++) {
+                    MessageFields message = deeds.get(end) instanceof Sent sent ? sent.is : null;
+                    if (message != null && ReportedFields.lastIndex(message) > log.size()) {
+                        break; // a leader may send the change before it writes it
+                    }
+                    commit = Math.max(commit, message == null ? 0 : number(message.map(), "leaderCommit"));
+                }
+                if (end > from || commit > traced) {
                     StateFields between =
                             whole.after().without(TraceEvent.VOTERS).commitIndex(commit);
-                    parts.add(new Part(deeds.subList(from, k), between, null));
+                    parts.add(new Part(deeds.subList(from, end), between, null));
                 }
-                from = k;
+                from = end;
                 traced = commit;
             }
             log.addAll(appended(deed));

@@ -252,6 +252,19 @@ class SeveralStepsTest {
     }
 
     @Test
+    void leaderSendsChangeOfVotersBeforeItWritesIt() {
+        ConformReport report =
+                run("nodes 4\nvoters 3\n" + ELECTION + "change-voters n1 n1 n2 n3 n4", () -> new Server() {
+                    @Override
+                    public void changeVoters(Voters next) {
+                        send(new AppendEntries(term, id, "n2", 0, 0, List.of(Entry.of(term, next)), 0));
+                        super.changeVoters(next);
+                    }
+                });
+        assertEquals(1, reported(report, "log").size());
+    }
+
+    @Test
     void soleVoterCommitsOneChangeAndAppendsTheNext() {
         Supplier<RaftServer> servers = () -> new Server() {
             @Override
