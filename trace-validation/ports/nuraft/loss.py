@@ -2,33 +2,41 @@
 import json
 import subprocess
 import sys
+from collections.abc import Callable, Iterable
+from typing import Any
 
 ELECTION, HEARTBEAT = 10, 3  # ticks
 
 
-def names(servers):
+def names(servers: Iterable[int]) -> list[str]:
     return [f"n{server}" for server in servers]
 
 
 class Cluster:
-    """Servers 1 to `size`, of which the first `voters` vote. n1 leads, and all voters know that its first entry is committed.
+    """Servers 1 to `size`, of which the first `voting` vote, or all.
 
+    n1 leads, and all voters know that its first entry is committed.
     No message is repeated, and none overtakes another on its connection.
     """
 
-    def __init__(self, size, voters=None):
-        self.port = subprocess.Popen([sys.argv[1]], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
-        self.network, self.state, self.applied = [], {}, {}
-        servers, voters = range(1, size + 1), range(1, (voters or size) + 1)
+    def __init__(self, size: int, voting: int = 0) -> None:
+        self.port = subprocess.Popen(
+            [sys.argv[1]], stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True)
+        self.network: list[tuple[int, int, Any]] = []
+        self.state: dict[int, Any] = {}
+        self.applied: dict[int, list[str]] = {}
+        servers, voters = range(1, size + 1), range(1, (voting or size) + 1)
         for server in servers:
             self.applied[server] = []
             self.input(server, start={
-                "id": f"n{server}", "servers": names(servers), "voters": [names(voters)], "seed": 1, "with": ["members"], "disk": [],
-                "minElectionTimeout": ELECTION, "maxElectionTimeout": 2 * ELECTION, "heartbeatInterval": HEARTBEAT, "maxEntries": 100})
+                "id": f"n{server}", "servers": names(servers), "voters": [names(voters)], "seed": 1,
+                "with": ["members"], "disk": [], "minElectionTimeout": ELECTION, "maxElectionTimeout": 2 * ELECTION,
+                "heartbeatInterval": HEARTBEAT, "maxEntries": 100})
         self.elect(1, *voters[1:])
         self.deliver(*voters)
 
-    def input(self, server, **event):
+    def input(self, server: int, **event: object) -> None:
+        assert self.port.stdout
         print(json.dumps({"server": server, **event}), file=self.port.stdin, flush=True)
         while not (line := self.port.stdout.readline()).startswith("{"):
             assert line, "the port has ended"
@@ -41,13 +49,13 @@ class Cluster:
             if "apply" in action:
                 self.applied[server].append(action["apply"]["value"])
 
-    def deliver(self, *group, until=lambda: False):
+    def deliver(self, *group: int, until: Callable[[], bool] = lambda: False) -> None:
         """Delivers the messages within a group, oldest first."""
         while not until() and (sent := next((m for m in self.network if m[0] in group and m[1] in group), None)):
             self.network.remove(sent)
             self.input(sent[1], message=sent[2])
 
-    def wait(self, ticks, *group, until=lambda: False):
+    def wait(self, ticks: int, *group: int, until: Callable[[], bool] = lambda: False) -> None:
         """Time passes for the first server of a group, whose messages arrive."""
         for _ in range(ticks):
             self.deliver(*group, until=until)
@@ -55,11 +63,12 @@ class Cluster:
                 return
             self.input(group[0], tick={})
 
-    def elect(self, candidate, *voters):
+    def elect(self, candidate: int, *voters: int) -> None:
         """The voters miss their leader, and elect the candidate. Messages that were on their way are lost."""
-        def leads():
-            return self.state[candidate]["role"] == "Leader"
-        self.wait(10 * ELECTION, candidate, *voters, until=lambda: not leads())  # a former leader learns of the newer term
+        def leads() -> bool:
+            return bool(self.state[candidate]["role"] == "Leader")
+        # A former leader learns of the newer term.
+        self.wait(10 * ELECTION, candidate, *voters, until=lambda: not leads())
         for _ in range(5):
             for voter in voters:
                 self.wait(ELECTION + 1, voter)
@@ -70,17 +79,17 @@ class Cluster:
                 return print(f"  n{candidate} leads term {self.state[candidate]['currentTerm']}")
         raise AssertionError(f"n{candidate} is not elected")
 
-    def propose(self, leader, *values):
+    def propose(self, leader: int, *values: str) -> None:
         for value in values:
             self.input(leader, propose={"value": value})
 
-    def change_voters(self, leader, *voters):
+    def change_voters(self, leader: int, *voters: int) -> None:
         self.input(leader, changeVoters={"voters": [names(voters)]})
 
-    def committed(self, server, index):
-        return lambda: self.state[server]["commitIndex"] >= index
+    def committed(self, server: int, index: int) -> Callable[[], bool]:
+        return lambda: bool(self.state[server]["commitIndex"] >= index)
 
-    def finish(self, leader, *others):
+    def finish(self, leader: int, *others: int) -> None:
         """The leader gets the value y, and reaches the other servers."""
         self.propose(leader, "y")
         self.wait(10 * ELECTION, leader, *others)
@@ -89,7 +98,7 @@ class Cluster:
             print(f"  n{server} has applied:", *shown)
 
 
-def match_index():
+def match_index() -> None:
     cluster = Cluster(5)
     cluster.propose(1, "a", "b", "c")
     cluster.deliver(1, 2)
@@ -102,10 +111,10 @@ def match_index():
     cluster.finish(3, 2, 5)
 
 
-def late_response():
+def late_response() -> None:
     cluster = Cluster(5)
     cluster.propose(1, "a", "b", "c")
-    cluster.deliver(1, 2, until=lambda: cluster.state[1]["matchIndex"]["n2"] == 2)
+    cluster.deliver(1, 2, until=lambda: bool(cluster.state[1]["matchIndex"]["n2"] == 2))
     cluster.deliver(1, 2, until=lambda: cluster.network[-1][0] == 2)
     late = cluster.network.pop()
     cluster.elect(3, 4, 5)
@@ -118,7 +127,7 @@ def late_response():
     cluster.finish(3, 2, 5)
 
 
-def old_term():
+def old_term() -> None:
     cluster = Cluster(3)
     cluster.propose(1, *["x"] * 100)
     cluster.elect(3, 2)
@@ -128,7 +137,7 @@ def old_term():
     cluster.finish(3, 2)
 
 
-def two_removals():
+def two_removals() -> None:
     cluster = Cluster(5)
     cluster.change_voters(1, 1, 2, 3, 4)
     cluster.wait(30, 1, 2, 3, until=cluster.committed(1, 2))
@@ -141,8 +150,8 @@ def two_removals():
     cluster.finish(3, 4, 5)
 
 
-def two_changes():
-    cluster = Cluster(6, voters=5)
+def two_changes() -> None:
+    cluster = Cluster(6, voting=5)
     cluster.change_voters(1, 1, 2, 3, 4, 5, 6)
     cluster.change_voters(1, 1, 2, 3, 4)
     cluster.deliver(1, 5)
@@ -154,7 +163,7 @@ def two_changes():
     cluster.finish(3, 4, 5)
 
 
-def deposed():
+def deposed() -> None:
     cluster = Cluster(5)
     cluster.wait(HEARTBEAT + 1, 1, 2, 3, 4)
     cluster.change_voters(1, 1, 2, 3, 4)
@@ -169,7 +178,7 @@ def deposed():
     cluster.finish(1, 3, 4)
 
 
-def empty_log():
+def empty_log() -> None:
     cluster = Cluster(3)
     cluster.propose(1, "x")
     cluster.deliver(1, 2)
