@@ -385,7 +385,12 @@ final class StepTracer {
                 && isOfTerm(input, step.after())
                 && step.after().map().get("currentTerm") instanceof Long term) {
             String leader = String.valueOf(input.map().get("from"));
-            emitter.send(MessageFields.appendEntriesResponse(term, name, leader, true, 0), () -> {});
+            // In the spec, a follower that only removes conflicting entries refuses the message.
+            boolean onlyRemoves = step.writes().stream()
+                            .map(written -> written.log)
+                            .anyMatch(log -> log != null && log.entries().isEmpty())
+                    && !hasEntries(input);
+            emitter.send(MessageFields.appendEntriesResponse(term, name, leader, !onlyRemoves, 0), () -> {});
         }
     }
 

@@ -47,7 +47,7 @@ class SeveralStepsTest {
         """
             + replication("n2", 3) + replication("n3", 2);
 
-    /** A Raft for one term without crashes. Changes of voters take effect when they are committed. */
+    /** A Raft without conflicts or crashes. Changes of voters take effect when they are committed. */
     private static class Server implements RaftServer {
         final List<Entry> log = new ArrayList<>();
         final Map<String, Long> matchIndex = new HashMap<>();
@@ -101,7 +101,7 @@ class SeveralStepsTest {
         @Override
         public void receive(Object message) {
             if (message instanceof RequestVote request) {
-                enterTerm(1, request.from());
+                enterTerm(request.term(), request.from());
                 send(new RequestVoteResponse(term, id, request.from(), true));
             } else if (message instanceof RequestVoteResponse) {
                 role = "Leader";
@@ -430,6 +430,46 @@ class SeveralStepsTest {
                         if (message instanceof RequestVote) {
                             did.stepped(state());
                             did.wrote("unsynced");
+                        }
+                    }
+                })
+                .mustConform();
+    }
+
+    /** n3 led term 1. It removes its entry at a message of n1, which no longer leads, and would fetch the next. */
+    @Test
+    void followerRemovesConflictWithoutResponse() {
+        String schedule = """
+            nodes 3
+            timeout n3
+            deliver n3 n2 RequestVote 1
+            deliver n2 n3 RequestVoteResponse 1
+            propose n3 x
+            timeout n1
+            timeout n1
+            deliver n1 n2 RequestVote 2
+            deliver n2 n1 RequestVoteResponse 1
+            propose n1 y
+            crash n1
+            restart n1
+            deliver n1 n3 AppendEntries 1
+            """;
+        run(schedule, () -> new Server() {
+                    @Override
+                    public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+                        super.start(config, with, disk, deeds);
+                        term = disk.isEmpty() ? 0 : 2;
+                    }
+
+                    @Override
+                    public void receive(Object message) {
+                        if (message instanceof AppendEntries) {
+                            term = 2;
+                            role = "Follower";
+                            did.wrote("removal").term(2, null).log(1, List.of());
+                            did.synced();
+                        } else {
+                            super.receive(message);
                         }
                     }
                 })
