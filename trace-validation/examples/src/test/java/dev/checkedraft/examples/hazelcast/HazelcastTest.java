@@ -1,5 +1,6 @@
 package dev.checkedraft.examples.hazelcast;
 
+import com.hazelcast.cp.internal.raft.impl.dto.AppendFailureResponse;
 import com.hazelcast.cp.internal.raft.impl.dto.AppendRequest;
 import com.hazelcast.cp.internal.raft.impl.dto.AppendSuccessResponse;
 import com.hazelcast.cp.internal.raft.impl.state.RaftState;
@@ -40,6 +41,7 @@ class HazelcastTest {
 
     private static boolean triggersKnownBug(Object input, RaftState state) {
         return (input instanceof AppendSuccessResponse answer && answer.term() < state.term())
+                || (input instanceof AppendFailureResponse refusal && refusal.term() < state.term())
                 || (input instanceof AppendRequest request
                         && request.prevLogIndex() + request.entryCount() < state.commitIndex())
                 || (input instanceof Query

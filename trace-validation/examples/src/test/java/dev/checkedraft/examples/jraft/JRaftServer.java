@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.emit.MessageFields;
@@ -283,7 +284,7 @@ final class JRaftServer implements RaftServer {
         Request request;
         synchronized (lock) {
             calls++;
-            request = new Request(self, message, requests++);
+            request = new Request(self, copy(message), requests++);
             pendingCalls.put(request, callback);
             if (is == null) {
                 did.sent(request, name(peer));
@@ -294,6 +295,15 @@ final class JRaftServer implements RaftServer {
             }
         }
         time.after(CALL_TIMEOUT, () -> complete(request, null, new TimeoutException("no response")));
+    }
+
+    /** The library reuses the buffer of a request once it has a response, but the request may arrive again later. */
+    private static Message copy(Message message) {
+        try {
+            return message.getParserForType().parseFrom(message.toByteArray());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private void answer(Request request, Message message) {
