@@ -56,19 +56,14 @@ final class StepTracer {
     /** The steps that are not traced yet: a crash would lose their writes, and no other server knows of them. */
     private final Deque<Step> untraced = new ArrayDeque<>();
 
-    /** The last state that was traced. */
+    /** The last state that the server reported. */
     private StateFields lastState;
 
-    /** The term after the last step that was traced. */
-    private long tracedTerm;
+    /** The state after the last step that was traced. */
+    private StateFields lastTraced;
 
     /** Whether a later step of the same answer writes, so that this step's changes may be in memory only. */
     private boolean writesLater = false;
-
-    /** The commit index after the last step that was traced. */
-    private long tracedCommit = 0;
-
-    private boolean isTracedAsLeader = false;
 
     /** The message of a step of which a crash has left only some writes; null if there is none. */
     private @Nullable MessageFields interrupted = null;
@@ -94,37 +89,39 @@ final class StepTracer {
         this.specChecker = specChecker;
         this.disk = disk;
         this.lastState = first;
-        this.tracedTerm = number(first.map(), "currentTerm");
+        this.lastTraced = first;
         this.sender = sender;
     }
 
     void restarted(StateFields after) {
         emitter.log(disk.log());
         emitter.flushed();
-        boolean resumes = leads(after) && number(after.map(), "currentTerm") == tracedTerm && !specChecker.isStrict();
+        boolean resumes = leads(after) && number(after.map(), "currentTerm") == tracedTerm() && !specChecker.isStrict();
         if (resumes) {
-            states.resumed(tracedCommit);
+            states.resumed(tracedCommit());
         } else {
-            states.restarted(after, tracedCommit);
+            states.restarted(after, tracedCommit());
         }
         StateFields traced = states.of(lastState, after, null);
         if (resumes) {
             // To the others, it has only paused. The spec requires the same log, and the votes of a quorum.
-            begin(isTracedAsLeader ? null : interrupted);
+            begin(leads(lastTraced) ? null : interrupted);
             emitter.state(traced);
-            emitter.end(isTracedAsLeader ? TraceAction.IGNORE : null);
+            emitter.end(leads(lastTraced) ? TraceAction.IGNORE : null);
         } else {
             emitter.restarted(traced);
         }
         interrupted = null;
-        recordTraced(traced);
+        lastTraced = traced;
         lastState = after;
     }
 
-    private void recordTraced(StateFields state) {
-        tracedTerm = number(state.map(), "currentTerm");
-        tracedCommit = number(state.map(), "commitIndex");
-        isTracedAsLeader = leads(state);
+    private long tracedTerm() {
+        return number(lastTraced.map(), "currentTerm");
+    }
+
+    private long tracedCommit() {
+        return number(lastTraced.map(), "commitIndex");
     }
 
     /**
@@ -316,25 +313,25 @@ final class StepTracer {
         traceMissingResponse(step);
         emitter.state(step.after());
         emitter.end(onlyRaisesTerm(step) ? TraceAction.IGNORE : null);
-        recordTraced(step.after());
+        lastTraced = step.after();
     }
 
     /** Traces that a server which skips terms in an election has first entered the term before. */
     private void traceSkippedTerms(Step step) {
         long before = number(step.after().map(), "currentTerm") - 1;
         if (step.input() == null
-                && before > tracedTerm
+                && before > tracedTerm()
                 && !"Follower".equals(step.after().map().get("role"))
                 && !specChecker.isStrict()) {
             StateFields state = new StateFields()
                     .currentTerm(before)
                     .votedFor(null)
                     .role("Follower")
-                    .commitIndex(tracedCommit);
+                    .commitIndex(tracedCommit());
             emitter.begin();
             emitter.state(state);
             emitter.end(TraceAction.IGNORE);
-            recordTraced(state);
+            lastTraced = state;
         }
     }
 
@@ -343,7 +340,7 @@ final class StepTracer {
         Map<String, Object> after = step.after().map();
         return step.input() == null
                 && !specChecker.isStrict()
-                && number(after, "currentTerm") > tracedTerm
+                && number(after, "currentTerm") > tracedTerm()
                 && "Follower".equals(after.get("role"))
                 && Optional.empty().equals(after.get("votedFor"))
                 && step.deeds().stream().noneMatch(deed -> deed instanceof Sent sent && sent.is != null);
@@ -359,7 +356,10 @@ final class StepTracer {
         if (!isNew && !isOfTerm(message, step.after()) && !specChecker.isStrict()) {
             // It is not the response to this step's input, even if it goes to the same server.
             transmit.run();
-        } else if (isResponse(message) && isNew && number(fields, "term") < tracedTerm && !step.isAnsweredBy(message)) {
+        } else if (isResponse(message)
+                && isNew
+                && number(fields, "term") < tracedTerm()
+                && !step.isAnsweredBy(message)) {
             TraceAction handler = isVote(message) ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
             Map<String, Object> request = Map.of("from", String.valueOf(fields.get("to")));
             specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));
@@ -494,7 +494,7 @@ final class StepTracer {
         Long term = written.term;
         if (term != null && !states.isUnrequested(term, written.vote)) {
             emitter.persisted(term, written.vote);
-        } else if (term != null && term > tracedTerm) {
+        } else if (term != null && term > tracedTerm()) {
             emitter.persisted(term, null);
         }
         if (written.snapshotIndex > 0) {
