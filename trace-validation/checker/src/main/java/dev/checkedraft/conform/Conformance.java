@@ -376,7 +376,8 @@ public final class Conformance {
                             && !(decision instanceof Decision.Heartbeat));
             if (needed && !done.contains(item.id())) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
-                if (decision instanceof Decision.ChangeVoters change
+                if (result.counts().protocol == PortCapabilities.PROTOCOL
+                        && decision instanceof Decision.ChangeVoters change
                         && change.names().size() == 1) {
                     why = ", because the test never asks an existing Raft for a single voter";
                 }
