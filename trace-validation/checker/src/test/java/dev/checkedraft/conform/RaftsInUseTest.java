@@ -125,8 +125,12 @@ class RaftsInUseTest {
         diverges(port, schedules.resolve("deposed.schedule"), "log: spec 2 entries, the last no-op@2, trace 3 entries");
         diverges(port, schedules.resolve("two-leaders.schedule"), "role: spec Follower, trace Leader");
         diverges(port, schedules.resolve("successor.schedule"), "n3 SendAppendEntries: requires role[i] = Leader");
-        diverges(port, schedules.resolve("conflict-kept.schedule"), "log: spec 5 entries, the last of term 4, trace 6");
-        diverges(port, schedules.resolve("snapshot-loop.schedule"), "but n1 has 5 entries and commitIndex 3");
+        diverges(
+                port,
+                schedules.resolve("conflict-kept.schedule"),
+                35,
+                "log: spec 5 entries, the last of term 4, trace 6");
+        diverges(port, schedules.resolve("snapshot-loop.schedule"), 36, "but n1 has 5 entries and commitIndex 3");
         diverges(port, schedules.resolve("stale-read.schedule"), "the answer to the read r1 is out of date");
         diverges(port, schedules.resolve("removed-read.schedule"), "the answer to the read r1 is out of date");
     }
@@ -208,8 +212,13 @@ class RaftsInUseTest {
     }
 
     private static void diverges(Path port, Path schedule, String how) throws IOException, InterruptedException {
+        diverges(port, schedule, 29, how);
+    }
+
+    private static void diverges(Path port, Path schedule, int mostSteps, String how)
+            throws IOException, InterruptedException {
         Schedule saved = Schedule.load(schedule);
-        assertTrue(saved.size() < 40, saved::text);
+        assertTrue(saved.size() <= mostSteps, saved::text);
         ConformReport report =
                 new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS).replay(saved);
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
