@@ -112,7 +112,11 @@ final class RatisServer implements ThreadedServer {
         division = server.getDivision(group.getGroupId());
         if (lastState != null) {
             synchronized (division) {
-                readLog();
+                // Ratis stops without writing its queued entries. Their loss belongs to the Restart event, which
+                // follows; only entries that were added since the log was last read belong before it.
+                if (logLength(machine.getLatestSnapshot()) >= terms.size()) {
+                    readLog();
+                }
             }
             // The last steps before the crash were taken in this state.
             newEnvironment.emitter().observed(lastState);
@@ -262,6 +266,10 @@ final class RatisServer implements ThreadedServer {
         }
     }
 
+    private long logLength(@Nullable SnapshotInfo snapshot) {
+        return Math.max(division.getRaftLog().getNextIndex(), snapshot == null ? 0 : snapshot.getIndex() + 1);
+    }
+
     private void readLog() {
         Emitter emitter = environment.emitter();
         RaftLog log = division.getRaftLog();
@@ -269,7 +277,7 @@ final class RatisServer implements ThreadedServer {
         if (snapshot != null) {
             install((int) snapshot.getIndex() + 1, snapshot.getTerm());
         }
-        long next = Math.max(log.getNextIndex(), snapshot == null ? 0 : snapshot.getIndex() + 1);
+        long next = logLength(snapshot);
         int same = (int) Math.min(next, terms.size());
         for (TermIndex at = same == 0 ? null : log.getTermIndex(same - 1);
                 at != null && at.getTerm() != terms.get(same - 1);
