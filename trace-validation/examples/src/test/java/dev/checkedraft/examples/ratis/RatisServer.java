@@ -25,6 +25,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
@@ -69,6 +70,9 @@ final class RatisServer implements ThreadedServer {
     /** The state when it was last read; null before the first time. */
     private @Nullable StateFields lastState = null;
 
+    /** The last entry of the snapshot that a leader has sent since the last start; null if there is none. */
+    private volatile @Nullable TermIndex installed = null;
+
     RatisServer(RaftGroup group, Path disks) {
         this.group = group;
         this.disks = disks;
@@ -99,6 +103,7 @@ final class RatisServer implements ThreadedServer {
         Parameters parameters = new Parameters();
         parameters.put(RatisRpc.KEY, this, RatisServer.class);
         followers.clear();
+        installed = null;
         machine = new RatisStateMachine(newEnvironment);
         server = RaftServer.newBuilder()
                 .setServerId(RaftPeerId.valueOf(newEnvironment.name()))
@@ -114,7 +119,7 @@ final class RatisServer implements ThreadedServer {
             synchronized (division) {
                 // Ratis stops without writing its queued entries. Their loss belongs to the Restart event, which
                 // follows; only entries that were added since the log was last read belong before it.
-                if (logLength(machine.getLatestSnapshot()) >= terms.size()) {
+                if (logLength(snapshotEnd()) >= terms.size()) {
                     readLog();
                 }
             }
@@ -204,6 +209,9 @@ final class RatisServer implements ThreadedServer {
             return new Reply(reply, RatisMessages.answer(append, reply));
         } else if (request instanceof InstallSnapshotRequestProto snapshot) {
             InstallSnapshotReplyProto reply = server.installSnapshot(snapshot);
+            if (snapshot.getSnapshotChunk().getDone() && reply.getResult() == InstallSnapshotResult.SUCCESS) {
+                installed = TermIndex.valueOf(snapshot.getSnapshotChunk().getTermIndex());
+            }
             return new Reply(reply, RatisMessages.answer(snapshot, reply));
         } else if (request instanceof RequestVoteRequestProto vote) {
             RequestVoteReplyProto reply = server.requestVote(vote);
@@ -266,14 +274,26 @@ final class RatisServer implements ThreadedServer {
         }
     }
 
-    private long logLength(@Nullable SnapshotInfo snapshot) {
+    /**
+     * The last entry of the newest snapshot; null if there is none. Ratis acknowledges a snapshot before another thread
+     * has loaded it into the state machine.
+     */
+    private @Nullable TermIndex snapshotEnd() {
+        SnapshotInfo loaded = machine.getLatestSnapshot();
+        TermIndex received = installed;
+        return loaded == null || (received != null && received.getIndex() > loaded.getIndex())
+                ? received
+                : loaded.getTermIndex();
+    }
+
+    private long logLength(@Nullable TermIndex snapshot) {
         return Math.max(division.getRaftLog().getNextIndex(), snapshot == null ? 0 : snapshot.getIndex() + 1);
     }
 
     private void readLog() {
         Emitter emitter = environment.emitter();
         RaftLog log = division.getRaftLog();
-        SnapshotInfo snapshot = machine.getLatestSnapshot();
+        TermIndex snapshot = snapshotEnd();
         if (snapshot != null) {
             install((int) snapshot.getIndex() + 1, snapshot.getTerm());
         }
@@ -302,6 +322,12 @@ final class RatisServer implements ThreadedServer {
             throw new UncheckedIOException(e);
         }
         emitter.appended(more);
+        TermIndex newest = snapshotEnd();
+        if (terms.size() < next && newest != null && newest.getIndex() >= terms.size()) {
+            // Another thread has compacted the log while it was read.
+            install((int) newest.getIndex() + 1, newest.getTerm());
+            readLog();
+        }
         emitter.flushed();
     }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.explain.Finding;
+import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.threads.Faults;
 import dev.checkedraft.threads.ThreadedReport;
 import dev.checkedraft.threads.ThreadedRun;
@@ -21,6 +22,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -48,8 +52,18 @@ class RatisTest {
     /** Known defect: an AppendEntries without entries or a previous one makes a follower commit its first entry. */
     private static final String FIRST_ENTRY_DEFECT = "HandleAppendEntries: commitIndex";
 
+    /** Known defect: a follower keeps entries that conflict with a snapshot, so its log ends in an older term. */
+    private static final Pattern KEPT_CONFLICT_DEFECT = Pattern.compile(
+            "HandleAppendEntries: log: spec (\\d+) entries, the last of term (\\d+), trace (\\d+) entries, the last of term (\\d+)");
+
+    /** Known defect: a leader answers a read without heartbeats if it has confirmed the same commit index before. */
+    private static final String STALE_READ_DEFECT = " answered a read with the values up to index ";
+
+    /** How often a run is made until the validator reaches a verdict. About one run in 100 is undecided. */
+    private static final int ATTEMPTS = 3;
+
     /**
-     * Whether a divergence is a known defect of Ratis 3.2.2, as described in FOUND.md. The third defect is that an
+     * Whether a divergence is a known defect of Ratis 3.2.2, as described in FOUND.md. Another defect is that an
      * election raises the term without the server's lock, and before it is stored. Depending on the timing, different
      * fields differ.
      */
@@ -60,13 +74,37 @@ class RatisTest {
                 || name.equals("HandleAppendEntries: sent.term");
     }
 
+    private static boolean keepsConflict(Finding finding) {
+        Matcher log = KEPT_CONFLICT_DEFECT.matcher(finding.headline());
+        return log.find()
+                && Long.parseLong(log.group(3)) > Long.parseLong(log.group(1))
+                && Long.parseLong(log.group(4)) < Long.parseLong(log.group(2));
+    }
+
+    private static List<String> unknownFailures(ThreadedReport report) {
+        Predicate<String> keptConflict =
+                name -> report.findings().stream().anyMatch(each -> each.name().equals(name) && keepsConflict(each));
+        return report.failures(keptConflict.or(RatisTest::isKnown)).stream()
+                .filter(failure -> !failure.contains(STALE_READ_DEFECT))
+                .toList();
+    }
+
+    private static ThreadedReport decidedRun(Faults faults, long seed, Path disks) throws IOException {
+        ThreadedReport report;
+        int attempt = 0;
+        do {
+            report = run(faults, seed, 40, disks.resolve("attempt-" + ++attempt));
+        } while (attempt < ATTEMPTS && report.findings().isEmpty() && report.verdict() instanceof Verdict.Undecided);
+        return report;
+    }
+
     private static ThreadedReport run(Faults faults, long seed, int rounds, Path disks) throws IOException {
         String name = faults + "-" + seed;
         List<RaftPeer> peers = Stream.of("n1", "n2", "n3")
                 .map(peer -> RaftPeer.newBuilder().setId(peer).setAddress(peer).build())
                 .toList();
         // Ratis keeps its metrics by group, for all of the process.
-        UUID id = UUID.nameUUIDFromBytes((name + " " + rounds).getBytes(StandardCharsets.UTF_8));
+        UUID id = UUID.nameUUIDFromBytes(disks.resolve(name).toString().getBytes(StandardCharsets.UTF_8));
         RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(id), peers);
         ThreadedReport report = new ThreadedRun(
                         faults, peers.size(), seed, TIMEOUT, () -> new RatisServer(group, disks.resolve(name)))
@@ -96,7 +134,7 @@ class RatisTest {
         List<Future<ThreadedReport>> runs = new ArrayList<>();
         for (int seed = 1; seed <= RUNS; seed++) {
             long runSeed = seed;
-            runs.add(threads.submit(() -> run(faults, runSeed, 40, disks)));
+            runs.add(threads.submit(() -> decidedRun(faults, runSeed, disks)));
         }
         Map<String, Integer> found = new TreeMap<>();
         long events = 0;
@@ -117,7 +155,7 @@ class RatisTest {
                     .map(Finding::name)
                     .distinct()
                     .forEach(name -> found.merge(name, 1, Integer::sum));
-            others.addAll(report.failures(RatisTest::isKnown));
+            others.addAll(unknownFailures(report));
         }
         threads.shutdown();
         System.out.println(faults + ": " + RUNS + " runs, " + events + " events, " + reads + " reads, " + accepted
