@@ -25,7 +25,9 @@ import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.StringJoiner;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -45,7 +47,7 @@ final class ScheduleText {
     private int baseLog = 0;
     private @Nullable List<String> names;
     private int voters = 0;
-    private List<String> options = List.of();
+    private final Set<String> options = new LinkedHashSet<>();
     private final List<Decision> decisions = new ArrayList<>();
 
     private ScheduleText() {}
@@ -114,7 +116,7 @@ final class ScheduleText {
                 baseLog,
                 names == null ? NodeIds.names(nodes) : names,
                 voters,
-                options);
+                List.copyOf(options));
     }
 
     private void line(Words words) {
@@ -151,7 +153,7 @@ final class ScheduleText {
             case "base-log" -> baseLog = words.count("the length of the initial log");
             case "voters" -> voters = words.integer("a number of initial voters");
             case "names" -> names = words.rest("the name of a node");
-            case "with" -> options = words.rest("an option");
+            case "with" -> options.addAll(words.rest("an option"));
             default -> seed = words.number("a seed");
         }
         if (nodes > 0 && !name.equals("election-timeout") && !name.equals("heartbeat-interval")) {

@@ -35,6 +35,12 @@ class ScheduleTextTest {
     }
 
     @Test
+    void addsUpOptionsOfSeveralLines() {
+        Schedule schedule = Schedule.parse("nodes 3\nwith prevote reads\nwith slices reads\n");
+        assertEquals(List.of("prevote", "reads", "slices"), schedule.setup().options());
+    }
+
+    @Test
     void ignoresBlanksAndComments() {
         Schedule schedule = Schedule.parse("""
             # a comment
