@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import tlc2.tool.TLCState;
 import tlc2.value.impl.Value;
 
@@ -23,6 +24,15 @@ public final class EarlierStates {
 
     private EarlierStates(Map<Value, List<TLCState>> states) {
         this.states = states;
+    }
+
+    /** Whether a server can send the same messages in both states. It can flush its log at any time. */
+    @SuppressWarnings("ReferenceEquality") // a fast path: most frontiers have one state
+    public static boolean sendsSame(Value node, TLCState one, TLCState other) {
+        return one == other
+                || Stream.of("currentTerm", "votedFor", "role", "commitIndex", "log")
+                        .allMatch(name ->
+                                Variables.valueAt(one, name, node).equals(Variables.valueAt(other, name, node)));
     }
 
     /** The earlier states after a step of {@code node}. */

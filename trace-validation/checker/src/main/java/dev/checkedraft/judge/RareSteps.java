@@ -4,7 +4,6 @@ import static dev.checkedraft.judge.AnySteps.FALSE;
 import static dev.checkedraft.judge.AnySteps.TRUE;
 import static dev.checkedraft.judge.AnySteps.number;
 
-import dev.checkedraft.core.Action;
 import dev.checkedraft.judge.AnySteps.AnyStep;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
@@ -32,6 +31,14 @@ import tlc2.value.impl.Value;
  * have no event of their own: the state that the next event reports shows that the server took them just before.
  */
 public final class RareSteps {
+    /** The events of votes, and those that a message outside the spec, such as a PreVote, may lead to. */
+    private static final Set<TraceAction> LEARNS_COMMIT_INDEX = Set.of(
+            TraceAction.HANDLE_REQUEST_VOTE,
+            TraceAction.HANDLE_REQUEST_VOTE_RESPONSE,
+            TraceAction.IGNORE,
+            TraceAction.STEP_DOWN,
+            TraceAction.ADVANCE_COMMIT_INDEX);
+
     private final StepQuery query;
     private final ParameterCandidates candidates;
     private final SpecEvaluator spec;
@@ -146,25 +153,31 @@ public final class RareSteps {
 
     // --------------------------------------------------------------------------------------------------- commit index
 
-    /** Tries to learn the commit index from the sender of a vote or, if the event handles no message, from any server. */
+    /**
+     * Tries to learn the commit index from the sender of a vote or, if the event handles no message, from any server. A
+     * leader can do so once it has stepped down.
+     */
     private void learnCommitIndex() {
         TraceAction action = values.event.action();
-        Integer commit = raisedCommitIndex();
-        if (commit == null
-                || !(action.is(Action.HANDLE_REQUEST_VOTE)
-                        || action.is(Action.HANDLE_REQUEST_VOTE_RESPONSE)
-                        || action == TraceAction.IGNORE)) {
+        if (!LEARNS_COMMIT_INDEX.contains(action)
+                || !(query.known("commitIndex") instanceof IntValue commit)
+                || commit.val <= query.commitIndex()) {
             return;
         }
+        Value term = message != null ? Variables.field(message, "term") : query.known("currentTerm");
         TLCState reached = before;
-        if (message != null && query.field("term") > query.term()) {
-            reached = query.step("RaiseTerm", before, node, Variables.field(message, "term"));
+        if (action == TraceAction.STEP_DOWN) {
+            reached = query.step("StepDown", before, node);
+        } else if (action != TraceAction.ADVANCE_COMMIT_INDEX
+                && term instanceof IntValue next
+                && next.val > query.term()) {
+            reached = query.step("RaiseTerm", before, node, term);
         }
         List<Value> senders = message != null
                 ? List.of(Variables.field(message, "from"))
                 : spec.cluster().names();
         for (Value sender : senders) {
-            learnCommitIndex(reached, sender, commit, "a server learns the commit index from a vote");
+            learnCommitIndex(reached, sender, commit.val, "a server learns the commit index from a vote");
         }
     }
 
@@ -427,7 +440,9 @@ public final class RareSteps {
             return;
         }
         TLCState then = Variables.unbind(first);
-        if (values.event.action() == TraceAction.STEP_DOWN) {
+        TraceAction action = values.event.action();
+        if (action == TraceAction.STEP_DOWN
+                || (action == TraceAction.ADVANCE_COMMIT_INDEX && raisedCommitIndex() != null)) {
             accept(then, choice);
         } else {
             tryHandling(message, then, choice);

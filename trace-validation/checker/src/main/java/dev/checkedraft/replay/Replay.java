@@ -11,7 +11,6 @@ import dev.checkedraft.messages.UnloggedSends;
 import dev.checkedraft.tlc.Agreement;
 import dev.checkedraft.tlc.EventValues;
 import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.ServerState;
 import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.tlc.TlcValues;
 import dev.checkedraft.trace.TraceEvent;
@@ -272,7 +271,11 @@ public final class Replay {
         for (int k = 0; k < assumptions.size(); k++) {
             assumptions.get(k).record(values, before, frontier);
         }
-        if (!options.strict() && (isResumed || agreeOnServer(before, values))) {
+        if (!options.strict()
+                && (isResumed
+                        || before.stream()
+                                .allMatch(state -> EarlierStates.sendsSame(
+                                        values.node, before.get(0).vars(), state.vars())))) {
             earlier = earlier.afterStep(
                     values.node, before.get(0).vars(), frontier.get(0).vars());
         }
@@ -293,17 +296,6 @@ public final class Replay {
         if (!isUnsafe(values, where) && held > most) {
             stop(where, Successors.outOfMemory("the logs and the spec states that explain the trace up to here", most));
         }
-    }
-
-    /** Whether the event's server has the same state in all of these states. */
-    private static boolean agreeOnServer(List<SpecState> states, EventValues values) {
-        return states.size() == 1
-                || states.stream()
-                                .map(state -> ServerState.of(state.vars(), values.node))
-                                .distinct()
-                                .limit(2)
-                                .count()
-                        == 1;
     }
 
     /** Whether a safety check has failed. The verdict is then final. */

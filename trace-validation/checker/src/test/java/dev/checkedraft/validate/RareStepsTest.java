@@ -4,8 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.trace.TraceLimits;
+import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
@@ -38,6 +42,11 @@ class RareStepsTest {
     private static final String REPLICATED = LEADS + """
         {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':2},'leaderCommit':0}}
         {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','term':1},'sent':{'success':true,'matchIndex':2},'state':{'log':{'length':2,'lastTerm':1}}}
+        """;
+
+    /** Server a has committed both entries, which b does not know yet. */
+    private static final String COMMITTED_BY_A = REPLICATED + """
+        {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','term':1},'state':{'commitIndex':2}}
         """;
 
     /**
@@ -257,6 +266,45 @@ class RareStepsTest {
                     {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':2},'sent':{'voteGranted':false},'state':{'currentTerm':2,'votedFor':null,'commitIndex':2}}
                     """),
             new Rare(
+                    "commits by the request for votes that deposes it",
+                    "a server learns the commit index from a vote",
+                    COMMITTED_BY_A + """
+                        {'event':'StartElection','node':'b','state':{'currentTerm':2,'votedFor':'b','role':'Candidate'}}
+                        {'event':'HandleRequestVote','node':'c','msg':{'from':'b','term':2},'sent':{'voteGranted':true},'state':{'currentTerm':2,'votedFor':'b'}}
+                        {'event':'HandleRequestVoteResponse','node':'b','msg':{'from':'c','term':2},'state':{'role':'Leader','log':{'length':3,'lastTerm':2}}}
+                        {'event':'StartElection','node':'a','state':{'currentTerm':2,'votedFor':'a','role':'Candidate'}}
+                        {'event':'StartElection','node':'a','state':{'currentTerm':3}}
+                        """,
+                    """
+                    {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':3},'sent':{'voteGranted':false},'state':{'currentTerm':3,'votedFor':null,'role':'Follower','commitIndex':2}}
+                    """,
+                    """
+                    {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':3},'sent':{'voteGranted':false},'state':{'currentTerm':3,'votedFor':null,'role':'Follower','commitIndex':3}}
+                    """),
+            new Rare(
+                    "commits by a message that the spec does not have",
+                    "a server learns the commit index from a vote",
+                    COMMITTED_BY_A,
+                    """
+                    {'event':'AdvanceCommitIndex','node':'b','state':{'commitIndex':2}}
+                    """,
+                    """
+                    {'event':'AdvanceCommitIndex','node':'c','state':{'commitIndex':2}}
+                    """),
+            new Rare(
+                    "commits while it steps down",
+                    "a server learns the commit index from a vote",
+                    REPLICATED + """
+                        {'event':'StartElection','node':'b','state':{'currentTerm':2,'votedFor':'b','role':'Candidate'}}
+                        """,
+                    """
+                    {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b','term':1},'state':{'commitIndex':2}}
+                    {'event':'StepDown','node':'b','state':{'role':'Follower','commitIndex':2}}
+                    """,
+                    """
+                    {'event':'StepDown','node':'b','state':{'role':'Follower','commitIndex':2}}
+                    """),
+            new Rare(
                     "steps down before it adopts a newer term",
                     "HandleAppendEntriesResponse: a newer term is not adopted",
                     REPLICATED + """
@@ -464,6 +512,19 @@ class RareStepsTest {
     @Test
     void refusesVoterThatStoresNoVoteForItself() throws IOException {
         assertEquals(2, AnyRaftTest.divergesAt(AnyRaftTest.validate(header(voters("'a','b'")), NOT_A_VOTER, false)));
+    }
+
+    /**
+     * A run of tikv/raft-rs. In line 93, a candidate learns the commit index from a voter that has since left its term.
+     * The last line makes the validator try all steps from the start, so that several states explain the voter's events.
+     */
+    @Test
+    void remembersEarlierStatesIfSeveralStatesExplainTheTrace() throws IOException {
+        InputStream trace = RareStepsTest.class.getResourceAsStream("/commit-by-earlier-vote.ndjson");
+        try (TraceReader reader = TraceReader.open(trace, "trace", TraceLimits.DEFAULT)) {
+            assertInstanceOf(
+                    Verdict.Accepted.class, TraceValidator.validate(reader, ValidatorOptions.DEFAULT.anyRaft()));
+        }
     }
 
     /** The fields of a header in which only these servers vote. */
