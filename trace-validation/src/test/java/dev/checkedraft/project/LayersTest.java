@@ -63,7 +63,7 @@ class LayersTest {
         drive            port explain validate replay safety schedule core trace text tracesafety
         portadapter      drive core explain port replay schedule text trace validate
         existing         drive port schedule emit core trace
-        threads          existing explain replay emit trace
+        threads          drive explain replay emit trace
         conform          existing drive port explore replay tlc safety search schedule core trace portadapter text
         testkit          schedule core
         Reports:

@@ -12,8 +12,6 @@ import dev.checkedraft.port.Port;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortLines;
 import dev.checkedraft.port.SharedProcess;
-import dev.checkedraft.schedule.Decision;
-import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
@@ -32,7 +30,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -325,68 +322,34 @@ public final class Conformance {
 
     /** @param complete whether each decision must have an effect. Those of generated schedules need not */
     private ConformReport replayed(Schedule schedule, boolean complete) throws InterruptedException {
-        try (TestCluster cluster = cluster(launcher)) {
-            RunResult result = cluster.replay(LinkedSchedule.of(schedule), true);
-            Failure failure = result.failure();
-            runTotals.count(result, failure == null);
-            if (failure == null) {
-                // Launched without a name, so that messages about the processes are not printed twice.
-                try (TestCluster second = cluster(() -> launcher.launch())) {
-                    for (int k = 0; k < second.tries() && failure == null; k++) {
-                        RunResult repeated = second.repeat(result, true);
-                        failure = repeated.failure();
-                        result = failure == null ? result : repeated;
-                    }
-                }
-            }
+        // The second cluster is launched without a name, so that messages about the processes are not printed twice.
+        try (TestCluster first = cluster(launcher);
+                TestCluster second = cluster(() -> launcher.launch())) {
+            ScheduleReplay replay = new ScheduleReplay(schedule, complete, first);
+            runTotals.count(replay.result(), replay.result().failure() == null);
+            replay.repeat(second);
+            RunResult result = replay.result();
             FailureLog found = new FailureLog(options.known());
             found.add(0, result);
-            failure = failure == null && complete ? firstMissing(schedule, result) : failure;
+            Failure failure = replay.failure();
             if (failure != null && (result.failure() == null || found.decisive() != null)) {
-                return report(new FailedRun(0, failure, result), result, List.of())
+                return report(new FailedRun(0, failure, result), result, replay.notes())
                         .withDetails(found.knownLines());
             }
             return new ConformReport(
-                    ConformReport.Verdict.CONFORMS,
-                    0,
-                    "conforms in this schedule of " + result.steps().size() + " steps",
-                    found.knownLines(),
-                    result.stepTexts(),
-                    result.checker().events(),
-                    schedule,
-                    result.conversations(),
-                    result.checker().activeNode(),
-                    runTotals.totals(),
-                    header(result));
+                            ConformReport.Verdict.CONFORMS,
+                            0,
+                            "conforms in this schedule of " + result.steps().size() + " steps",
+                            replay.notes(),
+                            result.stepTexts(),
+                            result.checker().events(),
+                            schedule,
+                            result.conversations(),
+                            result.checker().activeNode(),
+                            runTotals.totals(),
+                            header(result))
+                    .withDetails(found.knownLines());
         }
-    }
-
-    /**
-     * Finds the first decision that could not be carried out, such as the delivery of a message that nobody has
-     * sent; null if there is none. Leaders ignore election timeouts, other servers ignore heartbeats, and changes of
-     * links, crashes and restarts may be repeated.
-     */
-    private static @Nullable Failure firstMissing(Schedule schedule, RunResult result) {
-        Set<Integer> done = result.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
-        for (LinkedSchedule.Item item : LinkedSchedule.of(schedule).items()) {
-            Decision decision = item.decision();
-            boolean needed = decision.message() != null
-                    || (decision instanceof Decision.Input
-                            && !(decision instanceof Decision.Timeout)
-                            && !(decision instanceof Decision.Heartbeat));
-            if (needed && !done.contains(item.id())) {
-                String why = decision.message() == null ? "" : ", because no such message was sent";
-                if (result.counts().protocol == PortCapabilities.PROTOCOL
-                        && decision instanceof Decision.ChangeVoters change
-                        && change.names().size() == 1) {
-                    why = ", because the test never asks an existing Raft for a single voter";
-                }
-                String text = "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id()
-                        + " of " + schedule.size() + ", has no effect" + why;
-                return new Failure(Failure.Kind.UNDECIDED, result.steps().size(), text, List.of());
-            }
-        }
-        return null;
     }
 
     private ConformReport shortened(TestCluster cluster, FailedRun failed) throws InterruptedException {

@@ -80,6 +80,7 @@ record RandomRun(ConformOptions options, int number) {
             // Raft.tla does not allow these changes. If --members asks for them, the run reports that.
             can.remove(PortCapabilities.MEMBERS);
         }
+        boolean mayShrinkToOne = can.remove(PortCapabilities.ONE_VOTER);
         List<String> with = new ArrayList<>(options.extras().isEmpty() ? can : Extra.names(options.extras()));
         if (options.extras().isEmpty() && !is(0, 3)) {
             with.remove(PortCapabilities.MEMBERS);
@@ -89,6 +90,9 @@ record RandomRun(ConformOptions options, int number) {
         }
         with.remove(PortCapabilities.SLICES);
         if (with.remove(PortCapabilities.MEMBERS)) {
+            if (mayShrinkToOne) {
+                with.add(PortCapabilities.ONE_VOTER);
+            }
             // Without slices, since a server cannot create its own entry from a description of voters.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
             // Most clusters grow from one server. Without --nodes and --with, other runs have a single voter anyway.

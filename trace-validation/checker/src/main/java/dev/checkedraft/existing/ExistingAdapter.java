@@ -4,6 +4,8 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
+import dev.checkedraft.drive.PortMistakes;
+import dev.checkedraft.drive.StateMachineCheck;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;

@@ -9,6 +9,7 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.drive.StateMachineCheck;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
@@ -165,8 +166,9 @@ final class ExistingNode extends DrivenNode {
             }
         } else if (input instanceof ChangeVoters change) {
             Voters next = voters().next(change.names());
-            // A cluster of two cannot remove a server safely, so no configuration of one server is requested.
-            if (change.names().size() == 1 || next.equals(voters())) {
+            // Many Rafts may stay without a quorum if one of two voters is removed, so a port must ask for that.
+            boolean mayHaveOne = run.setup().options().contains(PortCapabilities.ONE_VOTER);
+            if ((change.names().size() == 1 && !mayHaveOne) || next.equals(voters())) {
                 return false;
             }
             give(its -> its.changeVoters(next), null, crash);

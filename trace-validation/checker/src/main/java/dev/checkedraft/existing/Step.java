@@ -7,7 +7,9 @@ import static dev.checkedraft.existing.ReportedFields.isVote;
 import static dev.checkedraft.existing.ReportedFields.maySend;
 import static dev.checkedraft.existing.ReportedFields.number;
 
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Changed;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
@@ -26,10 +28,34 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, Effect effect) {
     enum Effect {
         SOME,
+        /**
+         * The server became a follower or removed conflicting entries, but has not yet written the vote or the entries
+         * that the message asks for.
+         */
+        UNFINISHED,
         /** The step changed nothing. The server may only have queued the message. */
         NONE,
         /** It changed nothing, and the log lacks entries of the message, so it cannot have acknowledged them. */
-        LACKS_ENTRIES
+        LACKS_ENTRIES;
+
+        boolean isIdle() {
+            return this == NONE || this == LACKS_ENTRIES;
+        }
+    }
+
+    static boolean isChange(Deed deed) {
+        return deed instanceof Written || deed instanceof Changed;
+    }
+
+    static boolean changesLog(Deed deed) {
+        return deed instanceof Changed
+                || (deed instanceof Written written && (written.log != null || written.snapshotIndex > 0));
+    }
+
+    /** Whether an action is a write that removes entries without adding any. */
+    static boolean isRemoval(Deed deed) {
+        LogChange log = deed instanceof Written written && written.snapshotIndex == 0 ? written.log : null;
+        return log != null && log.entries().isEmpty();
     }
 
     List<Written> writes() {
@@ -61,6 +87,7 @@ record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, 
             return true;
         }
         return input != null
+                && effect != Effect.UNFINISHED
                 && effect != Effect.LACKS_ENTRIES
                 && number(input.map(), "term") == number(fields, "term")
                 && number(fields, "matchIndex") <= ReportedFields.lastIndex(input);

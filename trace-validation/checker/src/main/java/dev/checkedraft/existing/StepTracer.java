@@ -1,17 +1,12 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.existing.ReportedFields.isOfTerm;
 import static dev.checkedraft.existing.ReportedFields.isResponse;
 import static dev.checkedraft.existing.ReportedFields.isResponseTo;
 import static dev.checkedraft.existing.ReportedFields.isVote;
-import static dev.checkedraft.existing.ReportedFields.leads;
 import static dev.checkedraft.existing.ReportedFields.maySend;
 import static dev.checkedraft.existing.ReportedFields.number;
 
-import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.SpecChecker;
-import dev.checkedraft.emit.Emitter;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Changed;
 import dev.checkedraft.existing.Deeds.Deed;
@@ -23,32 +18,26 @@ import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.schedule.Decision.CrashWithin;
 import dev.checkedraft.trace.StateFields;
-import dev.checkedraft.trace.TraceAction;
-import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Turns the actions of an existing Raft's server into trace events, up to a crash. Passes its writes to its disk, and
- * sends its messages.
+ * Divides the actions of an existing Raft's server into steps, up to a crash, and traces each step once others can
+ * know of it. Passes the server's writes to its disk.
  */
 final class StepTracer {
-    private final String name;
-    private final Emitter emitter;
+    private final StepEvents events;
     private final SimulatedDisk disk;
     private final Consumer<Sent> sender;
 
-    private final SpecChecker specChecker;
+    private final boolean isStrict;
     private final TracedStates states;
     private final StepSplitter splitter;
     private final ReceivedMessages received = new ReceivedMessages();
@@ -59,17 +48,8 @@ final class StepTracer {
     /** The last state that the server reported. */
     private StateFields lastState;
 
-    /** The state after the last step that was traced. */
-    private StateFields lastTraced;
-
     /** Whether a later step of the same answer writes, so that this step's changes may be in memory only. */
     private boolean writesLater = false;
-
-    /** The message of a step of which a crash has left only some writes; null if there is none. */
-    private @Nullable MessageFields interrupted = null;
-
-    /** The fields of all responses that were traced. */
-    private final Set<Map<String, Object>> responses = new HashSet<>();
 
     /**
      * @param first the server's state after its first start
@@ -82,46 +62,18 @@ final class StepTracer {
             SimulatedDisk disk,
             StateFields first,
             Consumer<Sent> sender) {
-        this.name = name;
-        this.emitter = new Emitter(name, header, specChecker);
         this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
         this.splitter = new StepSplitter(header.membership(), disk, specChecker.isStrict());
-        this.specChecker = specChecker;
+        this.events = new StepEvents(name, header, specChecker, disk, states, first, sender);
+        this.isStrict = specChecker.isStrict();
         this.disk = disk;
         this.lastState = first;
-        this.lastTraced = first;
         this.sender = sender;
     }
 
     void restarted(StateFields after) {
-        emitter.log(disk.log());
-        emitter.flushed();
-        boolean resumes = leads(after) && number(after.map(), "currentTerm") == tracedTerm() && !specChecker.isStrict();
-        if (resumes) {
-            states.resumed(tracedCommit());
-        } else {
-            states.restarted(after, tracedCommit());
-        }
-        StateFields traced = states.of(lastState, after, null);
-        if (resumes) {
-            // To the others, it has only paused. The spec requires the same log, and the votes of a quorum.
-            begin(leads(lastTraced) ? null : interrupted);
-            emitter.state(traced);
-            emitter.end(leads(lastTraced) ? TraceAction.IGNORE : null);
-        } else {
-            emitter.restarted(traced);
-        }
-        interrupted = null;
-        lastTraced = traced;
+        events.restarted(lastState, after);
         lastState = after;
-    }
-
-    private long tracedTerm() {
-        return number(lastTraced.map(), "currentTerm");
-    }
-
-    private long tracedCommit() {
-        return number(lastTraced.map(), "commitIndex");
     }
 
     /**
@@ -148,7 +100,7 @@ final class StepTracer {
                 writesLater = k < lastWrite;
                 boolean waits = deed instanceof Stepped
                         && handles != null
-                        && !specChecker.isStrict()
+                        && !isStrict
                         && StepSplitter.isBeforeHandling(lastState, step, itsState)
                         && respondsNext(deeds.subList(Math.min(k + 1, deeds.size()), deeds.size()), handles);
                 MessageFields own = waits ? null : handles;
@@ -164,12 +116,17 @@ final class StepTracer {
         }
     }
 
-    /** Whether the first step of these actions responds to a request. */
+    /** Whether the first step of these actions responds to a request, before it enters any later term. */
     private boolean respondsNext(List<Deed> deeds, MessageFields request) {
         return deeds.stream()
                 .takeWhile(deed -> !(deed instanceof Stepped)
+                        && !(deed instanceof Written written && isAfter(written.term, request))
                         && !(deed instanceof Handles other && !request.equals(received.find(other))))
                 .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && isResponseTo(request, sent.is));
+    }
+
+    private boolean isAfter(@Nullable Long term, MessageFields request) {
+        return term != null && term > Math.max(number(request.map(), "term"), number(lastState.map(), "currentTerm"));
     }
 
     /** The server receives a message. */
@@ -180,40 +137,78 @@ final class StepTracer {
     /** Begins to handle an earlier message, whose response then belongs to the next step, not to its arrival. */
     private @Nullable MessageFields take(Handles handles) {
         MessageFields message = received.find(handles);
-        untraced.removeIf(step ->
-                step.effect() != Step.Effect.SOME && step.deeds().isEmpty() && Objects.equals(step.input(), message));
+        untraced.removeIf(
+                step -> step.effect().isIdle() && step.deeds().isEmpty() && Objects.equals(step.input(), message));
         return message;
-    }
-
-    private void begin(@Nullable MessageFields input) {
-        if (input == null) {
-            emitter.begin();
-        } else {
-            emitter.begin(input);
-        }
     }
 
     /** Takes note of a complete step, and traces it once it may matter to others. */
     private void step(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
         carryOut(deeds);
-        boolean isIdle = deeds.stream().noneMatch(deed -> isChange(deed) || isVisible(deed))
-                && after.map().equals(lastState.map());
-        Step.Effect effect = !isIdle
-                ? Step.Effect.SOME
-                : input == null || hasEntries(input) ? Step.Effect.NONE : Step.Effect.LACKS_ENTRIES;
-        untraced.add(new Step(withoutLateMessages(deeds, after), states.of(lastState, after, input), input, effect));
+        Step.Effect effect = effect(deeds, after, input);
+        List<Deed> own = withoutLateMessages(deeds, after);
+        if (own.size() == deeds.size() && isIndependent(own, after, input)) {
+            events.traceWithoutChange(own, input);
+            return;
+        }
+        untraced.add(new Step(own, states.of(lastState, after, input), input, effect));
         lastState = after;
         boolean tracesAll = (disk.isSynced() && !writesLater) || deeds.stream().anyMatch(StepTracer::isVisible);
-        while (tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) {
+        boolean isSeen = deeds.stream().anyMatch(deed -> isVisible(deed) && !(deed instanceof Synced));
+        while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && (isSeen || !isStoringVote())) {
             traceNextStep();
         }
     }
 
-    /** Whether the log has the last entry that a message covers, if it covers any. */
-    private boolean hasEntries(MessageFields message) {
-        long last = ReportedFields.lastIndex(message);
-        List<Entry> log = disk.log();
-        return last == 0 || (last <= log.size() && log.get((int) last - 1).term() == ReportedFields.lastTerm(message));
+    private Step.Effect effect(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+        boolean lacksEntries = input != null && !disk.hasEntries(input);
+        if (deeds.stream().noneMatch(deed -> Step.isChange(deed) || isVisible(deed))
+                && after.map().equals(lastState.map())) {
+            return lacksEntries ? Step.Effect.LACKS_ENTRIES : Step.Effect.NONE;
+        }
+        boolean lacksVote = input != null
+                && isVote(input)
+                && Optional.empty().equals(after.map().get("votedFor"));
+        List<Deed> rest = deeds.stream().filter(deed -> !Step.isRemoval(deed)).toList();
+        return (lacksEntries || lacksVote) && StepSplitter.isBeforeHandling(lastState, rest, after)
+                ? Step.Effect.UNFINISHED
+                : Step.Effect.SOME;
+    }
+
+    /**
+     * Whether the oldest untraced step waits for the last sync of its term or vote. A crash would then leave only its
+     * earlier writes.
+     */
+    private boolean isStoringVote() {
+        return untraced.element().writes().stream()
+                        .anyMatch(written -> written.term != null && !disk.isDurable(written))
+                && untraced.stream()
+                        .skip(1)
+                        .flatMap(step -> step.writes().stream())
+                        .noneMatch(disk::isDurable);
+    }
+
+    /**
+     * Whether a step only sends messages that do not depend on a term or vote that is being stored, as another thread
+     * may do meanwhile. It is traced before that write, which a crash may still lose.
+     */
+    private boolean isIndependent(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+        return !isStrict
+                && !untraced.isEmpty()
+                && isStoringVote()
+                && events.hasOtherVote(untraced.element().after())
+                && number(after.map(), "commitIndex") == events.tracedCommit()
+                && untraced.stream().flatMap(step -> step.deeds().stream()).noneMatch(Step::changesLog)
+                && after.map().equals(lastState.map())
+                && (input == null || isOfTracedTerm(input))
+                && deeds.stream().anyMatch(StepTracer::isVisible)
+                && deeds.stream()
+                        .allMatch(deed -> deed instanceof Sent sent && (sent.is == null || isOfTracedTerm(sent.is)));
+    }
+
+    /** Whether a message is about the log, in a term that the trace has reached. */
+    private boolean isOfTracedTerm(MessageFields message) {
+        return !isVote(message) && number(message.map(), "term") <= events.tracedTerm();
     }
 
     /** Passes writes and syncs to the disk, and sends the messages that the spec does not have. */
@@ -257,10 +252,6 @@ final class StepTracer {
         return rest;
     }
 
-    private static boolean isChange(Deed deed) {
-        return deed instanceof Written || deed instanceof Changed;
-    }
-
     /** Whether no crash can undo the steps before this action. */
     private static boolean isVisible(Deed deed) {
         return (deed instanceof Synced synced && synced.file() == null)
@@ -277,143 +268,8 @@ final class StepTracer {
 
     private void traceNextStep() {
         Step step = untraced.remove();
-        trace(step, step.deeds().size(), false);
-        traceReads(step.deeds());
-    }
-
-    /**
-     * Traces a step.
-     *
-     * @param end how many actions the server completed
-     * @param isStored whether all its writes are durable, although the server may not know that yet
-     */
-    private void trace(Step step, int end, boolean isStored) {
-        traceSkippedTerms(step);
-        begin(step.input());
-        for (int k = 0; k < step.deeds().size(); k++) {
-            Deed deed = step.deeds().get(k);
-            if (deed instanceof Written written) {
-                traceWrite(written);
-            } else if (deed instanceof Changed changed) {
-                emitter.changed(changed.log());
-            } else if (deed instanceof Synced && (k < end || isStored)) {
-                emitter.flushed();
-            } else if (deed instanceof Sent sent && sent.is != null && (k < end || isStored)) {
-                boolean leaves = k < end;
-                traceSend(step, sent.is, () -> {
-                    if (leaves) {
-                        sender.accept(sent);
-                    }
-                });
-            }
-        }
-        if (isStored) {
-            emitter.flushed();
-        }
-        traceMissingResponse(step);
-        emitter.state(step.after());
-        emitter.end(onlyRaisesTerm(step) ? TraceAction.IGNORE : null);
-        lastTraced = step.after();
-    }
-
-    /** Traces that a server which skips terms in an election has first entered the term before. */
-    private void traceSkippedTerms(Step step) {
-        long before = number(step.after().map(), "currentTerm") - 1;
-        if (step.input() == null
-                && before > tracedTerm()
-                && !"Follower".equals(step.after().map().get("role"))
-                && !specChecker.isStrict()) {
-            StateFields state = new StateFields()
-                    .currentTerm(before)
-                    .votedFor(null)
-                    .role("Follower")
-                    .commitIndex(tracedCommit());
-            emitter.begin();
-            emitter.state(state);
-            emitter.end(TraceAction.IGNORE);
-            lastTraced = state;
-        }
-    }
-
-    /** Whether a step adopts a newer term from a message that the spec does not have, such as a PreVote. */
-    private boolean onlyRaisesTerm(Step step) {
-        Map<String, Object> after = step.after().map();
-        return step.input() == null
-                && !specChecker.isStrict()
-                && number(after, "currentTerm") > tracedTerm()
-                && "Follower".equals(after.get("role"))
-                && Optional.empty().equals(after.get("votedFor"))
-                && step.deeds().stream().noneMatch(deed -> deed instanceof Sent sent && sent.is != null);
-    }
-
-    /**
-     * Traces a message of a step. A response to a request of an earlier step has an event of its own if the server's term
-     * has changed since, unless it repeats another response.
-     */
-    private void traceSend(Step step, MessageFields message, Runnable transmit) {
-        Map<String, Object> fields = message.map();
-        boolean isNew = !isResponse(message) || responses.add(fields);
-        if (!isNew && !isOfTerm(message, step.after()) && !specChecker.isStrict()) {
-            // It is not the response to this step's input, even if it goes to the same server.
-            transmit.run();
-        } else if (isResponse(message)
-                && isNew
-                && number(fields, "term") < tracedTerm()
-                && !step.isAnsweredBy(message)) {
-            TraceAction handler = isVote(message) ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
-            Map<String, Object> request = Map.of("from", String.valueOf(fields.get("to")));
-            specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));
-            transmit.run();
-        } else {
-            emitter.send(message, transmit);
-        }
-    }
-
-    /**
-     * Traces that a follower acknowledges nothing while it waits for its disk. Without a response in the event, the
-     * validator would have to consider every response that the follower might have sent.
-     */
-    private void traceMissingResponse(Step step) {
-        MessageFields input = step.input();
-        if (input != null
-                && !isVote(input)
-                && !isResponse(input)
-                && !specChecker.isStrict()
-                && (!disk.isSynced() || step.deeds().stream().anyMatch(StepTracer::isChange))
-                && !step.hasResponse()
-                && "Follower".equals(step.after().map().get("role"))
-                && isOfTerm(input, step.after())
-                && step.after().map().get("currentTerm") instanceof Long term) {
-            String leader = String.valueOf(input.map().get("from"));
-            // In the spec, a follower that only removes conflicting entries refuses the message.
-            boolean onlyRemoves = step.writes().stream()
-                            .map(written -> written.log)
-                            .anyMatch(log -> log != null && log.entries().isEmpty())
-                    && !hasEntries(input);
-            emitter.send(MessageFields.appendEntriesResponse(term, name, leader, !onlyRemoves, 0), () -> {});
-        }
-    }
-
-    /** Traces events of reads. They change no state, so they come after the step. */
-    private void traceReads(List<Deed> deeds) {
-        for (Deed deed : deeds) {
-            if (deed instanceof Told read) {
-                checkKnowsCommitted(read);
-                emitter.read(read.event(), read.read());
-            }
-        }
-    }
-
-    /** The validator cannot see that a leader has forgotten commits in a restart, since the trace keeps them. */
-    private void checkKnowsCommitted(Told read) {
-        long forgotten = states.forgottenCommits(lastState);
-        if (forgotten > 0 && (read.event() == TraceAction.ANSWER_READ || read.event() == TraceAction.LEASE_READ)) {
-            long commit = number(lastState.map(), "commitIndex");
-            throw specChecker.staleRead(
-                    read.event(),
-                    "the answer to the read " + read.read() + " is out of date: " + name + " has commitIndex " + commit
-                            + ", but had " + (commit + forgotten) + " before it restarted");
-        }
+        events.trace(step, step.deeds().size(), false);
+        events.traceReads(step.deeds(), lastState);
     }
 
     /**
@@ -447,6 +303,7 @@ final class StepTracer {
         StateFields after = parts.get(acts).after();
         MessageFields input = parts.get(acts).input();
         carryOut(deeds.subList(0, end));
+        StateFields tracedAfter = states.of(lastState, after, input);
         disk.syncOldest(kept);
         boolean isSeen = deeds.subList(0, end).stream().anyMatch(StepTracer::isVisible);
         List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
@@ -456,7 +313,7 @@ final class StepTracer {
         }
         List<Deed> last = new ArrayList<>(completed);
         last.addAll(deeds.subList(end, deeds.size()));
-        untraced.add(new Step(last, states.of(lastState, after, input), input, Step.Effect.SOME));
+        untraced.add(new Step(last, tracedAfter, input, Step.Effect.SOME));
         // Other servers may have messages of the last step. Otherwise, the steps up to the last write on disk remain.
         while (!untraced.isEmpty() && (hasSent || hasUntracedOnDisk())) {
             Step step = untraced.remove();
@@ -464,45 +321,22 @@ final class StepTracer {
             List<Written> writes = step.writes();
             boolean isStored = writes.stream().allMatch(disk::isDurable);
             if ((hasSent && isLast) || isStored || hasUntracedOnDisk()) {
-                trace(step, isLast ? completed.size() : step.deeds().size(), isStored && !writes.isEmpty());
-                traceReads(isLast ? completed : step.deeds());
+                events.trace(step, isLast ? completed.size() : step.deeds().size(), isStored && !writes.isEmpty());
+                events.traceReads(isLast ? completed : step.deeds(), lastState);
             } else {
-                interrupted = step.input();
-                if (writes.stream().anyMatch(written -> written.term != null && disk.isDurable(written))) {
-                    traceSkippedTerms(step);
-                }
-                begin(step.input());
-                for (Written written : writes) {
-                    if (disk.isDurable(written)) {
-                        traceWrite(written);
-                        emitter.flushed();
-                    }
-                }
+                events.traceDurableWrites(step);
                 break;
             }
         }
     }
 
-    /** Traces a crash. The steps that are not traced yet are lost. */
+    /** Traces a crash. The steps that are not traced yet are lost, except for their durable writes. */
     void crash() {
-        emitter.crash();
+        if (hasUntracedOnDisk()) {
+            events.traceDurableWrites(untraced.element());
+        }
+        events.crash();
         received.clear();
         untraced.clear();
-    }
-
-    private void traceWrite(Written written) {
-        Long term = written.term;
-        if (term != null && !states.isUnrequested(term, written.vote)) {
-            emitter.persisted(term, written.vote);
-        } else if (term != null && term > tracedTerm()) {
-            emitter.persisted(term, null);
-        }
-        if (written.snapshotIndex > 0) {
-            emitter.installed(written.snapshotIndex, written.snapshotTerm);
-        }
-        LogChange change = written.log;
-        if (change != null) {
-            emitter.changed(change);
-        }
     }
 }

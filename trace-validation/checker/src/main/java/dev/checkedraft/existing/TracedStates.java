@@ -23,7 +23,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class TracedStates {
     private final String name;
     private final SimulatedDisk disk;
-    private final boolean changesVoters;
+
+    /** The voters before any change; null if they do not change in this run. */
+    private final @Nullable Voters firstVoters;
 
     /** Whether a change of voters takes effect only once it is committed. */
     private final boolean votersWaitForCommit;
@@ -49,7 +51,7 @@ final class TracedStates {
         this.isStrict = isStrict;
         this.name = name;
         this.disk = disk;
-        changesVoters = membership != null;
+        firstVoters = membership == null ? null : membership.voters();
         votersWaitForCommit = membership != null && !membership.onAppend();
     }
 
@@ -105,18 +107,36 @@ final class TracedStates {
      */
     StateFields of(StateFields before, StateFields reported, @Nullable MessageFields input) {
         StateFields state = withoutUnrequestedVote(before, reported, input);
+        if (isStoringOwnVote(reported)) {
+            state = state.without("votedFor").votedFor(name);
+        }
         if (forgottenCommits(reported) > 0) {
             state = state.without("commitIndex").commitIndex(leastCommit);
         }
-        if (!changesVoters) {
+        if (firstVoters == null) {
             return state.without(TraceEvent.VOTERS);
-        } else if (hasUnusedVoters(before, reported)) {
+        } else if (hasUnusedVoters(before, reported) || mayBeStoringVoters(before, reported)) {
             state = state.without(TraceEvent.VOTERS);
         }
         boolean countsRefusal = input != null
                 && Boolean.FALSE.equals(input.map().get("success"))
                 && matchOfSender(reported, input) > matchOfSender(before, input);
         return countsRefusal ? state : state.without("matchIndex");
+    }
+
+    /** Whether a candidate has no vote while it waits for its disk. It stores its term first, and then its own vote. */
+    private boolean isStoringOwnVote(StateFields state) {
+        Map<String, Object> fields = state.map();
+        return !disk.isSynced()
+                && "Candidate".equals(fields.get("role"))
+                && Optional.empty().equals(fields.get("votedFor"));
+    }
+
+    /** Whether a server keeps its voters while it waits for its disk. It may adopt new ones once they are stored. */
+    private boolean mayBeStoringVoters(StateFields before, StateFields state) {
+        return !disk.isSynced()
+                && Objects.equals(
+                        state.map().get(TraceEvent.VOTERS), before.map().get(TraceEvent.VOTERS));
     }
 
     /**
@@ -131,6 +151,8 @@ final class TracedStates {
         }
         return votersWaitForCommit
                 && (!voters.include(name)
+                        || Objects.equals(voters, firstVoters)
+                        || disk.snapshotEnd() > 0 // the voters before it are unknown
                         || Objects.equals(voters, before.map().get(TraceEvent.VOTERS))
                         || disk.log().stream()
                                 .limit(number(fields, "commitIndex"))

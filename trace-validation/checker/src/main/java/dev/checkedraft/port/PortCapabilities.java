@@ -23,9 +23,12 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     /** The port accepts AppendEntries that the driver composes from any slice of a leader's log. */
     public static final String SLICES = "slices";
 
+    /** The port's voters may be changed to a single one. */
+    public static final String ONE_VOTER = "one-voter";
+
     /** All names that {@link #with} may contain. */
     public static final List<String> NAMES =
-            Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES)).toList();
+            Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER)).toList();
 
     public PortCapabilities {
         for (String name : with) {

@@ -1,4 +1,4 @@
-package dev.checkedraft.existing;
+package dev.checkedraft.drive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;

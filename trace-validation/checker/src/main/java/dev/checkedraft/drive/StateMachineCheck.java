@@ -1,4 +1,4 @@
-package dev.checkedraft.existing;
+package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.JsonFields;
@@ -40,7 +40,7 @@ public final class StateMachineCheck {
      * that were committed before. If it had applied more, it may keep its state, or go back to the snapshot and apply
      * the later values again.
      */
-    void tookSnapshot(int node, long index, long committedBefore) {
+    public void tookSnapshot(int node, long index, long committedBefore) {
         installed.computeIfAbsent(node, first -> new ArrayList<>()).add(new Snapshot(index, committedBefore));
     }
 

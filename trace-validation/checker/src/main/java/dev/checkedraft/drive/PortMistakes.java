@@ -1,11 +1,11 @@
-package dev.checkedraft.existing;
+package dev.checkedraft.drive;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Adds hints to divergences that a correct Raft has if its port reports too many or too few steps. */
-final class PortMistakes {
+/** Adds hints to divergences that a correct existing Raft has if its port reports too many or too few steps. */
+public final class PortMistakes {
     private record Mistake(Pattern headline, String hint) {
         Mistake(String headline, String hint) {
             this(Pattern.compile(headline), hint);
@@ -29,7 +29,7 @@ final class PortMistakes {
     private PortMistakes() {}
 
     /** @param lines a headline, and its details */
-    static List<String> explain(List<String> lines) {
+    public static List<String> explain(List<String> lines) {
         List<String> all = new ArrayList<>(lines);
         MISTAKES.stream()
                 .filter(mistake -> mistake.headline.matcher(lines.get(0)).find())

@@ -1,0 +1,109 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.LinkedSchedule;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Replays a schedule in new processes, and repeats it until it fails. A port must give the same answers again. An
+ * existing Raft may make random choices, so that a race shows only in some replays.
+ */
+final class ScheduleReplay {
+    /** The most replays if their traces differ. This misses a race of one replay in 15 in 3% of the tests. */
+    private static final int MOST_REPLAYS = 50;
+
+    private final Schedule schedule;
+    private final boolean needsAll;
+    private final Set<List<TraceEvent>> traces = new HashSet<>();
+    private int replays = 1;
+    private RunResult result;
+
+    /**
+     * Replays the schedule once.
+     *
+     * @param needsAll whether each decision must have an effect. Those of generated schedules need not; there are many
+     *     of these, so each is repeated only a few times
+     */
+    ScheduleReplay(Schedule schedule, boolean needsAll, TestCluster cluster) throws InterruptedException {
+        this.schedule = schedule;
+        this.needsAll = needsAll;
+        result = cluster.replay(LinkedSchedule.of(schedule), true);
+        traces.add(List.copyOf(result.checker().events()));
+    }
+
+    void repeat(TestCluster cluster) throws InterruptedException {
+        boolean isExisting = result.counts().protocol == PortCapabilities.PROTOCOL;
+        while (result.failure() == null
+                && (replays <= cluster.tries() || (needsAll && isRandom() && replays < MOST_REPLAYS))) {
+            RunResult next =
+                    isExisting ? cluster.replay(LinkedSchedule.of(schedule), true) : cluster.repeat(result, true);
+            replays++;
+            traces.add(List.copyOf(next.checker().events()));
+            if (next.failure() != null || (failure() != null && firstMissing(next) == null)) {
+                result = next;
+            }
+        }
+    }
+
+    private boolean isRandom() {
+        return result.counts().protocol == PortCapabilities.PROTOCOL && traces.size() > 1;
+    }
+
+    /** The replay that failed. If none did, the first in which all decisions had an effect, or else the first. */
+    RunResult result() {
+        return result;
+    }
+
+    /** Why a replay failed, or why none was complete; null if the schedule conforms. */
+    @Nullable
+    Failure failure() {
+        Failure failure = result.failure();
+        return failure == null && needsAll ? firstMissing(result) : failure;
+    }
+
+    /** What the report should say about the replays. */
+    List<String> notes() {
+        String outcome = result.failure() == null
+                ? replays + " replays gave " + traces.size() + " different traces, and none failed."
+                : "the schedule failed only in replay " + replays + ".";
+        return isRandom() ? List.of("The implementation makes random choices of its own: " + outcome) : List.of();
+    }
+
+    /**
+     * Finds the first decision that could not be carried out, such as the delivery of a message that nobody has
+     * sent; null if there is none. Leaders ignore election timeouts, other servers ignore heartbeats, and changes of
+     * links, crashes and restarts may be repeated.
+     */
+    private @Nullable Failure firstMissing(RunResult run) {
+        Set<Integer> done = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
+        for (LinkedSchedule.Item item : LinkedSchedule.of(schedule).items()) {
+            Decision decision = item.decision();
+            boolean needed = decision.message() != null
+                    || (decision instanceof Decision.Input
+                            && !(decision instanceof Decision.Timeout)
+                            && !(decision instanceof Decision.Heartbeat));
+            if (needed && !done.contains(item.id())) {
+                String why = decision.message() == null ? "" : ", because no such message was sent";
+                if (run.counts().protocol == PortCapabilities.PROTOCOL
+                        && decision instanceof Decision.ChangeVoters change
+                        && change.names().size() == 1
+                        && !schedule.setup().options().contains(PortCapabilities.ONE_VOTER)) {
+                    why = ", because a single voter needs the line \"with one-voter\", and that option of the port";
+                }
+                String text = "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id()
+                        + " of " + schedule.size() + ", has no effect" + why;
+                return new Failure(Failure.Kind.UNDECIDED, run.steps().size(), text, List.of());
+            }
+        }
+        return null;
+    }
+}

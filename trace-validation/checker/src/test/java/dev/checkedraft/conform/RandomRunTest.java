@@ -1,0 +1,35 @@
+package dev.checkedraft.conform;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.schedule.Setup;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Tests the clusters that random runs choose for an existing Raft. */
+class RandomRunTest {
+    private static List<Setup> setups(String... with) {
+        PortCapabilities capabilities = new PortCapabilities(List.of(with), false, false, true, false);
+        return IntStream.rangeClosed(1, 60)
+                .mapToObj(run -> new RandomRun(ConformOptions.DEFAULT, run).setup(capabilities))
+                .toList();
+    }
+
+    @Test
+    void someClustersGrowFromOneVoter() {
+        assertEquals(
+                Set.of(0, 1, 3), setups("members").stream().map(Setup::voters).collect(Collectors.toSet()));
+    }
+
+    @Test
+    void oneVoterOnlyAffectsRunsWithChangesOfMembers() {
+        List<Setup> expected = setups("members", "reads").stream()
+                .map(setup -> setup.voters() == 0 ? setup : setup.doing(List.of("reads", "one-voter")))
+                .toList();
+        assertEquals(expected, setups("members", "reads", "one-voter"));
+    }
+}

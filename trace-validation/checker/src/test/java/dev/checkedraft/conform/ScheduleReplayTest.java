@@ -1,0 +1,82 @@
+package dev.checkedraft.conform;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+
+import dev.checkedraft.core.Config;
+import dev.checkedraft.existing.Deeds;
+import dev.checkedraft.existing.ExistingAdapter;
+import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.StateFields;
+import java.util.List;
+import java.util.function.IntFunction;
+import org.junit.jupiter.api.Test;
+
+/** Tests how often a schedule is replayed with an existing Raft that makes random choices. */
+class ScheduleReplayTest {
+    private int ticks = 0;
+
+    /** @param stateIn the server's state after the only tick, by the number of the replay */
+    private ScheduleReplay replay(IntFunction<StateFields> stateIn) throws InterruptedException {
+        ExistingAdapter adapter = ExistingAdapter.of(() -> new RaftServer() {
+            private StateFields state = StateFields.initial();
+
+            @Override
+            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {}
+
+            @Override
+            public void tick() {
+                state = stateIn.apply(++ticks);
+            }
+
+            @Override
+            public void receive(Object message) {}
+
+            @Override
+            public void propose(String value) {}
+
+            @Override
+            public StateFields state() {
+                return state;
+            }
+        });
+        try (TestCluster cluster = TestCluster.of(adapter, null, ConformOptions.DEFAULT)) {
+            ScheduleReplay replay = new ScheduleReplay(Schedule.parse("nodes 2\ntick n1\n"), true, cluster);
+            replay.repeat(cluster);
+            return replay;
+        }
+    }
+
+    private static StateFields inTerm(int term) {
+        return StateFields.initial().currentTerm(term);
+    }
+
+    @Test
+    void stopsEarlyIfAllTracesAreEqual() throws InterruptedException {
+        ScheduleReplay replay = replay(number -> inTerm(1));
+        assertNull(replay.failure());
+        assertEquals(List.of(), replay.notes());
+        assertEquals(6, ticks);
+    }
+
+    @Test
+    void findsRareFailureIfTracesDiffer() throws InterruptedException {
+        ScheduleReplay replay = replay(number -> inTerm(1 + number % 2).commitIndex(number == 30 ? 1 : 0));
+        assertNotNull(replay.failure());
+        assertEquals(
+                List.of("The implementation makes random choices of its own: the schedule failed only in replay 30."),
+                replay.notes());
+    }
+
+    @Test
+    void saysThatTracesDifferIfNoneFails() throws InterruptedException {
+        ScheduleReplay replay = replay(number -> inTerm(1 + number % 2));
+        assertNull(replay.failure());
+        assertEquals(
+                List.of("The implementation makes random choices of its own: 50 replays gave 2 different traces, and"
+                        + " none failed."),
+                replay.notes());
+    }
+}
