@@ -85,8 +85,8 @@ type input struct {
 	Start        *Start
 	Tick         *struct{}
 	Compact      *struct{}
-	Message      *message
-	Receive      *AppendEntries
+	Message      json.RawMessage
+	Receive      json.RawMessage
 	Propose      *struct{ Value string }
 	Read         *struct{ Value string }
 	Transfer     *struct{ To string }
@@ -122,6 +122,7 @@ type Node struct {
 	calls int
 	reads []string // those that wait for an answer, oldest first
 	waits map[string]chan *message
+	disk  disk
 }
 
 // Main handles the inputs on stdin until it ends.
@@ -189,6 +190,9 @@ func (n *Node) run() {
 		rand.Seed(seed + int64(count)) // other servers in this process use the same source
 		n.handle(i)
 		synctest.Wait()
+		if i.Tick != nil {
+			n.advanceDisk()
+		}
 		state := n.raft.State()
 		n.mu.Lock()
 		did := n.did
@@ -199,20 +203,24 @@ func (n *Node) run() {
 		}
 		n.answers <- Fields{"did": did, "state": state}
 	}
+	n.drainDisk()
 	close(n.Stopped)
 	n.raft.Stop()
 }
 
 func (n *Node) handle(i *input) {
+	n.disk.cause = nil
 	switch {
 	case i.Start != nil:
 		n.raft = n.port.Start(n, i.Start)
+		n.disk.mostTicks = *slowDisk
 	case i.Tick != nil:
 		time.Sleep(n.port.Tick)
 	case i.Message != nil:
 		n.receive(i.Message)
 	case i.Receive != nil:
-		n.request(&message{From: i.Receive.From, To: n.ID}, n.raft.(Slicer).Request(i.Receive))
+		slice := decode[AppendEntries](i.Receive)
+		n.admit(arrival{i.Receive, &message{From: slice.From, To: n.ID}, n.raft.(Slicer).Request(slice)})
 	case i.Propose != nil:
 		go n.raft.Propose(i.Propose.Value)
 	case i.Read != nil:
@@ -261,11 +269,26 @@ func (n *Node) EndStep(state Fields) {
 	}
 }
 
+// BeginsRequest returns whether the Raft has done nothing yet for a request that has waited for the disk.
+func (n *Node) BeginsRequest() bool {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return len(n.did) > 0 && n.did[len(n.did)-1]["handles"] != nil
+}
+
 // Wrote reports a record that is on disk when this returns. It is in Start.Disk after the next start. is has the fields that it changed.
 func (n *Node) Wrote(record any, is Fields) {
 	n.mu.Lock()
-	defer n.mu.Unlock()
-	n.did = append(n.did, Fields{"write": record, "is": is}, Fields{"sync": true})
+	if !n.disk.isSlow() {
+		n.did = append(n.did, Fields{"write": record, "is": is}, Fields{"sync": true})
+		n.mu.Unlock()
+		return
+	}
+	w := n.disk.begin()
+	n.did = append(n.did, Fields{"write": record, "is": is, "file": w.file})
+	n.mu.Unlock()
+	<-w.done
+	n.Did(Fields{"sync": w.file})
 }
 
 // Call sends a request to another server, and returns its response, or an error if there is none in time.
@@ -306,9 +329,10 @@ func (n *Node) await(m *message, answer chan *message) (any, error) {
 }
 
 // receive passes a response to the call that waits for it, and a request to the Raft.
-func (n *Node) receive(m *message) {
+func (n *Node) receive(text json.RawMessage) {
+	m := decode[message](text)
 	if m.Response == nil && m.Error == "" {
-		n.request(m, n.port.unpack(m.Request))
+		n.admit(arrival{text, m, n.port.unpack(m.Request)})
 		return
 	}
 	n.mu.Lock()
@@ -334,6 +358,14 @@ func (n *Node) request(m *message, request any) {
 		}
 		n.Did(Fields{"send": back, "to": back.To, "is": is})
 	}()
+}
+
+func decode[T any](text json.RawMessage) *T {
+	value := new(T)
+	if err := json.Unmarshal(text, value); err != nil {
+		log.Fatal(err)
+	}
+	return value
 }
 
 func pack(value any) *body {

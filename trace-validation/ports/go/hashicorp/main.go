@@ -86,7 +86,9 @@ func start(node *conform.Node, s *conform.Start) conform.Raft {
 	before := raft.Follower
 	me.raft.RegisterObserver(raft.NewObserver(nil, false, func(o *raft.Observation) bool {
 		if now, ok := o.Data.(raft.RaftState); ok {
-			me.EndStep(me.state(before))
+			if now != raft.Follower || !me.BeginsRequest() { // otherwise that request makes it a follower
+				me.EndStep(me.state(before))
+			}
 			before, me.since = now, me.number("CurrentTerm")
 		}
 		return false
@@ -205,11 +207,17 @@ func (s *server) wrote(r record) error {
 	return nil
 }
 func (s *server) SetUint64(key []byte, n uint64) error {
+	if string(key) == "CurrentTerm" && s.raft != nil && s.raft.State() == raft.Candidate {
+		s.EndStep(s.State()) // a candidate starts another election without a change of its role
+	}
 	return s.wrote(record{Key: string(key), Number: n})
 }
 func (s *server) Set(key, value []byte) error { return s.wrote(record{Key: string(key), Bytes: value}) }
 func (s *server) StoreLog(l *raft.Log) error  { return s.StoreLogs([]*raft.Log{l}) }
 func (s *server) StoreLogs(logs []*raft.Log) error {
+	if logs[0].Type != raft.LogNoop && s.raft != nil && s.raft.State() == raft.Leader {
+		s.EndStep(s.State()) // proposals may have waited for the disk
+	}
 	return s.wroteLog(record{Logs: logs}, logs[0].Index, logs[len(logs)-1].Index)
 }
 func (s *server) DeleteRange(from, to uint64) error {
@@ -233,7 +241,7 @@ func (s *server) wroteLog(r record, from, to uint64) error {
 func (s *server) Receive(request any) (any, error) {
 	answer := make(chan raft.RPCResponse, 1)
 	rpc := raft.RPC{Command: request, RespChan: answer, Reader: strings.NewReader("")}
-	if a, ok := request.(*raft.AppendEntriesRequest); ok && isHeartbeat(a) {
+	if s.IsConcurrent(request) {
 		s.heartbeat(rpc)
 	} else {
 		select {
@@ -252,6 +260,12 @@ func (s *server) Receive(request any) (any, error) {
 	case <-s.Stopped:
 		return nil, errors.New("stopped")
 	}
+}
+
+// IsConcurrent is true of heartbeats, which do not wait for the main goroutine.
+func (s *server) IsConcurrent(request any) bool {
+	a, ok := request.(*raft.AppendEntriesRequest)
+	return ok && isHeartbeat(a)
 }
 
 func call[T any](s *server, to raft.ServerID, request any, response *T) error {

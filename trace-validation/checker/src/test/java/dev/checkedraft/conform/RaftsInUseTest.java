@@ -133,6 +133,10 @@ class RaftsInUseTest {
         diverges(port, schedules.resolve("snapshot-loop.schedule"), 36, "but n1 has 5 entries and commitIndex 3");
         diverges(port, schedules.resolve("stale-read.schedule"), "the answer to the read r1 is out of date");
         diverges(port, schedules.resolve("removed-read.schedule"), "the answer to the read r1 is out of date");
+        List<String> slow = List.of(port.toString(), "-slow-disk", "4");
+        ConformReport report = new Conformance(() -> PortProcess.start(slow), OPTIONS)
+                .replay(Schedule.load(schedules.resolve("term-back.schedule")));
+        assertTrue(report.text().contains("n2 HandleHeartbeat: currentTerm: spec 3, trace 2"), report::toString);
     }
 
     /** Random runs, which need the corrections of two of these bugs. */
