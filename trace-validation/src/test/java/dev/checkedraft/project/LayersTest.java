@@ -60,7 +60,7 @@ class LayersTest {
         Ports:
         explore          tlc core trace schedule safety text
         port             text options core trace schedule
-        drive            port explain validate replay safety schedule core trace text tracesafety
+        drive            port emit explain validate replay safety schedule core trace text tracesafety
         portadapter      drive core explain port replay schedule text trace validate
         existing         drive port schedule emit core trace
         threads          drive explain replay emit trace

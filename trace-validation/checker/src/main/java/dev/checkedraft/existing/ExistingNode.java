@@ -8,6 +8,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.drive.StateMachineCheck;
 import dev.checkedraft.emit.MessageFields;

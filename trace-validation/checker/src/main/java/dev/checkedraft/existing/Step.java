@@ -1,13 +1,14 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.existing.ReportedFields.isOfTerm;
-import static dev.checkedraft.existing.ReportedFields.isResponse;
-import static dev.checkedraft.existing.ReportedFields.isResponseTo;
-import static dev.checkedraft.existing.ReportedFields.isVote;
-import static dev.checkedraft.existing.ReportedFields.maySend;
-import static dev.checkedraft.existing.ReportedFields.number;
+import static dev.checkedraft.drive.ReportedFields.isOfTerm;
+import static dev.checkedraft.drive.ReportedFields.isResponse;
+import static dev.checkedraft.drive.ReportedFields.isResponseTo;
+import static dev.checkedraft.drive.ReportedFields.isVote;
+import static dev.checkedraft.drive.ReportedFields.maySend;
+import static dev.checkedraft.drive.ReportedFields.number;
 
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Changed;
 import dev.checkedraft.existing.Deeds.Deed;
@@ -33,6 +34,8 @@ record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, 
          * that the message asks for.
          */
         UNFINISHED,
+        /** A server that does not lead learned the commit index from a message that the spec does not have. */
+        LEARNS_COMMIT_INDEX,
         /** The step changed nothing. The server may only have queued the message. */
         NONE,
         /** It changed nothing, and the log lacks entries of the message, so it cannot have acknowledged them. */

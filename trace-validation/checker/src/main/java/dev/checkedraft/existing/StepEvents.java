@@ -1,10 +1,10 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.existing.ReportedFields.isOfTerm;
-import static dev.checkedraft.existing.ReportedFields.isResponse;
-import static dev.checkedraft.existing.ReportedFields.isVote;
-import static dev.checkedraft.existing.ReportedFields.leads;
-import static dev.checkedraft.existing.ReportedFields.number;
+import static dev.checkedraft.drive.ReportedFields.isOfTerm;
+import static dev.checkedraft.drive.ReportedFields.isResponse;
+import static dev.checkedraft.drive.ReportedFields.isVote;
+import static dev.checkedraft.drive.ReportedFields.leads;
+import static dev.checkedraft.drive.ReportedFields.number;
 
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.SpecChecker;
@@ -141,7 +141,7 @@ final class StepEvents {
         }
         traceMissingResponse(step);
         emitter.state(step.after());
-        emitter.end(onlyRaisesTerm ? TraceAction.IGNORE : null);
+        emitter.end(onlyRaisesTerm || step.effect() == Step.Effect.LEARNS_COMMIT_INDEX ? TraceAction.IGNORE : null);
         lastTraced = step.after();
     }
 

@@ -1,15 +1,16 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.existing.ReportedFields.isOfTerm;
-import static dev.checkedraft.existing.ReportedFields.isResponse;
-import static dev.checkedraft.existing.ReportedFields.isVote;
-import static dev.checkedraft.existing.ReportedFields.leads;
-import static dev.checkedraft.existing.ReportedFields.matchOfSender;
-import static dev.checkedraft.existing.ReportedFields.matches;
-import static dev.checkedraft.existing.ReportedFields.number;
+import static dev.checkedraft.drive.ReportedFields.isOfTerm;
+import static dev.checkedraft.drive.ReportedFields.isResponse;
+import static dev.checkedraft.drive.ReportedFields.isVote;
+import static dev.checkedraft.drive.ReportedFields.leads;
+import static dev.checkedraft.drive.ReportedFields.matchOfSender;
+import static dev.checkedraft.drive.ReportedFields.matches;
+import static dev.checkedraft.drive.ReportedFields.number;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;

@@ -1,10 +1,11 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.existing.ReportedFields.isResponse;
-import static dev.checkedraft.existing.ReportedFields.isResponseTo;
-import static dev.checkedraft.existing.ReportedFields.isVote;
-import static dev.checkedraft.existing.ReportedFields.maySend;
-import static dev.checkedraft.existing.ReportedFields.number;
+import static dev.checkedraft.drive.ReportedFields.isResponse;
+import static dev.checkedraft.drive.ReportedFields.isResponseTo;
+import static dev.checkedraft.drive.ReportedFields.isVote;
+import static dev.checkedraft.drive.ReportedFields.leads;
+import static dev.checkedraft.drive.ReportedFields.maySend;
+import static dev.checkedraft.drive.ReportedFields.number;
 
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.emit.MessageFields;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -50,6 +52,9 @@ final class StepTracer {
 
     /** Whether a later step of the same answer writes, so that this step's changes may be in memory only. */
     private boolean writesLater = false;
+
+    /** Whether the server is handling a message that the spec does not have, such as a PreVote. */
+    private boolean handlesOtherMessage = false;
 
     /**
      * @param first the server's state after its first start
@@ -114,6 +119,7 @@ final class StepTracer {
                 from = k + 1;
             }
         }
+        handlesOtherMessage = false;
     }
 
     /** Whether the first step of these actions responds to a request, before it enters any later term. */
@@ -132,11 +138,13 @@ final class StepTracer {
     /** The server receives a message. */
     void receives(Sent message) {
         received.add(message);
+        handlesOtherMessage = message.is == null;
     }
 
     /** Begins to handle an earlier message, whose response then belongs to the next step, not to its arrival. */
     private @Nullable MessageFields take(Handles handles) {
         MessageFields message = received.find(handles);
+        handlesOtherMessage = message == null;
         untraced.removeIf(
                 step -> step.effect().isIdle() && step.deeds().isEmpty() && Objects.equals(step.input(), message));
         return message;
@@ -165,6 +173,16 @@ final class StepTracer {
         if (deeds.stream().noneMatch(deed -> Step.isChange(deed) || isVisible(deed))
                 && after.map().equals(lastState.map())) {
             return lacksEntries ? Step.Effect.LACKS_ENTRIES : Step.Effect.NONE;
+        }
+        if (handlesOtherMessage
+                && input == null
+                && !isStrict
+                && !leads(after)
+                && Stream.of("currentTerm", "role")
+                        .allMatch(field -> Objects.equals(
+                                after.map().get(field), lastState.map().get(field)))
+                && number(after.map(), "commitIndex") > number(lastState.map(), "commitIndex")) {
+            return Step.Effect.LEARNS_COMMIT_INDEX;
         }
         boolean lacksVote = input != null
                 && isVote(input)
@@ -337,6 +355,7 @@ final class StepTracer {
         }
         events.crash();
         received.clear();
+        handlesOtherMessage = false;
         untraced.clear();
     }
 }

@@ -1,9 +1,9 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.existing.ReportedFields.isResponse;
-import static dev.checkedraft.existing.ReportedFields.isVote;
-import static dev.checkedraft.existing.ReportedFields.matchOfSender;
-import static dev.checkedraft.existing.ReportedFields.number;
+import static dev.checkedraft.drive.ReportedFields.isResponse;
+import static dev.checkedraft.drive.ReportedFields.isVote;
+import static dev.checkedraft.drive.ReportedFields.matchOfSender;
+import static dev.checkedraft.drive.ReportedFields.number;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;

@@ -36,8 +36,7 @@ public final class RareSteps {
             TraceAction.HANDLE_REQUEST_VOTE,
             TraceAction.HANDLE_REQUEST_VOTE_RESPONSE,
             TraceAction.IGNORE,
-            TraceAction.STEP_DOWN,
-            TraceAction.ADVANCE_COMMIT_INDEX);
+            TraceAction.STEP_DOWN);
 
     private final StepQuery query;
     private final ParameterCandidates candidates;
@@ -168,9 +167,7 @@ public final class RareSteps {
         TLCState reached = before;
         if (action == TraceAction.STEP_DOWN) {
             reached = query.step("StepDown", before, node);
-        } else if (action != TraceAction.ADVANCE_COMMIT_INDEX
-                && term instanceof IntValue next
-                && next.val > query.term()) {
+        } else if (term instanceof IntValue next && next.val > query.term()) {
             reached = query.step("RaiseTerm", before, node, term);
         }
         List<Value> senders = message != null
@@ -440,9 +437,7 @@ public final class RareSteps {
             return;
         }
         TLCState then = Variables.unbind(first);
-        TraceAction action = values.event.action();
-        if (action == TraceAction.STEP_DOWN
-                || (action == TraceAction.ADVANCE_COMMIT_INDEX && raisedCommitIndex() != null)) {
+        if (values.event.action() == TraceAction.STEP_DOWN) {
             accept(then, choice);
         } else {
             tryHandling(message, then, choice);

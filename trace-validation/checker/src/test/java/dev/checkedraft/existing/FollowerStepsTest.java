@@ -311,4 +311,32 @@ class FollowerStepsTest {
                 })
                 .mustConform();
     }
+
+    /** n1 has committed its entry, and n2 raises its commit index at this step. */
+    private static ConformReport commitAt(String step) {
+        String schedule = "nodes 3\n" + ELECTION + "propose n1 x\n" + replication("n2", 1) + "tick n1\n" + step;
+        return run(schedule, () -> new ScriptedServer() {
+            @Override
+            public void tick() {
+                commitIndex = 1;
+                did.sent("PreVote", "n2");
+            }
+
+            @Override
+            public void receive(Object message) {
+                if (message.equals("PreVote")) {
+                    commitIndex = 1;
+                } else {
+                    super.receive(message);
+                }
+            }
+        });
+    }
+
+    @Test
+    void followerMayLearnCommitIndexFromPreVoteButNotAtTick() {
+        commitAt("deliver n1 n2 RequestVote 2\n").mustConform();
+        ConformReport report = commitAt("tick n2\n");
+        assertTrue(report.text().contains("n2 AdvanceCommitIndex"), report::toString);
+    }
 }

@@ -286,10 +286,10 @@ class RareStepsTest {
                     "a server learns the commit index from a vote",
                     COMMITTED_BY_A,
                     """
-                    {'event':'AdvanceCommitIndex','node':'b','state':{'commitIndex':2}}
+                    {'event':'Ignore','node':'b','state':{'commitIndex':2}}
                     """,
                     """
-                    {'event':'AdvanceCommitIndex','node':'c','state':{'commitIndex':2}}
+                    {'event':'AdvanceCommitIndex','node':'b','state':{'commitIndex':2}}
                     """),
             new Rare(
                     "commits while it steps down",

@@ -1,4 +1,4 @@
-package dev.checkedraft.existing;
+package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.emit.MessageFields;
@@ -10,41 +10,41 @@ import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Reads the messages and states that a server reports. */
-final class ReportedFields {
+/** Reads the messages and states that a server of an existing Raft reports. */
+public final class ReportedFields {
     private ReportedFields() {}
 
-    static long number(Map<String, Object> fields, String name) {
+    public static long number(Map<String, Object> fields, String name) {
         return fields.get(name) instanceof Long number ? number : 0;
     }
 
-    static boolean isResponse(@Nullable MessageFields message) {
+    public static boolean isResponse(@Nullable MessageFields message) {
         return message != null && String.valueOf(message.map().get("type")).endsWith("Response");
     }
 
-    static boolean isVote(MessageFields message) {
+    public static boolean isVote(MessageFields message) {
         return String.valueOf(message.map().get("type")).startsWith("RequestVote");
     }
 
-    static boolean isResponseTo(MessageFields request, MessageFields response) {
+    public static boolean isResponseTo(MessageFields request, MessageFields response) {
         return isResponse(response)
                 && !isResponse(request)
                 && Objects.equals(response.map().get("to"), request.map().get("from"))
                 && isVote(response) == isVote(request);
     }
 
-    static boolean isOfTerm(MessageFields message, StateFields state) {
+    public static boolean isOfTerm(MessageFields message, StateFields state) {
         return Objects.equals(message.map().get("term"), state.map().get("currentTerm"));
     }
 
     /** Whether a server in this state may send a request. */
-    static boolean maySend(MessageFields request, StateFields state) {
+    public static boolean maySend(MessageFields request, StateFields state) {
         Object role = state.map().get("role");
         return isOfTerm(request, state) && (isVote(request) ? !"Follower".equals(role) : "Leader".equals(role));
     }
 
     /** The index of the last entry that an AppendEntries covers; 0 for other messages. */
-    static long lastIndex(MessageFields message) {
+    public static long lastIndex(MessageFields message) {
         Object entries = message.map().get("entries");
         long count =
                 entries instanceof LogSize size ? size.length() : entries instanceof List<?> list ? list.size() : 0;
@@ -52,7 +52,7 @@ final class ReportedFields {
     }
 
     /** The term of that entry. */
-    static long lastTerm(MessageFields message) {
+    public static long lastTerm(MessageFields message) {
         Object entries = message.map().get("entries");
         if (entries instanceof List<?> list && !list.isEmpty() && list.get(list.size() - 1) instanceof Entry last) {
             return last.term();
@@ -60,15 +60,15 @@ final class ReportedFields {
         return entries instanceof LogSize size ? size.lastTerm() : number(message.map(), "prevLogTerm");
     }
 
-    static boolean leads(StateFields state) {
+    public static boolean leads(StateFields state) {
         return "Leader".equals(state.map().get("role"));
     }
 
-    static long matchOfSender(StateFields state, MessageFields message) {
+    public static long matchOfSender(StateFields state, MessageFields message) {
         return matches(state).getOrDefault(String.valueOf(message.map().get("from")), 0L);
     }
 
-    static Map<String, Long> matches(StateFields state) {
+    public static Map<String, Long> matches(StateFields state) {
         Map<String, Long> matches = new LinkedHashMap<>();
         if (state.map().get("matchIndex") instanceof Map<?, ?> reported) {
             reported.forEach((server, index) -> matches.put(String.valueOf(server), index instanceof Long n ? n : 0L));
