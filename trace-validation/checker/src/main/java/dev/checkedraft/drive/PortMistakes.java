@@ -28,7 +28,7 @@ public final class PortMistakes {
 
     private PortMistakes() {}
 
-    /** @param lines a headline, and its details */
+    /** Returns the headline and the details of a divergence, followed by the hints that fit it. */
     public static List<String> explain(List<String> lines) {
         List<String> all = new ArrayList<>(lines);
         MISTAKES.stream()
