@@ -27,12 +27,9 @@ public final class EarlierStates {
     }
 
     /** Whether a server can send the same messages in both states. It can flush its log at any time. */
-    @SuppressWarnings("ReferenceEquality") // a fast path: most frontiers have one state
     public static boolean sendsSame(Value node, TLCState one, TLCState other) {
-        return one == other
-                || Stream.of("currentTerm", "votedFor", "role", "commitIndex", "log")
-                        .allMatch(name ->
-                                Variables.valueAt(one, name, node).equals(Variables.valueAt(other, name, node)));
+        return Stream.of("currentTerm", "votedFor", "role", "commitIndex", "log")
+                .allMatch(name -> Variables.valueAt(one, name, node).equals(Variables.valueAt(other, name, node)));
     }
 
     /** The earlier states after a step of {@code node}. */

@@ -273,6 +273,7 @@ public final class Replay {
         }
         if (!options.strict()
                 && (isResumed
+                        || before.size() == 1
                         || before.stream()
                                 .allMatch(state -> EarlierStates.sendsSame(
                                         values.node, before.get(0).vars(), state.vars())))) {
