@@ -127,14 +127,16 @@ final class TracedStates {
     /** Whether a candidate has no vote while it waits for its disk. It stores its term first, and then its own vote. */
     private boolean isStoringOwnVote(StateFields state) {
         Map<String, Object> fields = state.map();
-        return !disk.isSynced()
+        return !isStrict
+                && !disk.isSynced()
                 && "Candidate".equals(fields.get("role"))
                 && Optional.empty().equals(fields.get("votedFor"));
     }
 
     /** Whether a server keeps its voters while it waits for its disk. It may adopt new ones once they are stored. */
     private boolean mayBeStoringVoters(StateFields before, StateFields state) {
-        return !disk.isSynced()
+        return !isStrict
+                && !disk.isSynced()
                 && Objects.equals(
                         state.map().get(TraceEvent.VOTERS), before.map().get(TraceEvent.VOTERS));
     }
