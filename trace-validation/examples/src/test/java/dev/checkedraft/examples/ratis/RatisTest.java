@@ -59,7 +59,7 @@ class RatisTest {
     /** Known defect: a leader answers a read without heartbeats if it has confirmed the same commit index before. */
     private static final String STALE_READ_DEFECT = " answered a read with the values up to index ";
 
-    /** How often a run is made until the validator reaches a verdict. About one run in 100 is undecided. */
+    /** The most attempts at a run. Rarely, a trace has too many explanations, and the validator is undecided. */
     private static final int ATTEMPTS = 3;
 
     /**
