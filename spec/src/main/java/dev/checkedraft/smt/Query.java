@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * A query to the solver: a set of formulas that is unsatisfiable if the goal is provable, with the definitions of all
@@ -221,25 +220,35 @@ public final class Query {
         List<Map<String, Declaration>> all = List.of(own, theory.declarations, symbols.declarations());
         List<Declaration> used = new ArrayList<>();
         for (String name : mentioned) {
-            List<Declaration> found = all.stream()
-                    .flatMap(some -> Stream.ofNullable(some.get(name)))
-                    .toList();
-            if (found.size() + (isOfRecord(name, records) ? 1 : 0) > 1) {
+            int meanings = isOfRecord(name, records) ? 1 : 0;
+            for (Map<String, Declaration> some : all) {
+                Declaration found = some.get(name);
+                if (found != null) {
+                    used.add(found);
+                    meanings++;
+                }
+            }
+            if (meanings > 1) {
                 throw new UntranslatableException("two meanings of the name " + name);
             }
-            if (!found.isEmpty()) {
-                used.add(found.get(0));
-            } else if (!isBuiltIn(name) && !isOfRecord(name, records) && !theory.servers.contains(name)) {
+            if (meanings == 0 && !isBuiltIn(name) && !theory.servers.contains(name)) {
                 throw new IllegalStateException("not declared: " + name);
             }
         }
         return used;
     }
 
+    /** Whether a name is that of a record's constructor, "mk.Record", or of one of its selectors, "Record.field". */
     private static boolean isOfRecord(String name, Map<String, Kind.Rec> records) {
-        return records.values().stream()
-                .anyMatch(record -> name.equals("mk." + record.name())
-                        || record.fields().keySet().stream()
-                                .anyMatch(field -> name.equals(record.name() + "." + field)));
+        if (name.startsWith("mk.") && records.containsKey(name.substring("mk.".length()))) {
+            return true;
+        }
+        for (int dot = name.indexOf('.'); dot >= 0; dot = name.indexOf('.', dot + 1)) {
+            Kind.Rec record = records.get(name.substring(0, dot));
+            if (record != null && record.fields().containsKey(name.substring(dot + 1))) {
+                return true;
+            }
+        }
+        return false;
     }
 }
