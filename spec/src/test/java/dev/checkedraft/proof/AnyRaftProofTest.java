@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,74 +37,71 @@ class AnyRaftProofTest {
 
     private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
 
-    /** The obligations of the spec as it is. */
-    private static final List<Obligation> ALL = Proving.all(SPEC.root(), PLAN);
-
     @TempDir
     private Path directory;
 
     @Test
     void allIsProved() throws Exception {
-        Proving.check(ALL);
+        Proving.check(Proving.all(PLAN));
     }
 
     @ParameterizedTest
     @CsvSource({
-        "any-vote-for-two, BallotNow",
-        "any-vote-for-less, VoteUpToDate",
-        "any-vote-without-term, VoteSent",
-        "any-votes-kept, VotesCounted",
-        "any-lead-without-quorum, WinnerBacked",
-        "any-elections-do-not-meet, ElectionsMeet",
-        "any-commit-does-not-meet, CommitsMeet",
-        "any-step-down-forgets-vote, BallotNow",
-        "any-older-term-counted, LeaderCommits",
-        "any-commit-past-quorum, LeaderCommits",
-        "any-leader-counts-unflushed, LeaderCommits",
-        "any-leader-counts-unflushed-and-loses, LeaderCommits",
-        "any-ack-unflushed, NewAcks",
-        "any-ack-unmatched, NewAcks",
-        "any-older-term-ack, MatchAcked",
-        "any-match-believed, MatchAcked",
-        "any-heartbeat-unbounded, HeartbeatMsg",
-        "any-commit-untold, FollowerCommits",
-        "any-commit-unmatched, FollowerCommits",
-        "any-append-unchecked, LogTerms",
-        "any-append-of-older-term, TermLogGrows",
-        "any-truncate-present, HeldStays",
-        "any-propose-not-leading, LogTerms",
-        "any-flush-drops, TermDiskKept",
-        "any-restart-loses-flushed, HeldStays",
-        "any-restart-forgets-vote, BallotNow",
-        "any-restart-commits-more, CommitCert",
-        "any-restart-commits-old-tail, CommitCert",
-        "any-snapshot-uncommitted, MsgCommit",
-        "any-raise-same-term, BallotNow",
-        "any-resume-with-less, AskLog",
-        "any-fetch-old-tail, NewAcks",
-        "any-remove-agreeing, HeldStays",
-        "any-by-term-unchecked, NewAcks",
-        "any-by-term-unflushed, NewAcks",
-        "any-extra-unchecked, HeldStays",
-        "any-last-entries, HeldStays",
-        "any-follower-forgets-vote, BallotNow",
-        "any-voteless-counts-itself, BallotNow",
-        "any-voteless-resumes-with-vote, BallotNow",
-        "any-voteless-forgets-vote, BallotNow",
-        "any-leader-forgets-vote-unflushed, BallotNow",
-        "any-candidate-takes-entries, CandidateTerms",
-        "any-withdraws-to-vote-again, BallotNow",
-        "any-former-counts-unflushed, FollowerCommits",
-        "any-learns-without-term, FollowerCommits",
-        "any-members-no-overlap, ConfigAppended",
-        "any-members-commits-by-first, LeaderCommits",
-        "any-members-second-change, ConfigAppended",
-        "any-members-stands-behind, MayLeadBy",
-        "any-members-two-behind, MayLeadBy",
-        "any-members-committed-before, CountedIsChosen",
+        "any-vote-for-two, BallotNow, HandleRequestVote",
+        "any-vote-for-less, VoteUpToDate, HandleRequestVote",
+        "any-vote-without-term, VoteSent, HandleRequestVote",
+        "any-votes-kept, VotesCounted, StartElection",
+        "any-lead-without-quorum, WinnerBacked, Lead",
+        "any-elections-do-not-meet, ElectionsMeet, ''",
+        "any-commit-does-not-meet, CommitsMeet, ''",
+        "any-step-down-forgets-vote, BallotNow, StepDown",
+        "any-older-term-counted, LeaderCommits, Propose",
+        "any-commit-past-quorum, LeaderCommits, Propose",
+        "any-leader-counts-unflushed, LeaderCommits, Propose",
+        "any-leader-counts-unflushed-and-loses, LeaderCommits, Propose",
+        "any-ack-unflushed, NewAcks, HandleAppendEntries",
+        "any-ack-unmatched, NewAcks, HandleAppendEntries",
+        "any-older-term-ack, MatchAcked, HandleAppendEntriesResponse",
+        "any-match-believed, MatchAcked, HandleAppendEntriesResponse",
+        "any-heartbeat-unbounded, HeartbeatMsg, SendHeartbeat",
+        "any-commit-untold, FollowerCommits, HandleAppendEntries",
+        "any-commit-unmatched, FollowerCommits, HandleAppendEntries",
+        "any-append-unchecked, LogTerms, HandleAppendEntries",
+        "any-append-of-older-term, TermLogGrows, HandleAppendEntries",
+        "any-truncate-present, HeldStays, HandleAppendEntries",
+        "any-propose-not-leading, LogTerms, Propose",
+        "any-flush-drops, TermDiskKept, Flush",
+        "any-restart-loses-flushed, HeldStays, Restart",
+        "any-restart-forgets-vote, BallotNow, Restart",
+        "any-restart-commits-more, CommitCert, Restart",
+        "any-restart-commits-old-tail, CommitCert, Restart",
+        "any-snapshot-uncommitted, MsgCommit, SendSnapshot",
+        "any-raise-same-term, BallotNow, RaiseTerm",
+        "any-resume-with-less, AskLog, Resume",
+        "any-fetch-old-tail, NewAcks, Acknowledge",
+        "any-remove-agreeing, HeldStays, RemoveConflict",
+        "any-by-term-unchecked, NewAcks, AcknowledgeByTerm",
+        "any-by-term-unflushed, NewAcks, AcknowledgeByTerm",
+        "any-extra-unchecked, HeldStays, RemoveExtra",
+        "any-last-entries, HeldStays, HandleFirstEntries",
+        "any-follower-forgets-vote, BallotNow, ForgetVote",
+        "any-voteless-counts-itself, BallotNow, StartElectionWithoutVote",
+        "any-voteless-resumes-with-vote, BallotNow, Resume",
+        "any-voteless-forgets-vote, BallotNow, ForgetVote",
+        "any-leader-forgets-vote-unflushed, BallotNow, ForgetVoteAsLeader",
+        "any-candidate-takes-entries, CandidateTerms, HandleAppendEntries",
+        "any-withdraws-to-vote-again, BallotNow, WithdrawVote",
+        "any-former-counts-unflushed, FollowerCommits, CommitLate",
+        "any-learns-without-term, FollowerCommits, HandleCommitIndex",
+        "any-members-no-overlap, ConfigAppended, ChangeVoters",
+        "any-members-commits-by-first, LeaderCommits, CommitByFormerVoters",
+        "any-members-second-change, ConfigAppended, ChangeVoters",
+        "any-members-stands-behind, MayLeadBy, ''",
+        "any-members-two-behind, MayLeadBy, ''",
+        "any-members-committed-before, CountedIsChosen, Propose",
     })
-    void losesAClaim(String mutant, String claim) throws Exception {
-        assertTrue(Proving.leavesOneOpen(changed(mutant, claim::equals)));
+    void losesAClaim(String mutant, String claim, String action) throws Exception {
+        assertTrue(Proving.leavesOpen(mutant(mutant).apply(SPEC, directory).root(), PLAN, claim, action));
     }
 
     private static Stream<Arguments> conditions() {
@@ -113,44 +109,49 @@ class AnyRaftProofTest {
                 arguments(
                         "/\\ OnAppend => \\E k \\in 1..commitIndex[i] : log[i][k].term = currentTerm[i]",
                         "/\\ TRUE",
-                        "ConfigAppended"),
+                        "ConfigAppended",
+                        "ChangeVoters"),
                 arguments(
                         "\\A config \\in Configurations : config \\notin Value",
                         "\\A config \\in {} : config \\notin Value",
-                        "ConfigAppended"),
-                arguments("HasTerm(log[i], last, currentTerm[i])", "last > 0", "LeaderCommits"),
-                arguments(": k <= commitIndex[i]}", ": TRUE}", "MayLeadBy"),
+                        "ConfigAppended",
+                        "Propose"),
+                arguments("HasTerm(log[i], last, currentTerm[i])", "last > 0", "LeaderCommits", "CommitByFormerVoters"),
+                arguments(": k <= commitIndex[i]}", ": TRUE}", "MayLeadBy", ""),
                 arguments(
                         "\\A voters \\in config : Cardinality(servers \\cap voters) >= ElectionQuorum",
                         "\\E voters \\in config : Cardinality(servers \\cap voters) >= ElectionQuorum",
-                        "ElectionsMeet"));
+                        "ElectionsMeet",
+                        ""));
     }
 
     /** Each condition on changes of members is needed. MEMBERSHIP.md has the runs that break without them. */
     @ParameterizedTest
     @MethodSource("conditions")
-    void eachConditionOnMembersIsNeeded(String condition, String without, String claim) throws Exception {
+    void eachConditionOnMembersIsNeeded(String condition, String without, String claim, String action)
+            throws Exception {
         SpecFiles copy = SpecCopy.of(SPEC, directory);
         Path module = copy.root().resolve("AnyRaft.tla");
         String text = Files.readString(module);
         assertTrue(text.contains(condition), condition);
         Files.writeString(module, text.replace(condition, without));
-        assertTrue(Proving.leavesOneOpen(Proof.read(copy.root(), PLAN).obligations(claim::equals)));
+        assertTrue(Proving.leavesOpen(copy.root(), PLAN, claim, action));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"any-noop-always"})
+    @Tag("slow") // generates all obligations again, and proves those that differ
     void aControlKeepsAll(String mutant) throws Exception {
-        List<Obligation> changed = changed(mutant, claim -> true);
+        List<Obligation> changed = changed(mutant);
         assertNotEquals(List.of(), changed);
         assertEquals(Set.of(), lost(prove(changed)));
     }
 
     /** What is safe, but for another reason than the invariant's: an acknowledgement in a term that has no leader yet. */
     @ParameterizedTest
-    @CsvSource("any-success-to-older-term, NewAcks")
-    void isNotProvedThoughSafe(String mutant, String claim) throws Exception {
-        losesAClaim(mutant, claim);
+    @CsvSource("any-success-to-older-term, NewAcks, HandleAppendEntries")
+    void isNotProvedThoughSafe(String mutant, String claim, String action) throws Exception {
+        losesAClaim(mutant, claim, action);
     }
 
     /** Where AnyRaft permits too little, it is as safe, but Raft is none. */
@@ -192,15 +193,15 @@ class AnyRaftProofTest {
         assertNotEquals(text, without);
         Files.writeString(plan, without);
         List<Obligation> some = Proof.read(copy.root(), PLAN)
-                .obligations(Set.of("ElectionsMeet", "CommitsMeet", "LogMatching")::contains);
+                .obligations(Set.of("ElectionsMeet", "CommitsMeet", "LogMatching")::contains, ""::equals);
         assertEquals(Set.of("ElectionsMeet", "CommitsMeet"), lost(prove(some)));
     }
 
     /** The obligations of a mutant that are not, word for word, those of the spec as it should be. */
-    private List<Obligation> changed(String id, Predicate<String> claims) throws IOException {
+    private List<Obligation> changed(String id) throws IOException {
         Set<String> proved = new HashSet<>();
-        ALL.forEach(one -> proved.add(one.text()));
-        return Proof.read(mutant(id).apply(SPEC, directory).root(), PLAN).obligations(claims).stream()
+        Proving.all(PLAN).forEach(one -> proved.add(one.text()));
+        return Proof.read(mutant(id).apply(SPEC, directory).root(), PLAN).obligations().stream()
                 .filter(one -> !proved.contains(one.text()))
                 .toList();
     }

@@ -1,6 +1,8 @@
 package dev.checkedraft.proof;
 
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static java.util.Map.entry;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -14,8 +16,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,8 +35,24 @@ class BuiltOnAnyRaftTest {
     private static final Set<String> REFUSED = Set.of(
             "members-joint-left-early", "members-joint-as-one", "members-old-majority", "members-truncated-stays");
 
-    /** The texts of the obligations of the specs as they are. */
-    private static final Map<String, Set<String>> PROVED = new ConcurrentHashMap<>();
+    /** For each other mutant, a claim that it loses and the action in which it does; "" for a claim about one state. */
+    private static final Map<String, List<String>> LOST = Map.ofEntries(
+            entry("reads-before-own-commit", List.of("ReadsInv", "StartRead")),
+            entry("reads-confirmed-by-anyone", List.of("ReadsInv", "ConfirmRead")),
+            entry("reads-unconfirmed", List.of("ReadsAreCurrent", "")),
+            entry("reads-keep-overtaken-index", List.of("ReadsInv", "KeepRead")),
+            entry("lease-outlives-transfer", List.of("LeaseInv", "Transfer")),
+            entry("lease-outlives-promise", List.of("LeaseInv", "EndPromise")),
+            entry("lease-votes-again", List.of("LeaseInv", "StartElection")),
+            entry("lease-before-own-commit", List.of("HasEarlier", "")),
+            entry("members-change-before-commit", List.of("RefinesAnyRaft", "ChangeVoters")),
+            entry("members-second-change", List.of("RefinesAnyRaft", "ChangeVoters")),
+            entry("members-no-overlap", List.of("RefinesAnyRaft", "ChangeVoters")),
+            entry("members-candidate-counts-itself", List.of("RefinesAnyRaft", "StartElection")),
+            entry("members-any-vote-counts", List.of("RefinesAnyRaft", "HandleRequestVoteResponse")),
+            entry("members-leader-counts-itself", List.of("RefinesAnyRaft", "Propose")),
+            entry("members-stands-behind", List.of("RefinesAnyRaft", "StartElection")),
+            entry("members-joint-change-before-commit", List.of("RefinesAnyRaft", "ChangeVoters")));
 
     @TempDir
     private Path directory;
@@ -45,7 +61,7 @@ class BuiltOnAnyRaftTest {
     @ValueSource(strings = {READS, MEMBERS})
     @Tag("full") // some 1,400 obligations
     void allIsProved(String plan) throws Exception {
-        Proving.check(Proving.all(SPEC.root(), plan));
+        Proving.check(Proving.all(plan));
     }
 
     /** What is said of reads follows from the invariant, for which it needs all that AnyRaft's proof shows. */
@@ -65,22 +81,14 @@ class BuiltOnAnyRaftTest {
     @Tag("full") // a spec read anew for each
     void aMutantLosesAClaim(String plan, String manifest, String id) throws Exception {
         Path root = Mutants.of(SPEC, manifest).find(id).apply(SPEC, directory).root();
-        Set<String> proved = PROVED.computeIfAbsent(
-                plan,
-                name -> Proving.all(SPEC.root(), name).stream()
-                        .map(Obligation::text)
-                        .collect(Collectors.toSet()));
-        List<Obligation> changed;
-        try {
-            changed = Proof.read(root, plan).obligations().stream()
-                    .filter(one -> !proved.contains(one.text()))
-                    .toList();
-        } catch (UntranslatableException e) {
-            assertTrue(REFUSED.contains(id), () -> id + ": " + e.getMessage());
+        if (REFUSED.contains(id)) {
+            assertThrows(
+                    UntranslatableException.class, () -> Proof.read(root, plan).obligations());
             return;
         }
-        assertFalse(REFUSED.contains(id), id);
-        assertTrue(Proving.leavesOneOpen(changed));
+        List<String> lost = LOST.get(id);
+        assertNotNull(lost, () -> "add the claim that " + id + " loses to LOST");
+        assertTrue(Proving.leavesOpen(root, plan, lost.get(0), lost.get(1)));
     }
 
     private static List<Arguments> mutants() throws IOException {

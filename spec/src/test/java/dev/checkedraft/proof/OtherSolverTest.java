@@ -37,7 +37,7 @@ class OtherSolverTest {
         boolean isThere = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "cvc5")));
         assumeTrue(isThere || System.getenv("CI") != null, "no cvc5 on the path (Debian: cvc5)");
-        List<Obligation> drawn = new ArrayList<>(Proving.all(Path.of(""), plan));
+        List<Obligation> drawn = new ArrayList<>(Proving.all(plan));
         Collections.shuffle(drawn, new Random(1));
         Path file = directory.resolve("drawn.smt2");
         Files.writeString(

@@ -130,7 +130,10 @@ class PlanTest {
         List<Obligation> obligations = Proof.read(spec, plan).obligations(claims, actions).stream()
                 .filter(one -> claims.test(one.claim()))
                 .toList();
-        List<ProofVerdict> verdicts = new Prover(2, Prover.LIMIT / 20, 0).prove(obligations, verdict -> {});
+        // One attempt each: all of them fail, and a list of obligations would be tried three times.
+        Prover prover = new Prover(1, Prover.LIMIT / 20, 0);
+        List<ProofVerdict> verdicts =
+                obligations.parallelStream().map(prover::prove).toList();
         assertEquals(List.of(), verdicts.stream().filter(ProofVerdict::isProved).toList());
         return verdicts;
     }

@@ -10,14 +10,13 @@ import dev.checkedraft.spec.manifest.Mutant;
 import dev.checkedraft.spec.manifest.Mutants;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.reflect.Method;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -32,7 +31,8 @@ class ProofMutantTest {
     private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
 
     /** What is proved of the spec as it should be. */
-    private static final Set<String> PROVED = proved();
+    private static final Set<String> PROVED =
+            Proving.all("RaftInduction").stream().map(Obligation::text).collect(Collectors.toSet());
 
     @TempDir
     private Path directory;
@@ -130,15 +130,5 @@ class ProofMutantTest {
         return Proof.read(copy.root(), "RaftInduction").obligations(claims).stream()
                 .filter(one -> !PROVED.contains(one.text()))
                 .toList();
-    }
-
-    private static Set<String> proved() {
-        try {
-            Set<String> texts = new HashSet<>();
-            Proof.read(SPEC.root(), "RaftInduction").obligations().forEach(one -> texts.add(one.text()));
-            return texts;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -52,7 +52,7 @@ class ProofTest {
     private static final Pattern COMMENT = Pattern.compile("\\(\\*.*?\\*\\)|\\\\\\*[^\n]*", Pattern.DOTALL);
 
     /** The obligations of the spec as it is. */
-    private static final List<Obligation> ALL = Proving.all(SPEC, "RaftInduction");
+    private static final List<Obligation> ALL = Proving.all("RaftInduction");
 
     @TempDir
     private Path directory;

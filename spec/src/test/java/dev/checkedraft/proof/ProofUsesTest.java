@@ -17,7 +17,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** No proof uses what it does not need, and there is no conjunct for which no other has a use. */
-@Tag("full") // the proof again without each of its uses
 class ProofUsesTest {
     /** What is claimed for its own sake: the properties of Raft, and of what kind its variables are. */
     private static final Set<String> ENDS = Set.of(
@@ -51,10 +50,11 @@ class ProofUsesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
+    @Tag("slow") // the proof again without each of its uses
     void eachUseIsNeeded(String plan) throws Exception {
         Proof proof = Proof.read(Path.of("").toAbsolutePath(), plan);
         Map<String, List<Obligation>> bySameUses = new LinkedHashMap<>();
-        proof.obligations().stream()
+        Proving.all(plan).stream()
                 .filter(one -> proof.claims().contains(one.claim()))
                 .forEach(one -> bySameUses
                         .computeIfAbsent(one.claim() + " uses " + one.uses(), k -> new ArrayList<>())
@@ -87,7 +87,7 @@ class ProofUsesTest {
             needless.removeAll(of);
         }
         // What a refinement rests on, such as that of RaftMembership, is needed as well.
-        for (Obligation one : proof.obligations()) {
+        for (Obligation one : Proving.all(plan)) {
             for (String use : proof.claims().contains(one.claim()) ? List.<String>of() : one.uses()) {
                 if (!needed.contains(use)
                         && proof.claims().contains(use)

@@ -7,20 +7,28 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Proves obligations, for tests. */
 final class Proving {
+    /** The obligations by plan. Those of AnyRaft take up to a minute to generate, and several test classes need them. */
+    private static final Map<String, List<Obligation>> ALL = new ConcurrentHashMap<>();
+
     private Proving() {}
 
-    /** All obligations of a plan. */
-    static List<Obligation> all(Path spec, String plan) {
-        try {
-            return Proof.read(spec, plan).obligations();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    /** All obligations of a plan, for the unchanged spec. */
+    static List<Obligation> all(String plan) {
+        return ALL.computeIfAbsent(plan, name -> {
+            try {
+                return List.copyOf(
+                        Proof.read(Path.of("").toAbsolutePath(), name).obligations());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     static List<ProofVerdict> prove(List<Obligation> obligations) throws InterruptedException {
@@ -40,6 +48,20 @@ final class Proving {
     static boolean leavesOneOpen(List<Obligation> obligations) {
         Prover prover = Prover.onAllProcessors();
         return obligations.parallelStream().anyMatch(one -> prover.prove(one).result() == ProofVerdict.Result.OPEN);
+    }
+
+    /**
+     * Whether an edited spec has an open obligation of a claim, for one action; "" for a claim about a single state.
+     * Generating the obligations of all actions would take many times as long.
+     */
+    static boolean leavesOpen(Path spec, String plan, String claim, String action)
+            throws IOException, InterruptedException {
+        for (Obligation one : Proof.read(spec, plan).obligations(claim::equals, action::equals)) {
+            if (one.claim().equals(claim) && prove(List.of(one)).get(0).result() == ProofVerdict.Result.OPEN) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** All are proved, none of them near its limit. */
