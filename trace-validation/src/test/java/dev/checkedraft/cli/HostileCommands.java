@@ -368,6 +368,10 @@ final class HostileCommands {
         } else {
             args.add("--no-such-option");
         }
+        if (name.equals("check") && args.contains("--trace")) {
+            // This option takes any last argument for its file, and TLC would check the default model for a minute.
+            args.add(1, "no-such-model");
+        }
         return new Command(args, new byte[0], Math.max(1, args.size()));
     }
 }
