@@ -36,6 +36,10 @@ class RaftsInUseTest {
     /** A version with testing/synctest. */
     private static final Path GO = Path.of(System.getenv().getOrDefault("RAFT_GO", "/usr/lib/go-1.25/bin/go"));
 
+    /** Shared by all tests, so that Go compiles its standard library and each Raft only once. */
+    private static final String GO_CACHE =
+            Path.of("target/go-cache").toAbsolutePath().toString();
+
     private static final ConformOptions OPTIONS = ConformOptions.DEFAULT
             .withPatience(PortingKit.PATIENCE, Duration.ZERO)
             .withRuns(20, 150);
@@ -177,14 +181,7 @@ class RaftsInUseTest {
                 "go");
         Path port = folder.resolve("port");
         Map<String, String> environment = Map.of(
-                "GO111MODULE",
-                "off",
-                "GOPATH",
-                folder + ":/usr/share/gocode",
-                "GOCACHE",
-                Path.of("target/go-cache").toAbsolutePath().toString(),
-                "CGO_ENABLED",
-                "0");
+                "GO111MODULE", "off", "GOPATH", folder + ":/usr/share/gocode", "GOCACHE", GO_CACHE, "CGO_ENABLED", "0");
         build(
                 sources.resolve("go/hashicorp"),
                 environment,
@@ -237,13 +234,8 @@ class RaftsInUseTest {
         needs(Path.of("/usr/share/gocode/src/go.etcd.io/etcd/raft"), "golang-etcd-server-dev");
         needs(Path.of("/usr/bin/go"), "golang-go");
         Path port = folder.resolve("port");
-        Map<String, String> environment = Map.of(
-                "GO111MODULE",
-                "off",
-                "GOPATH",
-                "/usr/share/gocode",
-                "GOCACHE",
-                folder.resolve("cache").toString());
+        Map<String, String> environment =
+                Map.of("GO111MODULE", "off", "GOPATH", "/usr/share/gocode", "GOCACHE", GO_CACHE);
         build(source, environment, "go", "build", "-ldflags=-w", "-o", port.toString(), ".");
         return port;
     }
