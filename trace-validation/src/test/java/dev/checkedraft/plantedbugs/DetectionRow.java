@@ -6,7 +6,8 @@ import java.util.Map;
 
 /** The detectors' results for one planted bug. Detectors of this process run when needed, and at most once. */
 final class DetectionRow {
-    private static final int RUNS = 300;
+    /** The number of runs of each part of {@code raft verify} within which a bug must be found. */
+    static final int RUNS = 300;
 
     /** The number of runs of a detector for safety if the bug affects only liveness, and vice versa. */
     private static final int FEW_RUNS = 10;
@@ -33,12 +34,14 @@ final class DetectionRow {
     private final String bug;
     private final ClassLoader core;
     private final boolean unsafe;
+    private final int runs;
     private final Map<Detector, Detection> results = new EnumMap<>(Detector.class);
 
-    DetectionRow(String bug, ClassLoader core, boolean unsafe) {
+    DetectionRow(String bug, ClassLoader core, boolean unsafe, int runs) {
         this.bug = bug;
         this.core = core;
         this.unsafe = unsafe;
+        this.runs = runs;
     }
 
     /** The result of a detector; null if it has not run. */
@@ -74,9 +77,9 @@ final class DetectionRow {
         return switch (detector) {
             case PROPERTIES ->
                 DetectorRun.run(
-                        core, "properties", unsafe ? RUNS : FEW_RUNS, knownRun(detector), MINIMIZES ? TRIES : 0);
+                        core, "properties", unsafe ? runs : FEW_RUNS, knownRun(detector), MINIMIZES ? TRIES : 0);
             case REPLAY ->
-                DetectorRun.run(core, "replay", RUNS, knownRun(detector), MINIMIZES && !unsafe ? REPLAY_TRIES : 0);
+                DetectorRun.run(core, "replay", runs, knownRun(detector), MINIMIZES && !unsafe ? REPLAY_TRIES : 0);
             case EXPLORE -> DetectorRun.run(core, "explore", STATES);
             case TICKS -> DetectorRun.run(core, "ticks", unsafe ? FEW_RUNS : TICK_RUNS);
             case CONFORM -> DetectorRun.run(core, "conform", CONFORM_RUNS);
@@ -102,7 +105,7 @@ final class DetectionRow {
                 first = detection;
             }
         }
-        Detection sooner = first == null ? DetectorRun.run(core, "verify", RUNS, 0) : first;
+        Detection sooner = first == null ? DetectorRun.run(core, "verify", runs, 0) : first;
         String part = sooner.how().replaceAll(":.*", "");
         return sooner.found() ? new Detection(true, 0, 0, 0, part) : sooner;
     }

@@ -44,19 +44,19 @@ class InventedBugsTest {
     @Test
     @Tag("full") // 13 bugs, each planted and searched for
     void findsEveryMembershipBug() throws Exception {
-        checkAllFound("members", Bug.members(), InventedBugsTest::members);
+        checkAllFound("members", Bug.members(), (core, known, foundBy) -> members(core, known));
     }
 
     @Test
     @Tag("full") // more than 20 bugs, each planted and searched for
     void findsEveryBugInSnapshotsAndOptions() throws Exception {
-        checkAllFound("options", Bug.options(), InventedBugsTest::options);
+        checkAllFound("options", Bug.options(), (core, known, foundBy) -> options(core, known));
     }
 
-    /** Searches a core for its bug, beginning with the run that found it before; 0 if there is none. */
+    /** Searches a core for its bug, beginning with the run and the check that found it before; 0 and "" if none did. */
     @FunctionalInterface
     private interface BugSearch {
-        Detection find(Path core, int known);
+        Detection find(Path core, int known, String foundBy);
     }
 
     private static void checkAllFound(String section, List<Bug> bugs, BugSearch search) throws Exception {
@@ -67,7 +67,8 @@ class InventedBugsTest {
             for (Bug bug : bugs) {
                 Path core = PlantedCore.compile(bug);
                 int known = KnownRun.of(section, bug.id(), "at run");
-                results.put(bug, pool.submit(() -> search.find(core, known)));
+                String foundBy = KnownRun.cell(section, bug.id(), "found by");
+                results.put(bug, pool.submit(() -> search.find(core, known, foundBy)));
             }
             StringBuilder table = new StringBuilder("""
                 | bug | what | breaks | found by | at run | after |
@@ -100,10 +101,12 @@ class InventedBugsTest {
         }
     }
 
-    private static Detection verify(Path core, int known) {
+    private static Detection verify(Path core, int known, String foundBy) {
         ClassLoader loader = PlantedCore.loader(core);
         String classPath = core.toAbsolutePath() + File.pathSeparator + System.getProperty("java.class.path");
-        Detection detection = DetectorRun.run(loader, "verify", RUNS, known);
+        // No run in this process finds a bug that shows only in another, and all of them take a minute.
+        int runs = foundBy.endsWith("in another process") ? 0 : RUNS;
+        Detection detection = DetectorRun.run(loader, "verify", runs, runs == 0 ? 0 : known);
         for (int k = 0; k < PROCESSES && !detection.found(); k++) {
             detection = DetectorRun.run(loader, "processes", classPath);
         }

@@ -27,9 +27,10 @@ import org.junit.jupiter.api.Test;
 class KillMatrixTest {
     private static final boolean WRITES = Boolean.getBoolean("raft.rewrite");
 
+    /** Few runs suffice to show a detector that reports every core: {@code raft verify} does all the others. */
     @Test
     void noDetectorFailsForCorrectCore() {
-        DetectionRow row = new DetectionRow("none", PlantedCore.loader(), false).runUntilFoundBy(Integer.MAX_VALUE);
+        DetectionRow row = new DetectionRow("none", PlantedCore.loader(), false, 20).runUntilFoundBy(Integer.MAX_VALUE);
         for (Detector detector : Detector.values()) {
             Detection detection = row.get(detector);
             assertFalse(
@@ -92,7 +93,8 @@ class KillMatrixTest {
             Map<String, SpecMutant> mutants = SpecMutant.all();
             Map<String, Future<DetectionRow>> rows = new LinkedHashMap<>();
             for (Bug bug : bugs) {
-                DetectionRow row = new DetectionRow(bug.id(), PlantedCore.loader(cores.get(bug.id())), bug.isUnsafe());
+                DetectionRow row = new DetectionRow(
+                        bug.id(), PlantedCore.loader(cores.get(bug.id())), bug.isUnsafe(), DetectionRow.RUNS);
                 row.put(Detector.SPEC, spec(mutants.get(bug.id())));
                 // The core's tests, which run at the same time, are one more.
                 int others = WRITES ? Integer.MAX_VALUE : requiredDetectors(bug) - 1;

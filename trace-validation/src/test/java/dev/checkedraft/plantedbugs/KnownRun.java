@@ -20,8 +20,14 @@ final class KnownRun {
      * rewritten.
      */
     static int of(String section, String bug, String column) {
+        String run = cell(section, bug, column).replaceFirst(", .*", "").replace(",", "");
+        return run.matches("\\d+") ? Integer.parseInt(run) : 0;
+    }
+
+    /** What a table says of a bug in a column; "" if it lacks the bug, and while the tables are being rewritten. */
+    static String cell(String section, String bug, String column) {
         if (Boolean.getBoolean("raft.rewrite")) {
-            return 0;
+            return "";
         }
         try {
             List<String[]> rows = GeneratedSections.read(TABLES, section)
@@ -31,11 +37,9 @@ final class KnownRun {
             int place = List.of(rows.get(0)).indexOf(column);
             return rows.stream()
                     .filter(cells -> cells[0].equals("| " + bug))
-                    .map(cells -> cells[place].replaceFirst(", .*", "").replace(",", ""))
-                    .filter(run -> run.matches("\\d+"))
-                    .map(Integer::valueOf)
+                    .map(cells -> cells[place])
                     .findFirst()
-                    .orElse(0);
+                    .orElse("");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -13,15 +13,19 @@ import org.junit.jupiter.api.Test;
  * Checks that no detector reports a correct core with other choices of flow control, back-off, batching and timeouts.
  */
 class VariantsOfTheCoreTest {
-    private static final int RUNS = 300;
-
     /** Variants that are correct only without snapshots. With them, one stops making progress and one fails. */
     private static final Set<String> WITHOUT_SNAPSHOTS = Set.of("pipelined", "written-again");
 
     @Test
     @Tag("full") // ten cores, each checked by four detectors
     void noDetectorReportsACorrectVariant() throws Exception {
-        assertEquals(List.of(), reported(Bug.variants(), RUNS));
+        assertEquals(List.of(), reported(Bug.variants(), 20));
+    }
+
+    @Test
+    @Tag("slow") // minutes for each core
+    void noDetectorReportsACorrectVariantInManyRuns() throws Exception {
+        assertEquals(List.of(), reported(Bug.variants(), 300));
     }
 
     @Test
