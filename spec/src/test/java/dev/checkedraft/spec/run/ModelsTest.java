@@ -33,6 +33,12 @@ class ModelsTest {
     private static final Path WITNESSES = ProjectSpec.TARGET.resolve("witnesses");
 
     @TestFactory
+    Stream<DynamicTest> smallestModelGivesWhatTheManifestSays() throws IOException {
+        return test(model -> model.name().equals("smoke"));
+    }
+
+    @TestFactory
+    @Tag("full") // TLC for each model
     Stream<DynamicTest> givesWhatTheManifestSays() throws IOException {
         String only = System.getProperty("raft.models", "");
         return test(model -> model.build() && (only.isEmpty() || model.name().matches(only)));

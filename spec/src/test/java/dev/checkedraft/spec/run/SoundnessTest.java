@@ -26,7 +26,7 @@ class SoundnessTest {
     private record Printed(Set<String> full, Set<String> reduced) {}
 
     @TestFactory
-    @Tag("full") // all states, message by message
+    @Tag("slow") // all states, message by message
     Stream<DynamicTest> reductionsChangeNothing() throws IOException {
         return test(Models.Soundness::build);
     }
