@@ -3,6 +3,8 @@ on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * *"
 permissions:
   contents: read
 jobs:
@@ -12,7 +14,7 @@ jobs:
       matrix:
         java: [17, 25]
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: ${{ github.event_name == 'schedule' && 360 || 90 }}
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-java@v5
@@ -20,4 +22,4 @@ jobs:
           distribution: temurin
           java-version: ${{ matrix.java }}
           cache: maven
-      - run: .ci/run
+      - run: .ci/run ${{ github.event_name == 'schedule' && '--slow' || '' }}

@@ -39,7 +39,7 @@ class SafetyCheckerTest {
     }
 
     @Test
-    @Tag("full") // 20,000 runs
+    @Tag("slow") // 20,000 runs
     void bothFindSameViolations() {
         bothFindSameViolations(20_000);
         for (Property property : COMPARED) {

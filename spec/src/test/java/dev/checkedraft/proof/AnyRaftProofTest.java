@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** AnyRaft is proved, and is not where a permission is widened. */
-@Tag("full") // some 9,400 obligations, and those that 60 edited specs change
+@Tag("full") // 60 edited specs
 class AnyRaftProofTest {
     private static final String PLAN = "AnyRaftInduction";
 
@@ -41,6 +41,7 @@ class AnyRaftProofTest {
     private Path directory;
 
     @Test
+    @Tag("slow") // raft verify proves the same, but does not fail for an obligation near its limit
     void allIsProved() throws Exception {
         Proving.check(Proving.all(PLAN));
     }

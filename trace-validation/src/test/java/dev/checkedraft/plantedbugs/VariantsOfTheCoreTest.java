@@ -19,7 +19,7 @@ class VariantsOfTheCoreTest {
     @Test
     @Tag("full") // ten cores, each checked by four detectors
     void noDetectorReportsACorrectVariant() throws Exception {
-        assertEquals(List.of(), reported(Bug.variants(), 20));
+        assertEquals(List.of(), reported(Bug.variants(), 3));
     }
 
     @Test

@@ -26,7 +26,7 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
      * "servers", and must print the same set.
      *
      * @param about the bounds, and what is compared
-     * @param build whether every build makes the comparison
+     * @param build whether the comparison is one of the short ones
      * @param full the model without reductions
      * @param reduced the model with reductions
      * @param servers the number of distinct states of the servers

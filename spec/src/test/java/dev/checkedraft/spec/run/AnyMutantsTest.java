@@ -29,12 +29,12 @@ class AnyMutantsTest {
     private static final Set<String> NOT_MEETING = Set.of("any-elections-do-not-meet", "any-commit-does-not-meet");
 
     @TestFactory
-    @Tag("full") // a run of TLC for each mutant
+    @Tag("slow") // a run of TLC for each mutant
     Stream<DynamicTest> isCaught() throws IOException {
         return areCaught(BRIEF);
     }
 
-    /** The mutants that take too long for every build. */
+    /** The mutants that take minutes each. */
     @TestFactory
     @Tag("slow")
     Stream<DynamicTest> isCaughtInMinutes() throws IOException {

@@ -80,7 +80,7 @@ class MutantsTest {
             "vote-twice");
 
     @TestFactory
-    @Tag("full") // a run of TLC for each mutant
+    @Tag("slow") // a run of TLC for each mutant
     Stream<DynamicTest> isCaught() throws IOException {
         return areCaught(mutant -> true);
     }

@@ -36,7 +36,7 @@ class SoundnessTest {
         return test(comparison -> comparison.name().equals("plain-2-1-1"));
     }
 
-    /** The comparisons that take too long for every build. */
+    /** The comparisons that take minutes each. */
     @TestFactory
     @Tag("slow")
     Stream<DynamicTest> reductionsChangeNothingInMinutes() throws IOException {

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -73,11 +74,20 @@ class BrokenPortsTest {
         return failure != null && !failure.kind().isUndecided() && failure.kind() != Failure.Kind.NOT_STARTED;
     }
 
+    @Test
+    @Tag("full") // a process for each mistake
+    void findsEveryBugPlantedInPython() throws IOException, InterruptedException, ProtocolException {
+        assertFindsEveryPlantedBug(PortingKit.Language.PYTHON);
+    }
+
+    @Test
+    @Tag("slow") // a process for each mistake
+    void findsEveryBugPlantedInJavaScript() throws IOException, InterruptedException, ProtocolException {
+        assertFindsEveryPlantedBug(PortingKit.Language.JAVASCRIPT);
+    }
+
     /** Skips the runs before the one in the table, since runs are independent. */
-    @ParameterizedTest
-    @EnumSource
-    @Tag("full") // 121 mistakes in two languages
-    void findsEveryPlantedBug(PortingKit.Language language)
+    private void assertFindsEveryPlantedBug(PortingKit.Language language)
             throws IOException, InterruptedException, ProtocolException {
         assumeTrue(language.isHere(), "no interpreter here");
         List<String> passed = new ArrayList<>();
