@@ -3,6 +3,7 @@ package dev.checkedraft.spec.run;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.TlcProgress;
 import java.io.IOException;
@@ -32,9 +33,15 @@ public final class DistributedCheck {
     private final SpecFiles files;
     private final CheckOptions options;
     private final Cluster cluster;
+    private final TlcOutput.Launcher server;
 
     /** @param options {@link CheckOptions#workers()} is the number of threads per local worker */
     public DistributedCheck(SpecFiles files, CheckOptions options, Cluster cluster) {
+        this(files, options, cluster, TlcProcess::start);
+    }
+
+    DistributedCheck(SpecFiles files, CheckOptions options, Cluster cluster, TlcOutput.Launcher server) {
+        this.server = server;
         this.files = files;
         this.options = options;
         this.cluster = cluster;
@@ -105,24 +112,44 @@ public final class DistributedCheck {
      * @throws InterruptedException if the thread was interrupted; the server and local workers have been stopped
      */
     public CheckResult check(Model model, Consumer<TlcProgress> progress) throws IOException, InterruptedException {
+        Attempt first = attempt(model, cluster.localWorkers(), options.workers(), progress);
+        // TLC's server can crash without a verdict if a worker thread registers just after the search has ended. That
+        // happens when the search is shorter than the start of the workers. With one thread, none can be late.
+        return first.failedInShutdown() && cluster.localWorkers() > 0
+                ? attempt(model, 1, 1, progress).result()
+                : first.result();
+    }
+
+    private record Attempt(CheckResult result, boolean failedInShutdown) {}
+
+    private Attempt attempt(Model model, int localWorkers, int threads, Consumer<TlcProgress> progress)
+            throws IOException, InterruptedException {
         ModelConfig config = ModelConfig.of(model, files);
         List<String> arguments =
                 config.checksDeadlock() ? List.of(model.module()) : List.of("-deadlock", model.module());
         try (TlcRun run = new TlcRun(files, config, options);
-                LocalWorkers workers = new LocalWorkers(run.temporary)) {
-            return run.result(
-                    TlcProcess.start(run.command(SERVER, cluster.jvmArguments(), arguments)), workers, progress);
+                LocalWorkers workers = new LocalWorkers(run.temporary, localWorkers, threads)) {
+            CheckResult result =
+                    run.result(server.start(run.command(SERVER, cluster.jvmArguments(), arguments)), workers, progress);
+            return new Attempt(result, result.outcome() instanceof CheckOutcome.Failure && run.failedInShutdown());
         }
     }
 
     /** The local workers. They start when the server is ready, and end with the run. */
     private final class LocalWorkers implements TlcRun.Workers, AutoCloseable {
         private final Path temporary;
+        private final int count;
+        private final int threads;
         private final List<TlcProcess> running = new ArrayList<>();
         private String lastLine = "";
 
-        LocalWorkers(Path temporary) {
+        /** Whether the server has stopped a worker, which it does shortly before it ends itself. */
+        private boolean completed;
+
+        LocalWorkers(Path temporary, int count, int threads) {
             this.temporary = temporary;
+            this.count = count;
+            this.threads = threads;
         }
 
         private TlcProcess start(int number) throws IOException {
@@ -132,26 +159,26 @@ public final class DistributedCheck {
             if (options.heap() != null) {
                 jvm.add("-Xmx" + options.heap());
             }
-            jvm.add(Cluster.threadsArgument(options.workers()));
+            jvm.add(Cluster.threadsArgument(threads));
             return TlcProcess.start(new TlcProcess.Command(
                     Tla2Tools.find(options.tla2tools()), WORKER, own, List.of(), own, jvm, List.of(cluster.host())));
         }
 
         @Override
         public @Nullable String supervise(boolean serverIsReady) throws IOException, InterruptedException {
-            while (serverIsReady && running.size() < cluster.localWorkers()) {
+            while (serverIsReady && running.size() < count) {
                 running.add(start(running.size() + 1));
             }
             boolean anyAlive = false;
             for (TlcProcess worker : running) {
                 for (TlcProcess.Line line = worker.next(0); line != null; line = worker.next(0)) {
                     lastLine = line.text().isBlank() ? lastLine : line.text();
+                    completed |= line.text().contains("work completed");
                 }
                 anyAlive |= worker.isAlive();
             }
-            // When the server is done, it stops its workers shortly before it ends itself.
             boolean lost = !running.isEmpty() && !anyAlive && !cluster.remoteWorkers();
-            return lost && !lastLine.contains("work completed") ? "all workers have ended: " + lastLine : null;
+            return lost && !completed ? "all workers have ended: " + lastLine : null;
         }
 
         @Override

@@ -51,6 +51,8 @@ final class ResultReader {
     private boolean finished;
     private boolean simulation;
     private boolean serverReady;
+    private boolean serverShuttingDown;
+    private boolean failedInShutdown;
     private long generated;
     private long distinct;
     private long queue;
@@ -74,6 +76,11 @@ final class ResultReader {
         return serverReady;
     }
 
+    /** Whether the server of a distributed run reported its first error only after the search had ended. */
+    boolean failedInShutdown() {
+        return failedInShutdown;
+    }
+
     /** Parses a progress line from {@link TlcMain}: states generated, distinct, on the queue, and depth. */
     void counted(String line) {
         String[] numbers = line.strip().split(" ", -1);
@@ -92,6 +99,7 @@ final class ResultReader {
             case 2188 -> simulation = true;
             case 2193 -> finished = true;
             case 7000 -> serverReady = true;
+            case 7003 -> serverShuttingDown = true; // a worker's final statistics
             case 2194 -> Match.find(DEPTH, text).ifPresent(found -> depth = found.integer(1));
             case 2199 -> statistics(text);
             case 2200, 2209 -> {
@@ -188,6 +196,7 @@ final class ResultReader {
     private void failed(String text) {
         if (failure == null) {
             failure = text;
+            failedInShutdown = serverShuttingDown;
         }
     }
 

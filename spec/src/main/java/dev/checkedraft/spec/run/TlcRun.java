@@ -24,6 +24,7 @@ final class TlcRun implements AutoCloseable {
     private final SpecFiles files;
     private final ModelConfig config;
     private final CheckOptions options;
+    private final ResultReader reader;
 
     /** Where TLC writes everything, except its states if the options name a directory for them. */
     final Path temporary;
@@ -32,6 +33,7 @@ final class TlcRun implements AutoCloseable {
         this.files = files;
         this.config = config;
         this.options = options;
+        this.reader = new ResultReader(config, new SourceText(files.folders()));
         this.temporary = Cleanup.temporaryDirectory("tlc");
     }
 
@@ -73,7 +75,6 @@ final class TlcRun implements AutoCloseable {
      */
     CheckResult result(TlcOutput started, Workers workers, Consumer<TlcProgress> progress)
             throws IOException, InterruptedException {
-        ResultReader reader = new ResultReader(config, new SourceText(files.folders()));
         ToolReader messages = new ToolReader(reader::message);
         List<String> errors = new ArrayList<>();
         Duration timeout = options.timeout();
@@ -106,6 +107,11 @@ final class TlcRun implements AutoCloseable {
             CheckResult result = reader.result(tlc.exitCode(), errors, stopped, secondsSince(start));
             return options.metadir() == null ? result.withoutCheckpoint() : result;
         }
+    }
+
+    /** Whether the server of a distributed run reported its first error only after the search had ended. */
+    boolean failedInShutdown() {
+        return reader.failedInShutdown();
     }
 
     private static double secondsSince(long start) {
