@@ -2,6 +2,8 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.StateFields;
 import java.util.LinkedHashMap;
@@ -13,6 +15,42 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Reads the messages and states that a server of an existing Raft reports. */
 public final class ReportedFields {
     private ReportedFields() {}
+
+    /** Reads a message in the terms of FORMAT.md, without its sender and receiver. */
+    public static MessageFields message(JsonFields is, String from, String to) throws ProtocolException {
+        String type = is.string("type");
+        long term = is.number("term", 0);
+        return switch (type) {
+            case "RequestVote" ->
+                MessageFields.requestVote(term, from, to, is.number("lastLogIndex", 0), is.number("lastLogTerm", 0));
+            case "RequestVoteResponse" -> MessageFields.requestVoteResponse(term, from, to, is.flag("voteGranted"));
+            case "AppendEntries" -> appendEntries(is, term, from, to);
+            case "AppendEntriesResponse" ->
+                MessageFields.appendEntriesResponse(term, from, to, is.flag("success"), is.number("matchIndex", 0));
+            case "Heartbeat" -> MessageFields.heartbeat(term, from, to, is.number("leaderCommit", 0));
+            default ->
+                throw new ProtocolException("a message's type must be RequestVote, RequestVoteResponse, AppendEntries,"
+                        + " AppendEntriesResponse or Heartbeat, not " + JsonFields.shorten(type)
+                        + "; for other messages, omit \"is\"");
+        };
+    }
+
+    private static MessageFields appendEntries(JsonFields is, long term, String from, String to)
+            throws ProtocolException {
+        if (is.value("entries") instanceof Map<?, ?>) {
+            // A snapshot replaces the log up to an index. Of its entries, only the last one's term is known.
+            JsonFields size = is.object("entries").only(List.of("length", "lastTerm"));
+            return MessageFields.snapshot(term, from, to, size.number("length", 1), size.number("lastTerm", 1));
+        }
+        return MessageFields.appendEntries(
+                term,
+                from,
+                to,
+                is.number("prevLogIndex", 0),
+                is.number("prevLogTerm", 0),
+                is.entries("entries"),
+                is.number("leaderCommit", 0));
+    }
 
     public static long number(Map<String, Object> fields, String name) {
         return fields.get(name) instanceof Long number ? number : 0;
@@ -43,6 +81,19 @@ public final class ReportedFields {
         return isOfTerm(request, state) && (isVote(request) ? !"Follower".equals(role) : "Leader".equals(role));
     }
 
+    /** Whether the spec lets a leader or a candidate step down in its term when it handles this message. */
+    public static boolean mayEndRole(StateFields state, MessageFields message) {
+        long term = number(message.map(), "term");
+        long own = number(state.map(), "currentTerm");
+        if (term < own || !isResponse(message)) {
+            return term >= own && !isVote(message);
+        }
+        return isVote(message)
+                ? !leads(state)
+                : term > own
+                        || (leads(state) && Boolean.TRUE.equals(message.map().get("success")));
+    }
+
     /** The index of the last entry that an AppendEntries covers; 0 for other messages. */
     public static long lastIndex(MessageFields message) {
         Object entries = message.map().get("entries");
@@ -58,6 +109,15 @@ public final class ReportedFields {
             return last.term();
         }
         return entries instanceof LogSize size ? size.lastTerm() : number(message.map(), "prevLogTerm");
+    }
+
+    /** Whether the log of a RequestVote's candidate is at least as up to date as a voter's. */
+    public static boolean isUpToDate(MessageFields request, List<Entry> log) {
+        long lastTerm = log.isEmpty() ? 0 : log.get(log.size() - 1).term();
+        long candidateTerm = number(request.map(), "lastLogTerm");
+        return candidateTerm == lastTerm
+                ? number(request.map(), "lastLogIndex") >= log.size()
+                : candidateTerm > lastTerm;
     }
 
     public static boolean leads(StateFields state) {

@@ -3,6 +3,7 @@ package dev.checkedraft.existing;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
@@ -181,7 +182,7 @@ final class AnswerLine {
         } else if (deed.has("send")) {
             deed.only(List.of("send", "to", "is", "tell"));
             String to = deed.oneOf("to", servers);
-            MessageFields is = deed.has("is") ? message(deed.object("is"), to) : null;
+            MessageFields is = deed.has("is") ? ReportedFields.message(deed.object("is"), node, to) : null;
             actions.add(new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell")));
         } else if (deed.has("handles")) {
             actions.handles(deed.only(List.of("handles")).string("handles"));
@@ -229,40 +230,5 @@ final class AnswerLine {
         if (is.has("log")) {
             written.log(is.logChange("log").from(), is.logChange("log").entries());
         }
-    }
-
-    /** Reads a message in the terms of FORMAT.md, without its sender and receiver. */
-    private MessageFields message(JsonFields is, String to) throws ProtocolException {
-        String type = is.string("type");
-        long term = is.number("term", 0);
-        return switch (type) {
-            case "RequestVote" ->
-                MessageFields.requestVote(term, node, to, is.number("lastLogIndex", 0), is.number("lastLogTerm", 0));
-            case "RequestVoteResponse" -> MessageFields.requestVoteResponse(term, node, to, is.flag("voteGranted"));
-            case "AppendEntries" -> appendEntries(is, term, to);
-            case "AppendEntriesResponse" ->
-                MessageFields.appendEntriesResponse(term, node, to, is.flag("success"), is.number("matchIndex", 0));
-            case "Heartbeat" -> MessageFields.heartbeat(term, node, to, is.number("leaderCommit", 0));
-            default ->
-                throw new ProtocolException("a message's type must be RequestVote, RequestVoteResponse, AppendEntries,"
-                        + " AppendEntriesResponse or Heartbeat, not " + JsonFields.shorten(type)
-                        + "; for other messages, omit \"is\"");
-        };
-    }
-
-    private MessageFields appendEntries(JsonFields is, long term, String to) throws ProtocolException {
-        if (is.value("entries") instanceof Map<?, ?>) {
-            // A snapshot replaces the log up to an index. Of its entries, only the last one's term is known.
-            JsonFields size = is.object("entries").only(List.of("length", "lastTerm"));
-            return MessageFields.snapshot(term, node, to, size.number("length", 1), size.number("lastTerm", 1));
-        }
-        return MessageFields.appendEntries(
-                term,
-                node,
-                to,
-                is.number("prevLogIndex", 0),
-                is.number("prevLogTerm", 0),
-                is.entries("entries"),
-                is.number("leaderCommit", 0));
     }
 }

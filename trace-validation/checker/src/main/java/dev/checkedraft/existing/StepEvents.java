@@ -44,6 +44,9 @@ final class StepEvents {
     /** The message of a step of which a crash has left only some writes; null if there is none. */
     private @Nullable MessageFields interrupted = null;
 
+    /** The first RequestVote of the traced term that the server has begun to handle and may grant; null if none. */
+    private @Nullable MessageFields pendingVote = null;
+
     /** The fields of all responses that were traced. */
     private final Set<Map<String, Object>> responses = new HashSet<>();
 
@@ -84,6 +87,7 @@ final class StepEvents {
             emitter.restarted(traced);
         }
         interrupted = null;
+        pendingVote = null;
         lastTraced = traced;
     }
 
@@ -95,6 +99,18 @@ final class StepEvents {
     boolean hasOtherVote(StateFields state) {
         return number(state.map(), "currentTerm") != tracedTerm()
                 || !Objects.equals(state.map().get("votedFor"), lastTraced.map().get("votedFor"));
+    }
+
+    /** Whether a message depends on no other term or vote than the trace has. */
+    boolean isJustified(MessageFields message) {
+        Map<String, Object> fields = message.map();
+        if (isVote(message) && !Boolean.FALSE.equals(fields.get("voteGranted"))) {
+            Optional<String> vote = Optional.of(String.valueOf(fields.get("to")));
+            return isResponse(message)
+                    && isOfTerm(message, lastTraced)
+                    && vote.equals(lastTraced.map().get("votedFor"));
+        }
+        return number(fields, "term") <= tracedTerm();
     }
 
     long tracedCommit() {
@@ -116,6 +132,7 @@ final class StepEvents {
      * @param isStored whether all its writes are durable, although the server may not know that yet
      */
     void trace(Step step, int end, boolean isStored) {
+        tracePendingVote(step);
         traceSkippedTerms(step);
         boolean onlyRaisesTerm = onlyRaisesTerm(step);
         begin(onlyRaisesTerm ? null : step.input());
@@ -143,6 +160,40 @@ final class StepEvents {
         emitter.state(step.after());
         emitter.end(onlyRaisesTerm || step.effect() == Step.Effect.LEARNS_COMMIT_INDEX ? TraceAction.IGNORE : null);
         lastTraced = step.after();
+        updatePendingVote(step);
+    }
+
+    private void updatePendingVote(Step step) {
+        MessageFields input = step.input();
+        boolean answers = pendingVote != null && pendingVote.equals(input) && step.hasResponse();
+        if (answers || step.deeds().stream().anyMatch(Step::changesLog)) {
+            pendingVote = null;
+        } else if (pendingVote == null && step.effect() == Step.Effect.MAY_VOTE && !step.hasResponse()) {
+            pendingVote = input != null && isOfTerm(input, step.after()) ? input : null;
+        }
+    }
+
+    /**
+     * Traces the pending vote as granted, if this step raises the term. One thread may finish a vote after another has
+     * raised the term, but the spec only votes in the current term. The response is not delivered unless the server
+     * sends it, so to the others it is a message that was delayed or lost.
+     */
+    private void tracePendingVote(Step step) {
+        MessageFields request = pendingVote;
+        if (request == null || number(step.after().map(), "currentTerm") <= tracedTerm()) {
+            return;
+        }
+        pendingVote = null;
+        if (Optional.empty().equals(lastTraced.map().get("votedFor"))) {
+            String candidate = String.valueOf(request.map().get("from"));
+            MessageFields response = MessageFields.requestVoteResponse(tracedTerm(), name, candidate, true);
+            responses.add(response.map());
+            lastTraced = lastTraced.without("votedFor").votedFor(candidate);
+            emitter.begin(request);
+            emitter.send(response, () -> {});
+            emitter.state(lastTraced);
+            emitter.end();
+        }
     }
 
     /** Traces a step that only sends messages, in the state after the last traced step. */
@@ -157,16 +208,30 @@ final class StepEvents {
                 && before > tracedTerm()
                 && !"Follower".equals(step.after().map().get("role"))
                 && !specChecker.isStrict()) {
-            StateFields state = new StateFields()
-                    .currentTerm(before)
-                    .votedFor(null)
-                    .role("Follower")
-                    .commitIndex(tracedCommit());
-            emitter.begin();
-            emitter.state(state);
-            emitter.end(TraceAction.IGNORE);
-            lastTraced = state;
+            traceRaiseTerm(before);
         }
+    }
+
+    /** Traces the new term of a follower that has stored it, and is still storing its vote. */
+    void traceDurableTerm(Step step) {
+        Long term = number(step.after().map(), "currentTerm");
+        if (term > tracedTerm()
+                && "Follower".equals(step.after().map().get("role"))
+                && step.writes().stream().anyMatch(written -> term.equals(written.term) && disk.isDurable(written))) {
+            tracePendingVote(step);
+            traceRaiseTerm(term);
+        }
+    }
+
+    private void traceRaiseTerm(long term) {
+        lastTraced = new StateFields()
+                .currentTerm(term)
+                .votedFor(null)
+                .role("Follower")
+                .commitIndex(tracedCommit());
+        emitter.begin();
+        emitter.state(lastTraced);
+        emitter.end(TraceAction.IGNORE);
     }
 
     /**

@@ -6,6 +6,7 @@ import static dev.checkedraft.drive.ReportedFields.isVote;
 import static dev.checkedraft.drive.ReportedFields.leads;
 import static dev.checkedraft.drive.ReportedFields.matchOfSender;
 import static dev.checkedraft.drive.ReportedFields.matches;
+import static dev.checkedraft.drive.ReportedFields.mayEndRole;
 import static dev.checkedraft.drive.ReportedFields.number;
 
 import dev.checkedraft.core.Entry;
@@ -180,19 +181,6 @@ final class StepSplitter {
             }
         }
         return null;
-    }
-
-    /** Whether the spec lets a leader or a candidate step down in its term when it handles this message. */
-    private static boolean mayEndRole(StateFields state, MessageFields message) {
-        long term = number(message.map(), "term");
-        long own = number(state.map(), "currentTerm");
-        if (term < own || !isResponse(message)) {
-            return term >= own && !isVote(message);
-        }
-        return isVote(message)
-                ? !leads(state)
-                : term > own
-                        || (leads(state) && Boolean.TRUE.equals(message.map().get("success")));
     }
 
     /** Whether a leader lowers the matchIndex at a refusal or a late response. In AnyRaft.tla, that is a separate step. */

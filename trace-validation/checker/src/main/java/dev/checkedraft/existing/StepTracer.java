@@ -2,6 +2,7 @@ package dev.checkedraft.existing;
 
 import static dev.checkedraft.drive.ReportedFields.isResponse;
 import static dev.checkedraft.drive.ReportedFields.isResponseTo;
+import static dev.checkedraft.drive.ReportedFields.isUpToDate;
 import static dev.checkedraft.drive.ReportedFields.isVote;
 import static dev.checkedraft.drive.ReportedFields.leads;
 import static dev.checkedraft.drive.ReportedFields.maySend;
@@ -153,17 +154,24 @@ final class StepTracer {
     /** Takes note of a complete step, and traces it once it may matter to others. */
     private void step(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
         carryOut(deeds);
-        Step.Effect effect = effect(deeds, after, input);
         List<Deed> own = withoutLateMessages(deeds, after);
+        Step.Effect effect = effect(own, after, input);
+        boolean isVisible = deeds.stream().anyMatch(StepTracer::isVisible);
+        while (isVisible && !untraced.isEmpty() && untraced.element().effect().isIdle()) {
+            traceNextStep(); // so that the step which stores a term or vote is the oldest
+        }
+        if (isVisible && !isStrict && !untraced.isEmpty() && isStoringVote()) {
+            events.traceDurableTerm(untraced.element());
+        }
         if (own.size() == deeds.size() && isIndependent(own, after, input)) {
             events.traceWithoutChange(own, input);
             return;
         }
         untraced.add(new Step(own, states.of(lastState, after, input), input, effect));
         lastState = after;
-        boolean tracesAll = (disk.isSynced() && !writesLater) || deeds.stream().anyMatch(StepTracer::isVisible);
-        boolean isSeen = deeds.stream().anyMatch(deed -> isVisible(deed) && !(deed instanceof Synced));
-        while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && (isSeen || !isStoringVote())) {
+        traceSeenSteps();
+        boolean tracesAll = (disk.isSynced() && !writesLater) || isVisible;
+        while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && !isStoringVote()) {
             traceNextStep();
         }
     }
@@ -188,9 +196,12 @@ final class StepTracer {
                 && isVote(input)
                 && Optional.empty().equals(after.map().get("votedFor"));
         List<Deed> rest = deeds.stream().filter(deed -> !Step.isRemoval(deed)).toList();
-        return (lacksEntries || lacksVote) && StepSplitter.isBeforeHandling(lastState, rest, after)
-                ? Step.Effect.UNFINISHED
-                : Step.Effect.SOME;
+        if (!(lacksEntries || lacksVote) || !StepSplitter.isBeforeHandling(lastState, rest, after)) {
+            return Step.Effect.SOME;
+        }
+        boolean waitsToVote = lacksVote && !isResponse(input) && !disk.isSynced() && !isStrict;
+        boolean mayVote = waitsToVote && input != null && isUpToDate(input, disk.log());
+        return mayVote ? Step.Effect.MAY_VOTE : Step.Effect.UNFINISHED;
     }
 
     /**
@@ -207,8 +218,8 @@ final class StepTracer {
     }
 
     /**
-     * Whether a step only sends messages that do not depend on a term or vote that is being stored, as another thread
-     * may do meanwhile. It is traced before that write, which a crash may still lose.
+     * Whether a step only syncs, and sends messages that do not depend on a term or vote that is being stored, as
+     * another thread may do meanwhile. It is traced before that write, which a crash may still lose.
      */
     private boolean isIndependent(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
         return !isStrict
@@ -218,15 +229,11 @@ final class StepTracer {
                 && number(after.map(), "commitIndex") == events.tracedCommit()
                 && untraced.stream().flatMap(step -> step.deeds().stream()).noneMatch(Step::changesLog)
                 && after.map().equals(lastState.map())
-                && (input == null || isOfTracedTerm(input))
+                && (input == null || number(input.map(), "term") <= events.tracedTerm())
                 && deeds.stream().anyMatch(StepTracer::isVisible)
                 && deeds.stream()
-                        .allMatch(deed -> deed instanceof Sent sent && (sent.is == null || isOfTracedTerm(sent.is)));
-    }
-
-    /** Whether a message is about the log, in a term that the trace has reached. */
-    private boolean isOfTracedTerm(MessageFields message) {
-        return !isVote(message) && number(message.map(), "term") <= events.tracedTerm();
+                        .allMatch(deed -> deed instanceof Synced
+                                || (deed instanceof Sent sent && (sent.is == null || events.isJustified(sent.is))));
     }
 
     /** Passes writes and syncs to the disk, and sends the messages that the spec does not have. */
@@ -277,6 +284,15 @@ final class StepTracer {
                 || (deed instanceof Sent sent && sent.is != null);
     }
 
+    /** Traces the steps up to the last one that others have seen. A crash may still undo later ones. */
+    private void traceSeenSteps() {
+        while (untraced.stream()
+                .flatMap(step -> step.deeds().stream())
+                .anyMatch(deed -> isVisible(deed) && !(deed instanceof Synced))) {
+            traceNextStep();
+        }
+    }
+
     /** Traces all steps so far. */
     void traceSteps() {
         while (!untraced.isEmpty()) {
@@ -323,10 +339,10 @@ final class StepTracer {
         carryOut(deeds.subList(0, end));
         StateFields tracedAfter = states.of(lastState, after, input);
         disk.syncOldest(kept);
-        boolean isSeen = deeds.subList(0, end).stream().anyMatch(StepTracer::isVisible);
         List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
         boolean hasSent = completed.stream().anyMatch(deed -> deed instanceof Sent sent && sent.is != null);
-        if (isSeen) {
+        traceSeenSteps();
+        if (completed.stream().anyMatch(StepTracer::isVisible)) {
             traceSteps();
         }
         List<Deed> last = new ArrayList<>(completed);
