@@ -102,7 +102,7 @@ final class StepEvents {
     }
 
     /** Whether a message depends on no other term or vote than the trace has. */
-    boolean isJustified(MessageFields message) {
+    boolean fitsTracedTermAndVote(MessageFields message) {
         Map<String, Object> fields = message.map();
         if (isVote(message) && !Boolean.FALSE.equals(fields.get("voteGranted"))) {
             Optional<String> vote = Optional.of(String.valueOf(fields.get("to")));

@@ -156,12 +156,9 @@ final class StepTracer {
         carryOut(deeds);
         List<Deed> own = withoutLateMessages(deeds, after);
         Step.Effect effect = effect(own, after, input);
-        boolean isVisible = deeds.stream().anyMatch(StepTracer::isVisible);
-        while (isVisible && !untraced.isEmpty() && untraced.element().effect().isIdle()) {
-            traceNextStep(); // so that the step which stores a term or vote is the oldest
-        }
-        if (isVisible && !isStrict && !untraced.isEmpty() && isStoringVote()) {
-            events.traceDurableTerm(untraced.element());
+        boolean hasVisibleDeed = deeds.stream().anyMatch(StepTracer::isVisible);
+        if (hasVisibleDeed) {
+            traceUpToUnsyncedVote();
         }
         if (own.size() == deeds.size() && isIndependent(own, after, input)) {
             events.traceWithoutChange(own, input);
@@ -169,10 +166,22 @@ final class StepTracer {
         }
         untraced.add(new Step(own, states.of(lastState, after, input), input, effect));
         lastState = after;
-        traceSeenSteps();
-        boolean tracesAll = (disk.isSynced() && !writesLater) || isVisible;
+        if (hasVisibleDeed) {
+            traceSeenSteps();
+        }
+        boolean tracesAll = (disk.isSynced() && !writesLater) || hasVisibleDeed;
         while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && !isStoringVote()) {
             traceNextStep();
+        }
+    }
+
+    /** Traces what a message may depend on, although a vote is still being stored: idle steps, and a durable term. */
+    private void traceUpToUnsyncedVote() {
+        while (!untraced.isEmpty() && untraced.element().effect().isIdle()) {
+            traceNextStep();
+        }
+        if (!isStrict && !untraced.isEmpty() && isStoringVote()) {
+            events.traceDurableTerm(untraced.element());
         }
     }
 
@@ -233,7 +242,8 @@ final class StepTracer {
                 && deeds.stream().anyMatch(StepTracer::isVisible)
                 && deeds.stream()
                         .allMatch(deed -> deed instanceof Synced
-                                || (deed instanceof Sent sent && (sent.is == null || events.isJustified(sent.is))));
+                                || (deed instanceof Sent sent
+                                        && (sent.is == null || events.fitsTracedTermAndVote(sent.is))));
     }
 
     /** Passes writes and syncs to the disk, and sends the messages that the spec does not have. */

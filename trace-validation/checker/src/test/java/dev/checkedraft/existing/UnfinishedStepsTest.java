@@ -33,6 +33,15 @@ class UnfinishedStepsTest {
             .withRuns(40, 200)
             .withPatience(Duration.ofSeconds(30), Duration.ofMillis(100));
 
+    /** n3 elects n2, which then appends an entry. n1 receives nothing. */
+    private static final String N2_PROPOSES = """
+        nodes 3
+        timeout n2
+        deliver n2 n3 RequestVote 1
+        deliver n3 n2 RequestVoteResponse 1
+        propose n2 x
+        """;
+
     @Test
     void serverMayWaitAfterEachWrite() {
         Conformance.drive(() -> new BlockingServer(false), OPTIONS).mustConform();
@@ -246,12 +255,7 @@ class UnfinishedStepsTest {
      * It then begins to store term 2, responds in term 1, and crashes.
      */
     private static ConformReport respondAfterTracedStep(String request, Message response) {
-        String schedule = """
-            nodes 3
-            timeout n2
-            deliver n2 n3 RequestVote 1
-            deliver n3 n2 RequestVoteResponse 1
-            propose n2 x
+        String schedule = N2_PROPOSES + """
             deliver n2 n1 %s 1
             tick n1
             timeout n3
@@ -327,12 +331,7 @@ class UnfinishedStepsTest {
      * @param atOnce whether it writes the vote in the same answer as the term, or at the next tick
      */
     private static ConformReport sendWhileVoteIsStored(Message message, boolean atOnce) {
-        String schedule = """
-            nodes 3
-            timeout n2
-            deliver n2 n3 RequestVote 1
-            deliver n3 n2 RequestVoteResponse 1
-            propose n2 x
+        String schedule = N2_PROPOSES + """
             deliver n2 n1 RequestVote 1
             tick n1
             deliver n2 n1 AppendEntries 1
