@@ -194,6 +194,45 @@ class UnfinishedStepsTest {
         assertVoteIsReported(respondInOldTerm(schedule, true));
     }
 
+    /** n1 begins to handle the RequestVote of n2, votes for n3 instead, and then enters term 2. */
+    @Test
+    void unfinishedVoteMayBeAbandonedForAnotherCandidate() {
+        String schedule = """
+            nodes 3
+            timeout n2
+            timeout n3
+            deliver n2 n1 RequestVote 1
+            deliver n3 n1 RequestVote 1
+            timeout n3
+            deliver n3 n1 RequestVote 2
+            """;
+        run(schedule, () -> new ScriptedServer() {
+                    private String vote;
+
+                    @Override
+                    void enterTerm(long next, String nextVote) {
+                        vote = nextVote;
+                        super.enterTerm(next, nextVote);
+                    }
+
+                    @Override
+                    public void receive(Object message) {
+                        if (term == 0) {
+                            term = 1;
+                            did.wrote("term").term(term, null);
+                        } else {
+                            super.receive(message);
+                        }
+                    }
+
+                    @Override
+                    public StateFields state() {
+                        return super.state().votedFor(vote);
+                    }
+                })
+                .mustConform();
+    }
+
     private static void assertVoteIsReported(ConformReport report) {
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report::toString);
         assertTrue(report.text().contains("sent.voteGranted: spec false, trace true"), report::toString);
