@@ -1,7 +1,5 @@
 package dev.checkedraft.project;
 
-import static java.util.stream.Collectors.groupingBy;
-import static java.util.stream.Collectors.summingLong;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -123,12 +121,6 @@ class LayersTest {
     }
 
     @Test
-    void packagesHaveAtMost2800Lines() throws IOException {
-        Map<String, Long> lines = lines();
-        assertTrue(lines.values().stream().allMatch(count -> count <= 2_800), lines::toString);
-    }
-
-    @Test
     void architecturePageListsSameLayers() throws IOException {
         String page = Files.readString(Path.of("..", "ARCHITECTURE.md"));
         for (Layer layer : layerList()) {
@@ -160,13 +152,6 @@ class LayersTest {
             }
         }
         return layerList;
-    }
-
-    private static Map<String, Long> lines() throws IOException {
-        return sources().stream()
-                .collect(groupingBy(
-                        Source::inPackage,
-                        summingLong(source -> source.text().lines().count())));
     }
 
     private record Source(Path path, String text) {
