@@ -19,13 +19,15 @@ inputs:
 runs:
   using: composite
   steps:
-    # The job keeps the Java that it has: a port may need it.
+    # The job keeps its Java, which a port may need, and its Maven settings and toolchains.
     - uses: actions/setup-java@v5
       id: java
       with:
         distribution: temurin
         java-version: 17
         set-default: false
+        overwrite-settings: false
+        settings-path: ${{ runner.temp }}/checked-raft-maven
     - run: '"$GITHUB_ACTION_PATH/.ci/action"'
       shell: bash
       env:

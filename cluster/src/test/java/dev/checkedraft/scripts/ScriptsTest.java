@@ -1,0 +1,168 @@
+package dev.checkedraft.scripts;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The scripts evaluate no file name and no output. In place of Java, they start a script that prints its arguments. */
+class ScriptsTest {
+    private static final String LAUNCHER = "cluster/src/main/launcher/raft";
+    private static final String PRINT_ARGUMENTS = "printf '<%s>\\n' \"$@\"";
+    private static final String FOR_SHORT_TRACES = "<-XX:TieredStopAtLevel=1>";
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, String> environment = new HashMap<>();
+
+    @BeforeEach
+    void replaceJava() throws IOException {
+        script(directory.resolve("jdk/bin/java"), PRINT_ARGUMENTS);
+        environment.put("PATH", System.getenv("PATH"));
+        environment.put("JAVA_HOME", directory.resolve("jdk").toString());
+        environment.put("XDG_CACHE_HOME", directory.resolve("cache").toString());
+    }
+
+    private static void script(Path file, String text) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + text + "\n");
+        assertTrue(file.toFile().setExecutable(true));
+    }
+
+    private static Path copy(String name, Path checkout) throws IOException {
+        Path copy = checkout.resolve(name);
+        Files.createDirectories(copy.getParent());
+        return Files.copy(Path.of("..", name), copy, StandardCopyOption.COPY_ATTRIBUTES);
+    }
+
+    /** Runs a script, which has to succeed, and returns what it prints. */
+    private String run(Path script, String... arguments) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder(Stream.concat(Stream.of(script.toString()), Stream.of(arguments))
+                        .toList())
+                .directory(directory.toFile())
+                .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        int code = process.waitFor();
+        assertFalse(Files.exists(directory.resolve("evaluated")), "a name was run as a command");
+        assertEquals(0, code, output);
+        return output;
+    }
+
+    private String launch(String... arguments) throws IOException, InterruptedException {
+        environment.put("RAFT_JAR", "raft.jar");
+        return run(Path.of("..", LAUNCHER).toAbsolutePath(), arguments);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"a\nall[$(>evaluated)]\tb", "a\nall[`>evaluated`]", "a\n.ndjson", "a\n999999999\ttotal", "a\n"})
+    void launcherTakesNameOfTraceAsText(String name) throws IOException, InterruptedException {
+        Files.writeString(directory.resolve(name), "{}\n");
+        String output = launch("validate", name);
+        assertTrue(output.startsWith("<-D") && output.endsWith("<validate>\n<" + name + ">\n"), output);
+        assertTrue(output.contains(FOR_SHORT_TRACES), output);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"echo '400001 total'", "echo 'all[$(>evaluated)] total'", "exit 1"})
+    void launcherTakesTracesOfLargeOrUnknownSizeAsLong(String du) throws IOException, InterruptedException {
+        script(directory.resolve("bin/du"), du);
+        environment.put("PATH", directory.resolve("bin") + ":" + System.getenv("PATH"));
+        Files.createFile(directory.resolve("trace"));
+        assertFalse(launch("validate", "trace").contains(FOR_SHORT_TRACES));
+    }
+
+    @Test
+    void launcherDoesNotMatchJavaOptionsWithFileNames() throws IOException, InterruptedException {
+        Files.createFile(directory.resolve("-Xlog:gc:file=other"));
+        environment.put("RAFT_JAVA_OPTS", "-Xlog:gc*  -Da=1\n-Db=2");
+        String output = launch("--version");
+        assertTrue(output.contains("<-Xlog:gc*>\n<-Da=1>\n<-Db=2>\n"), output);
+    }
+
+    /** Without flock, as on macOS, the launcher has to remove its lock when a build fails. */
+    @Test
+    void launcherOfCheckoutTakesNamesOfDirectoriesAsText() throws IOException, InterruptedException {
+        Path checkout = directory.resolve("it'$(>evaluated)'s");
+        Path raft = copy("raft", checkout);
+        copy(LAUNCHER, checkout);
+        for (String name : List.of("pom.xml", "spec", "impl", "trace-validation")) {
+            Files.createFile(checkout.resolve(name));
+        }
+        environment.put("TMPDIR", checkout.toString());
+        Path bin = directory.resolve("bin");
+        script(bin.resolve("mvn"), "[ -e ../compiles ] && : >cluster/target/checked-raft-cluster.jar");
+        for (String tool : "bash cat cksum cp dirname find grep mkdir mktemp mv rm sort tee".split(" ", -1)) {
+            script(bin.resolve(tool), "exec \"$(PATH=$TOOLS command -v " + tool + ")\" \"$@\"");
+        }
+        environment.put("TOOLS", System.getenv("PATH"));
+        environment.put("PATH", bin.toString());
+
+        Path failing = directory.resolve("failing");
+        script(failing, "\"$1\"; [ $? = 70 ]");
+        assertTrue(run(failing, raft.toString()).contains("the build failed"));
+        assertFalse(Files.exists(checkout.resolve("cluster/target/launcher-lock.d")));
+
+        Files.createFile(directory.resolve("compiles"));
+        assertTrue(run(raft, "--version").endsWith("<--version>\n"));
+    }
+
+    private String act(String raft) throws IOException, InterruptedException {
+        Path checkout = directory.resolve("checkout");
+        script(checkout.resolve("raft"), "[ \"$1\" = --version ] || " + raft);
+        environment.put("VALIDATE", "*.ndjson");
+        return run(copy(".ci/action", checkout));
+    }
+
+    @Test
+    void actionDoesNotTakeNamesOfTracesAsOptions() throws IOException, InterruptedException {
+        Files.createFile(directory.resolve("--spec=a.ndjson"));
+        Files.createFile(directory.resolve("b.ndjson"));
+        String output = act(PRINT_ARGUMENTS);
+        assertTrue(output.endsWith("<./--spec=a.ndjson>\n<b.ndjson>\n"), output);
+    }
+
+    /** GitHub's runner executes lines of the output that begin with "::", and renders the summary as Markdown. */
+    @Test
+    void actionShowsVerdictAsText() throws IOException, InterruptedException {
+        Path summary = directory.resolve("summary");
+        environment.put("GITHUB_ACTIONS", "true");
+        environment.put("GITHUB_STEP_SUMMARY", summary.toString());
+        String output = act("printf '```\\n::error::x\\r# y'");
+        Matcher quoted = Pattern.compile("(?s)::stop-commands::(\\w{16,})\n(.*)\n::\\1::\n")
+                .matcher(output);
+        assertTrue(quoted.matches(), output);
+        assertEquals("```\n::error::x\r# y", quoted.group(2));
+        assertEquals("\n    ```\n    ::error::x\n    # y\n", Files.readString(summary));
+    }
+
+    /** By default, setup-java replaces the job's ~/.m2/settings.xml, with its mirrors and credentials. */
+    @Test
+    void actionKeepsJavaAndMavenSettingsOfJob() throws IOException {
+        String action = Files.readString(Path.of("..", "action.yml"));
+        String step = action.substring(action.indexOf("actions/setup-java"), action.indexOf("- run:"));
+        assertTrue(step.contains("set-default: false") && step.contains("overwrite-settings: false"), step);
+        assertTrue(step.contains("settings-path: ${{ runner.temp }}/"), step);
+        assertFalse(action.lines().anyMatch(line -> line.contains("run:") && line.contains("${{")));
+    }
+}
