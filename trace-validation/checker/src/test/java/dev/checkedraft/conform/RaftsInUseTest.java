@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests conform with unmodified Raft implementations from Debian's packages: etcd, libraft and hashicorp/raft. */
 @Tag("full") // compiles Go and C, and drives processes
 class RaftsInUseTest {
-    private static final Path PORTS = PortingKit.MODULE.resolve("ports");
+    private static final Path RAFTS = PortingKit.MODULE.resolve("rafts");
     private static final Path HASHICORP = Path.of("/usr/share/gocode/src/github.com/hashicorp/raft");
     /** The failures of its bugs that take more than one line to correct. */
     private static final Set<String> HASHICORP_RACES = Set.of(
@@ -62,7 +62,7 @@ class RaftsInUseTest {
     void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
         Path port = etcd("full");
         String stuck = "ticks after the last fault";
-        diverges(port, PORTS.resolve("etcd/outgoing.schedule"), "n2 has 0 entries and commitIndex 0, 600 " + stuck);
+        diverges(port, RAFTS.resolve("etcd/outgoing.schedule"), "n2 has 0 entries and commitIndex 0, 600 " + stuck);
         ConformReport report = new Conformance(
                         () -> PortProcess.start(List.of(port.toString())), OPTIONS.withRuns(21, 1))
                 .check(totals -> {});
@@ -86,7 +86,7 @@ class RaftsInUseTest {
     void findsUnconfirmedRead() throws IOException, InterruptedException {
         Path source = Files.createDirectory(folder.resolve("source"));
         for (String file : List.of("main.go", "words.go")) {
-            Files.copy(PORTS.resolve("etcd").resolve("full").resolve(file), source.resolve(file));
+            Files.copy(RAFTS.resolve("etcd").resolve("full").resolve(file), source.resolve(file));
         }
         String text = Files.readString(source.resolve("main.go"));
         String hasty = text.replace(
@@ -123,7 +123,7 @@ class RaftsInUseTest {
     @Test
     void hashicorpHasKnownBugs() throws IOException, InterruptedException {
         Path port = hashicorp();
-        Path schedules = PORTS.resolve("go/hashicorp");
+        Path schedules = RAFTS.resolve("hashicorp");
         diverges(port, schedules.resolve("uncommitted.schedule"), "HandleAppendEntries: commitIndex: spec 1, trace 2");
         diverges(port, schedules.resolve("old-vote.schedule"), "HandleRequestVote: votedFor: spec n3, trace n2");
         diverges(port, schedules.resolve("deposed.schedule"), "log: spec 2 entries, the last no-op@2, trace 3 entries");
@@ -176,8 +176,8 @@ class RaftsInUseTest {
                 Files.createDirectories(sources),
                 Map.of(),
                 "cp",
-                "-r",
-                PORTS.resolve("go").toAbsolutePath().toString(),
+                "-rL",
+                PortingKit.MODULE.resolve("ports/go").toAbsolutePath().toString(),
                 "go");
         Path port = folder.resolve("port");
         Map<String, String> environment = Map.of(
@@ -208,8 +208,8 @@ class RaftsInUseTest {
     private void diverges(String schedule, String how) throws IOException, InterruptedException {
         needs(Path.of("/usr/include/raft.h"), "libraft-dev");
         Path port = folder.resolve("port");
-        build(PORTS.resolve("libraft"), Map.of(), "gcc", "-o", port.toString(), "port.c", "-lraft");
-        diverges(port, PORTS.resolve("libraft").resolve(schedule), how);
+        build(RAFTS.resolve("libraft"), Map.of(), "gcc", "-o", port.toString(), "port.c", "-lraft");
+        diverges(port, RAFTS.resolve("libraft").resolve(schedule), how);
     }
 
     private static void diverges(Path port, Path schedule, String how) throws IOException, InterruptedException {
@@ -227,7 +227,7 @@ class RaftsInUseTest {
     }
 
     private Path etcd(String which) throws IOException, InterruptedException {
-        return etcd(PORTS.resolve("etcd").resolve(which));
+        return etcd(RAFTS.resolve("etcd").resolve(which));
     }
 
     private Path etcd(Path source) throws IOException, InterruptedException {

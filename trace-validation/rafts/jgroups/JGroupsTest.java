@@ -1,0 +1,21 @@
+package jgroups;
+
+import dev.checkedraft.examples.ExampleSchedules;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** jgroups-raft 1.1.4 under schedules of {@code raft conform}. README.md explains its bugs. */
+class JGroupsTest {
+    static List<Path> schedules() throws IOException {
+        return ExampleSchedules.in("jgroups");
+    }
+
+    @ParameterizedTest
+    @MethodSource("schedules")
+    void scheduleHasExpectedVerdict(Path file) throws IOException {
+        ExampleSchedules.assertVerdict(file, DrivenJGroups::new);
+    }
+}

@@ -1,0 +1,338 @@
+package jraft;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.rpc.Connection;
+import com.alipay.sofa.jraft.rpc.InvokeCallback;
+import com.alipay.sofa.jraft.rpc.RpcContext;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.util.Endpoint;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import dev.checkedraft.core.Config;
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds;
+import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.trace.StateFields;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * An unmodified sofa-jraft node behind {@link RaftServer}, with its own threads. Each input ends only when all
+ * threads are idle, so that it is one step with one state after it.
+ */
+final class JRaftServer implements RaftServer {
+    private static final int MILLIS_A_TICK = 100;
+    private static final long ELECTION_TIMEOUT = 1_000;
+    private static final long HEARTBEAT = 300;
+
+    /** The time after which a call without a response fails. */
+    private static final long CALL_TIMEOUT = 2_000;
+
+    /** The server that the current thread is starting, for the classes that sofa-jraft's service loader creates. */
+    private static final ThreadLocal<@Nullable JRaftServer> STARTING = new ThreadLocal<>();
+
+    /** A request with its sender. The number makes each request unique, since each has its own response. */
+    private record Request(PeerId from, Message message, int number) {}
+
+    private record Response(PeerId from, Message message, Request to) {}
+
+    private record Outgoing(PeerId to, Request request, MessageFields is) {}
+
+    /** When the last response arrived from each server. */
+    private final Map<String, Long> heard = new HashMap<>();
+
+    private long heardLeader = -ELECTION_TIMEOUT;
+
+    /** The timers of the replicators, which are cancelled when the node loses leadership. */
+    private final List<VirtualTime.Due> replicatorTimers = new ArrayList<>();
+
+    private boolean isTransferring = false;
+
+    private PeerId self;
+    private List<PeerId> peers;
+    private VirtualTime time;
+    private JRaftDisk disk;
+    private JRaftThreads threads;
+    private NodeImpl node;
+
+    /** Guards the fields below and all calls of {@code did}. */
+    private final Object lock = new Object();
+
+    private Deeds did;
+
+    private final IdentityHashMap<Request, InvokeCallback> pendingCalls = new IdentityHashMap<>();
+
+    /** AppendEntries to send at the end of the step, in a fixed order: several threads create them concurrently. */
+    private final List<Outgoing> appends = new ArrayList<>();
+
+    private int calls = 0;
+    private int requests;
+    private boolean answered = true;
+
+    static JRaftServer starting() {
+        JRaftServer server = STARTING.get();
+        if (server == null) {
+            throw new IllegalStateException("no server is starting in this thread");
+        }
+        return server;
+    }
+
+    static String name(PeerId peer) {
+        return "n" + peer.getPort() % 100;
+    }
+
+    static @Nullable String nameOrNull(PeerId peer) {
+        return peer.isEmpty() ? null : name(peer);
+    }
+
+    private static PeerId peer(String name) {
+        return new PeerId("127.0.0.1", 21300 + Integer.parseInt(name.substring(1)));
+    }
+
+    VirtualTime time() {
+        return time;
+    }
+
+    @Override
+    public List<String> abilities() {
+        return List.of("transfer");
+    }
+
+    @Override
+    public void start(Config config, List<String> with, List<?> records, Deeds deeds) {
+        did = deeds;
+        self = peer(config.id());
+        peers = config.servers().stream().map(JRaftServer::peer).toList();
+        time = new VirtualTime(Objects.hash(config.seed(), config.id(), records.size()) * 0x9E3779B97F4A7C15L);
+        disk = new JRaftDisk(records, did, lock);
+        requests = 1_000 * records.size();
+        if (peers.size() == 1) {
+            did.stepped(state("Follower", 0)); // It becomes leader during the start.
+        }
+        STARTING.set(this);
+        threads = new JRaftThreads(self, peers, disk);
+        STARTING.remove();
+        node = threads.node();
+        threads.settle(() -> true);
+    }
+
+    @Override
+    public void stop() {
+        if (threads != null) {
+            threads.stop();
+        }
+    }
+
+    // Inputs ----------------------------------------------------------------------------------------------------------
+
+    @Override
+    public void tick() {
+        time.advance(MILLIS_A_TICK);
+    }
+
+    @Override
+    public void propose(String value) {
+        Task task = new Task(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), null);
+        step(0, () -> node.apply(task));
+    }
+
+    @Override
+    public void transfer(String to) {
+        isTransferring = true;
+        step(0, () -> node.transferLeadershipTo(peer(to)));
+        isTransferring = false;
+    }
+
+    @Override
+    public void receive(Object message) {
+        if (message instanceof Request request) {
+            handle(request);
+        } else if (message instanceof Response response) {
+            heard.put(name(response.from), time.now());
+            complete(response.to, response.message, null);
+        }
+    }
+
+    private void handle(Request request) {
+        if (request.message instanceof AppendEntriesRequest) {
+            heardLeader = time.now();
+        }
+        RpcRequestClosure closure = new RpcRequestClosure(new ResponseContext(response -> answer(request, response)));
+        step(0, () -> {
+            answered = false;
+            Message response;
+            if (request.message instanceof RequestVoteRequest vote) {
+                response = vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
+            } else if (request.message instanceof AppendEntriesRequest append) {
+                response = node.handleAppendEntriesRequest(append, closure);
+            } else {
+                response = node.handleTimeoutNowRequest((TimeoutNowRequest) request.message, closure);
+            }
+            if (response != null) {
+                closure.sendResponse(response);
+            }
+        });
+    }
+
+    /** Completes a call with its response, or with a failure after the timeout. */
+    private void complete(Request request, @Nullable Message response, @Nullable Throwable failure) {
+        InvokeCallback callback;
+        synchronized (lock) {
+            callback = pendingCalls.remove(request);
+        }
+        if (callback != null) {
+            step(0, () -> callback.complete(response, failure));
+        }
+    }
+
+    /** Runs the task of an election, vote or step-down timer. */
+    void fire(Runnable task) {
+        step(0, task);
+    }
+
+    VirtualTime.Due electionTimeout(Runnable task) {
+        return time.after(ELECTION_TIMEOUT + time.random((int) ELECTION_TIMEOUT), task);
+    }
+
+    /** Schedules a task of a replicator: a heartbeat or a probe, which a thread outside of the queues sends. */
+    VirtualTime.Due schedule(Runnable task) {
+        VirtualTime.Due due = isTransferring
+                ? time.after(ELECTION_TIMEOUT, () -> step(0, task))
+                : time.after(HEARTBEAT, () -> step(1, task));
+        replicatorTimers.add(due);
+        return due;
+    }
+
+    boolean hearsNoLeader() {
+        return time.now() - heardLeader >= ELECTION_TIMEOUT;
+    }
+
+    boolean hearsNoMajority() {
+        long since = time.now() - 2 * ELECTION_TIMEOUT;
+        long others = heard.values().stream().filter(at -> at > since).count();
+        return 2 * (others + 1) <= peers.size();
+    }
+
+    // Steps -----------------------------------------------------------------------------------------------------------
+
+    private void step(int expectedCalls, Runnable handle) {
+        synchronized (lock) {
+            calls = 0;
+        }
+        handle.run();
+        threads.settle(() -> hasSent(expectedCalls));
+        if (node.getNodeState().compareTo(State.STATE_TRANSFERRING) > 0) {
+            replicatorTimers.forEach(time::cancel);
+            replicatorTimers.clear();
+        }
+        synchronized (lock) {
+            appends.sort(Comparator.comparing(Outgoing::to, Comparator.comparing(JRaftServer::name)));
+            appends.forEach(append -> did.sent(append.request, append.is));
+            appends.clear();
+        }
+        did.stepped(state());
+    }
+
+    /** Whether the node has sent its response and the expected calls, which threads outside of the queues may do. */
+    private boolean hasSent(int expectedCalls) {
+        synchronized (lock) {
+            return answered && calls >= expectedCalls;
+        }
+    }
+
+    @Override
+    public StateFields state() {
+        String role = switch (node.getNodeState()) {
+            case STATE_LEADER, STATE_TRANSFERRING -> "Leader";
+            case STATE_CANDIDATE -> "Candidate";
+            case STATE_FOLLOWER -> "Follower";
+            default -> throw new IllegalStateException(self + " is " + node.getNodeState(), threads.error());
+        };
+        return state(role, node.getLastCommittedIndex());
+    }
+
+    private StateFields state(String role, long commitIndex) {
+        return new StateFields()
+                .currentTerm(disk.term())
+                .votedFor(nameOrNull(disk.votedFor()))
+                .role(role)
+                .commitIndex(commitIndex);
+    }
+
+    // Messages --------------------------------------------------------------------------------------------------------
+
+    /** Sends a request of the node. Called by any of its threads. */
+    void send(Endpoint to, Message message, InvokeCallback callback) {
+        PeerId peer = new PeerId(to, 0);
+        MessageFields is = JRaftTraceMessages.request(message);
+        Request request;
+        synchronized (lock) {
+            calls++;
+            request = new Request(self, copy(message), requests++);
+            pendingCalls.put(request, callback);
+            if (is == null) {
+                did.sent(request, name(peer));
+            } else if (message instanceof AppendEntriesRequest) {
+                appends.add(new Outgoing(peer, request, is));
+            } else {
+                did.sent(request, is);
+            }
+        }
+        time.after(CALL_TIMEOUT, () -> complete(request, null, new TimeoutException("no response")));
+    }
+
+    /** The library reuses the buffer of a request once it has a response, but the request may arrive again later. */
+    private static Message copy(Message message) {
+        try {
+            return message.getParserForType().parseFrom(message.toByteArray());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private void answer(Request request, Message message) {
+        Response response = new Response(self, message, request);
+        MessageFields is = JRaftTraceMessages.response(request.message, message, name(self), name(request.from));
+        synchronized (lock) {
+            answered = true;
+            if (is == null) {
+                did.sent(response, name(request.from));
+            } else {
+                did.sent(response, is);
+            }
+        }
+    }
+
+    private record ResponseContext(Consumer<Message> to) implements RpcContext {
+        @Override
+        public void sendResponse(Object response) {
+            to.accept((Message) response);
+        }
+
+        @Override
+        public Connection getConnection() {
+            throw new UnsupportedOperationException("there is no connection");
+        }
+
+        @Override
+        public String getRemoteAddress() {
+            throw new UnsupportedOperationException("there is no connection");
+        }
+    }
+}
