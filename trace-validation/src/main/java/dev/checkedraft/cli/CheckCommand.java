@@ -5,6 +5,7 @@ import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.CounterexampleTrace;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Model.Expectation;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -76,7 +77,9 @@ final class CheckCommand implements Callable<Integer> {
 
     @Option(
             names = "--distributed",
-            description = "run TLC's distributed mode: a server and, without --host, two workers on this host")
+            description =
+                    "run TLC's distributed mode: a server and, without --host, two workers on this host,"
+                            + " which listen on loopback only. Not for liveness, simulation or hunt. TLC 1.8.0 fails in this mode")
     private boolean distributed;
 
     @Option(
@@ -84,7 +87,7 @@ final class CheckCommand implements Callable<Integer> {
             paramLabel = "HOST",
             description =
                     "with --distributed: the address at which workers on other hosts reach this one; starts one worker"
-                            + " here, and prints the command that starts others")
+                            + " here, and prints the command that starts others. Anybody who reaches the port can join")
     private @Nullable String host;
 
     @Option(
@@ -134,11 +137,15 @@ final class CheckCommand implements Callable<Integer> {
         if (host != null && !distributed) {
             throw new WrongUsage("--host needs --distributed");
         }
+        if (distributed) {
+            DistributedCheck.requireSupported(chosen);
+        }
         AtomicFile.check(trace);
         AtomicFile.check(html);
         Optional<Model> next = files.models().after(chosen);
         checksSeveral = next.isPresent();
         int code = check(files, options, chosen);
+        options = options.withRecover(null); // the checkpoint is of the first model
         while (code == ExitCode.OK && next.isPresent()) {
             code = check(files, options, next.get());
             next = files.models().after(next.get());
@@ -196,9 +203,11 @@ final class CheckCommand implements Callable<Integer> {
             int threads = Math.max(1, workers / 2);
             return new DistributedCheck(files, options.withWorkers(threads), DistributedCheck.Cluster.local(2));
         }
-        DistributedCheck.Cluster cluster = new DistributedCheck.Cluster(host, port, 1, true);
-        System.err.println("to start workers on another host, run there:\n" + cluster.workerCommand(workers));
-        return new DistributedCheck(files, options, cluster);
+        DistributedCheck check =
+                new DistributedCheck(files, options, new DistributedCheck.Cluster(host, port, 1, true));
+        System.err.println("to start workers on another host, copy the two jars of this command, and run there:\n"
+                + ShellCommand.quoted(check.workerCommand()));
+        return check;
     }
 
     private int report(Model chosen, CheckResult result) throws IOException {
@@ -218,7 +227,8 @@ final class CheckCommand implements Callable<Integer> {
         }
         System.out.println(describe(chosen, result));
         if (result.checkpoint() != null) {
-            System.out.println("to continue from the last checkpoint: --recover " + result.checkpoint());
+            System.out.println("to continue from the last checkpoint: --recover "
+                    + ShellCommand.quoted(String.valueOf(result.checkpoint())));
         }
         boolean breadthFirst = workers == 1 && !distributed;
         Expectation expected = breadthFirst ? chosen.expect() : chosen.expect().withoutDepth();

@@ -6,6 +6,7 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.TlcProgress;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -21,14 +22,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * worker is a separate JVM, on this or another host. They communicate over RMI, and workers receive the spec from the
  * server.
  *
- * <p>TLC has some limits in this mode. It supports neither simulation nor temporal properties other than action
- * properties. It does not say which property is violated, so all are reported as candidates, and it omits the initial
- * state from the counterexample; a local run provides both. It ignores {@code CHECK_DEADLOCK FALSE}, which is therefore
- * passed as an option.
+ * <p>TLC has some limits in this mode. It supports neither simulation nor liveness, so such models are refused; see
+ * also {@link DistributedWorker}. It does not say which property is violated, so all are reported as candidates, and it
+ * omits the initial state from the counterexample; a local run provides both. It ignores {@code CHECK_DEADLOCK FALSE},
+ * which is therefore passed as an option.
  */
 public final class DistributedCheck {
     private static final String SERVER = "tlc2.tool.distributed.TLCServer";
-    private static final String WORKER = "tlc2.tool.distributed.TLCWorker";
+    private static final String WORKER = "dev.checkedraft.spec.run.DistributedWorker";
+    private static final String ADVICE = ": check it without --distributed";
 
     private final SpecFiles files;
     private final CheckOptions options;
@@ -72,34 +74,36 @@ public final class DistributedCheck {
             }
         }
 
-        /**
-         * The shell command that starts a worker on another host.
-         *
-         * @param threads the number of threads of the worker
-         */
-        public String workerCommand(int threads) {
-            return String.join(
-                    " ",
-                    "java",
-                    "-XX:+UseParallelGC",
-                    "-Djava.rmi.server.hostname=THE-WORKERS-OWN-ADDRESS",
-                    portArgument(),
-                    threadsArgument(threads),
-                    "-cp tla2tools.jar",
-                    WORKER,
-                    host);
+        private List<String> workerArguments(int threads) {
+            return List.of(host, Integer.toString(port), Integer.toString(threads));
         }
 
         private List<String> jvmArguments() {
-            return List.of("-Djava.rmi.server.hostname=" + host, portArgument());
+            return List.of("-D" + TlcMain.RMI_HOST + "=" + host, "-Dtlc2.tool.distributed.TLCServer.port=" + port);
         }
+    }
 
-        private String portArgument() {
-            return "-Dtlc2.tool.distributed.TLCServer.port=" + port;
-        }
+    /** The command that starts a further worker, on a host that has the same two jars in the same place. */
+    public List<String> workerCommand() throws IOException {
+        String jars = Tla2Tools.find(options.tla2tools()) + File.pathSeparator + SpecFiles.codeSource(TlcMain.class);
+        List<String> command = new ArrayList<>(List.of("java", "-XX:+UseParallelGC", "-cp", jars, WORKER));
+        command.addAll(cluster.workerArguments(options.workers()));
+        return command;
+    }
 
-        private static String threadsArgument(int threads) {
-            return "-Dtlc2.tool.distributed.TLCWorker.threadCount=" + threads;
+    /**
+     * Refuses a model that the distributed mode would check only in part.
+     *
+     * @throws IllegalArgumentException with the reason
+     */
+    public static void requireSupported(Model model) {
+        String reason = switch (model.mode()) {
+            case LIVENESS -> "does not check liveness";
+            case SIMULATE -> "makes no random runs";
+            case CHECK -> model.arguments().isEmpty() ? "" : "does not take " + String.join(" ", model.arguments());
+        };
+        if (!reason.isEmpty()) {
+            throw new IllegalArgumentException(model.name() + ": TLC's distributed mode " + reason + ADVICE);
         }
     }
 
@@ -109,9 +113,11 @@ public final class DistributedCheck {
      * @param progress receives TLC's progress about twice a second, in the calling thread
      * @return the result, whatever it is
      * @throws IOException if the model's files or TLC are missing, or a JVM cannot be started
+     * @throws IllegalArgumentException if the model cannot be checked completely in this mode
      * @throws InterruptedException if the thread was interrupted; the server and local workers have been stopped
      */
     public CheckResult check(Model model, Consumer<TlcProgress> progress) throws IOException, InterruptedException {
+        requireSupported(model);
         Attempt first = attempt(model, cluster.localWorkers(), options.workers(), progress);
         // TLC's server can crash without a verdict if a worker thread registers just after the search has ended. That
         // happens when the search is shorter than the start of the workers. With one thread, none can be late.
@@ -128,7 +134,7 @@ public final class DistributedCheck {
         List<String> arguments =
                 config.checksDeadlock() ? List.of(model.module()) : List.of("-deadlock", model.module());
         try (TlcRun run = new TlcRun(files, config, options);
-                LocalWorkers workers = new LocalWorkers(run.temporary, localWorkers, threads)) {
+                LocalWorkers workers = new LocalWorkers(model.name(), run.temporary, localWorkers, threads)) {
             CheckResult result =
                     run.result(server.start(run.command(SERVER, cluster.jvmArguments(), arguments)), workers, progress);
             return new Attempt(result, result.outcome() instanceof CheckOutcome.Failure && run.failedInShutdown());
@@ -137,6 +143,7 @@ public final class DistributedCheck {
 
     /** The local workers. They start when the server is ready, and end with the run. */
     private final class LocalWorkers implements TlcRun.Workers, AutoCloseable {
+        private final String model;
         private final Path temporary;
         private final int count;
         private final int threads;
@@ -146,7 +153,8 @@ public final class DistributedCheck {
         /** Whether the server has stopped a worker, which it does shortly before it ends itself. */
         private boolean completed;
 
-        LocalWorkers(Path temporary, int count, int threads) {
+        LocalWorkers(String model, Path temporary, int count, int threads) {
+            this.model = model;
             this.temporary = temporary;
             this.count = count;
             this.threads = threads;
@@ -159,9 +167,14 @@ public final class DistributedCheck {
             if (options.heap() != null) {
                 jvm.add("-Xmx" + options.heap());
             }
-            jvm.add(Cluster.threadsArgument(threads));
             return TlcProcess.start(new TlcProcess.Command(
-                    Tla2Tools.find(options.tla2tools()), WORKER, own, List.of(), own, jvm, List.of(cluster.host())));
+                    Tla2Tools.find(options.tla2tools()),
+                    WORKER,
+                    own,
+                    List.of(),
+                    own,
+                    jvm,
+                    cluster.workerArguments(threads)));
         }
 
         @Override
@@ -173,9 +186,13 @@ public final class DistributedCheck {
             for (TlcProcess worker : running) {
                 for (TlcProcess.Line line = worker.next(0); line != null; line = worker.next(0)) {
                     lastLine = line.text().isBlank() ? lastLine : line.text();
-                    completed |= line.text().contains("work completed");
+                    completed |= line.text().equals(DistributedWorker.COMPLETED);
+                    if (line.text().startsWith(DistributedWorker.REFUSED)) {
+                        String reason = line.text().substring(DistributedWorker.REFUSED.length());
+                        throw new IllegalArgumentException(model + ": " + reason + ADVICE);
+                    }
                 }
-                anyAlive |= worker.isAlive();
+                anyAlive |= !worker.hasEnded();
             }
             boolean lost = !running.isEmpty() && !anyAlive && !cluster.remoteWorkers();
             return lost && !completed ? "all workers have ended: " + lastLine : null;

@@ -71,6 +71,12 @@ final class ResultReader {
                 generated, simulation ? -1 : distinct, simulation ? -1 : queue, simulation ? -1 : depth, seconds);
     }
 
+    /** The directory of the last complete checkpoint; null before the first. */
+    @Nullable
+    Path checkpoint() {
+        return checkpoint;
+    }
+
     /** Whether the server of a distributed run waits for workers. */
     boolean isServerReady() {
         return serverReady;

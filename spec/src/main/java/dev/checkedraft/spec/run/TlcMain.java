@@ -4,6 +4,11 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.InvocationTargetException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.UnknownHostException;
+import java.rmi.server.RMISocketFactory;
 import java.util.Arrays;
 import javax.management.JMException;
 import javax.management.MBeanServer;
@@ -24,6 +29,9 @@ final class TlcMain {
      */
     static final String PROGRESS = "@progress ";
 
+    /** The system property with the address at which other JVMs of a distributed run reach this one. */
+    static final String RMI_HOST = "java.rmi.server.hostname";
+
     private static final int EXIT_ORPHANED = 137;
     private static final long INTERVAL_MILLIS = 500;
 
@@ -33,12 +41,43 @@ final class TlcMain {
     public static void main(String[] arguments) throws Exception {
         daemon("orphan", TlcMain::awaitEndOfInput);
         daemon("progress", TlcMain::printProgress);
+        keepLoopbackPrivate();
         try {
             Class.forName(arguments[0]).getMethod("main", String[].class).invoke(null, (Object)
                     Arrays.copyOfRange(arguments, 1, arguments.length));
         } catch (InvocationTargetException e) {
             System.err.println(e.getCause());
             System.exit(1);
+        }
+    }
+
+    /**
+     * Makes RMI listen on the loopback interface only, if that is where this JVM is reached. By default, RMI listens on
+     * all interfaces, and it has no authentication.
+     */
+    static void keepLoopbackPrivate() throws IOException {
+        String host = System.getProperty(RMI_HOST);
+        if (host == null || RMISocketFactory.getSocketFactory() != null) {
+            return;
+        }
+        InetAddress address;
+        try {
+            address = InetAddress.getByName(host);
+        } catch (UnknownHostException e) {
+            return; // a name that only other hosts know
+        }
+        if (address.isLoopbackAddress()) {
+            RMISocketFactory.setSocketFactory(new RMISocketFactory() {
+                @Override
+                public Socket createSocket(String peer, int port) throws IOException {
+                    return new Socket(peer, port);
+                }
+
+                @Override
+                public ServerSocket createServerSocket(int port) throws IOException {
+                    return new ServerSocket(port, 0, address);
+                }
+            });
         }
     }
 

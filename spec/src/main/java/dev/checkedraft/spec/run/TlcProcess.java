@@ -130,10 +130,6 @@ final class TlcProcess implements TlcOutput {
         return ended == 2;
     }
 
-    boolean isAlive() {
-        return process.isAlive();
-    }
-
     @Override
     public int exitCode() throws InterruptedException {
         return process.waitFor();

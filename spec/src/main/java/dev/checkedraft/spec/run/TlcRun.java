@@ -61,6 +61,7 @@ final class TlcRun implements AutoCloseable {
         List<String> all = new ArrayList<>(List.of("-tool", "-config", file.toString(), "-metadir", states.toString()));
         Path recover = options.recover();
         if (recover != null) {
+            CheckpointOwner.check(recover, CheckpointOwner.describe(files, config));
             all.addAll(List.of("-recover", recover.toAbsolutePath().toString()));
         }
         all.addAll(arguments);
@@ -81,6 +82,7 @@ final class TlcRun implements AutoCloseable {
         long start = System.nanoTime();
         @Nullable String stopped = null;
         try (TlcOutput tlc = started) {
+            String owner = options.metadir() == null ? null : CheckpointOwner.describe(files, config);
             while (!tlc.hasEnded()) {
                 TlcProcess.Line line = tlc.next(TICK_MILLIS);
                 double seconds = secondsSince(start);
@@ -88,6 +90,11 @@ final class TlcRun implements AutoCloseable {
                     // No new line.
                 } else if (line.kind() == TlcProcess.Kind.OUTPUT) {
                     messages.line(line.text());
+                    Path checkpoint = reader.checkpoint();
+                    if (owner != null && checkpoint != null) {
+                        CheckpointOwner.write(checkpoint, owner);
+                        owner = null;
+                    }
                 } else if (line.text().startsWith(TlcMain.PROGRESS)) {
                     reader.counted(line.text().substring(TlcMain.PROGRESS.length()));
                     progress.accept(reader.progress(seconds));

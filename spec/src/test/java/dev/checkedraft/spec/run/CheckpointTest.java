@@ -2,14 +2,17 @@ package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.ModelConfig;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -60,6 +63,16 @@ class CheckpointTest {
         assertTrue(checkpoint.startsWith(directory.resolve("states")), checkpoint.toString());
         assertTrue(ended.distinct() < STATES, ended.toString());
 
+        IOException other = assertThrows(IOException.class, () -> check("Late.cfg", options.withRecover(checkpoint)));
+        assertTrue(other.getMessage().contains("the checkpoint is of another model"), other.getMessage());
+        SpecFiles files = SpecFiles.in(directory);
+        ModelConfig slow = ModelConfig.of(Tiny.modelOf("Count", "Slow.cfg"), files);
+        CheckpointOwner.check(checkpoint, CheckpointOwner.describe(files, slow));
+        Files.writeString(directory.resolve("Count.tla"), "\n", StandardOpenOption.APPEND);
+        assertThrows(IOException.class, () -> check("Slow.cfg", options.withRecover(checkpoint)));
+
+        // As an earlier version wrote it. Late would fail if TLC began anew.
+        Files.delete(checkpoint.resolve("model.txt"));
         CheckResult recovered = check("Late.cfg", options.withRecover(checkpoint));
         assertEquals(new CheckOutcome.Ok(), recovered.outcome(), "it began anew");
         assertEquals(STATES, recovered.distinct());

@@ -1,17 +1,28 @@
 package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DistributedTest {
     private static final String WORKER_STATISTICS = """
@@ -24,6 +35,9 @@ class DistributedTest {
             an error
             @!@!@ENDMSG 1000 @!@!@
             """;
+
+    @TempDir
+    private Path directory;
 
     /** The local run's numbers are in the manifest, where {@link ModelsTest} holds them. */
     @Test
@@ -108,13 +122,107 @@ class DistributedTest {
     }
 
     @Test
-    void saysHowToHelpFromAnotherHost() {
-        String command = new DistributedCheck.Cluster("10.0.0.1", 10997, 0, true).workerCommand(8);
-        assertEquals(
-                Optional.of("java -XX:+UseParallelGC -Djava.rmi.server.hostname=THE-WORKERS-OWN-ADDRESS"
-                        + " -Dtlc2.tool.distributed.TLCServer.port=10997"
-                        + " -Dtlc2.tool.distributed.TLCWorker.threadCount=8"
-                        + " -cp tla2tools.jar tlc2.tool.distributed.TLCWorker 10.0.0.1"),
-                command.lines().findFirst());
+    void refusesModelsThatItWouldCheckOnlyInPart() throws Exception {
+        for (String name : List.of("liveness", "liveness-members", "simulate", "hunt")) {
+            Model model = ProjectSpec.files().models().find(name).orElseThrow();
+            DistributedCheck check = new DistributedCheck(
+                    ProjectSpec.files(), ProjectSpec.options(), DistributedCheck.Cluster.local(1), command -> {
+                        throw new AssertionError("TLC was started for " + name);
+                    });
+            String message = assertThrows(IllegalArgumentException.class, () -> check.check(model, progress -> {}))
+                    .getMessage();
+            assertTrue(message.startsWith(name + ": ") && message.endsWith("without --distributed"), message);
+        }
+    }
+
+    /** Checks a counter that goes from 0 to 2 and back to 0. */
+    private CheckResult checkCycle(String assumption, String checks, DistributedCheck.Cluster cluster)
+            throws Exception {
+        return cycle(assumption, checks, cluster).check(Tiny.modelOf("Cycle", "Cycle.cfg"), progress -> {});
+    }
+
+    private DistributedCheck cycle(String assumption, String checks, DistributedCheck.Cluster cluster)
+            throws IOException {
+        Files.writeString(directory.resolve("Cycle.tla"), """
+                ---- MODULE Cycle ----
+                EXTENDS Naturals
+                VARIABLE x
+                ASSUME %s
+                Spec == x = 0 /\\ [][x' = (x + 1) %% 3]_x
+                Grows == [][x' > x]_x
+                Moves == [][x' # x]_x
+                Arrives == <>(x = 3)
+                ====
+                """.formatted(assumption));
+        Files.writeString(directory.resolve("Cycle.cfg"), "SPECIFICATION Spec " + checks);
+        CheckOptions options =
+                CheckOptions.defaults().withWorkers(1).withHeap("256m").forBriefRun();
+        return new DistributedCheck(SpecFiles.in(directory), options, cluster);
+    }
+
+    /** Only the step back to the initial state violates Grows. */
+    @Test
+    @Tag("full") // two JVMs
+    void checksActionPropertiesOnStepsToKnownStates() throws Exception {
+        CheckResult result = checkCycle("TRUE", "PROPERTY Grows", DistributedCheck.Cluster.local(1));
+        assertEquals(new CheckOutcome.Violation(CheckOutcome.Kind.PROPERTY, List.of("Grows")), result.outcome());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRUE, PROPERTIES Moves Arrives, does not check liveness", "1 = 2, PROPERTY Moves, is false"})
+    @Tag("full") // two JVMs each
+    void refusesWhatTheManifestDoesNotShow(String assumption, String checks, String reason) {
+        String message = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> checkCycle(assumption, checks, DistributedCheck.Cluster.local(1)))
+                .getMessage();
+        assertTrue(message.contains(reason), message);
+    }
+
+    /** The server has no other worker. */
+    @Test
+    @Tag("full") // two JVMs
+    void commandForOtherHostsStartsWorker() throws Exception {
+        int port = DistributedCheck.Cluster.local(1).port();
+        DistributedCheck check =
+                cycle("TRUE", "PROPERTY Moves", new DistributedCheck.Cluster("127.0.0.1", port, 0, true));
+        Process worker = new ProcessBuilder(check.workerCommand())
+                .redirectErrorStream(true)
+                .redirectOutput(directory.resolve("worker.txt").toFile())
+                .start();
+        try {
+            CheckResult result = check.check(Tiny.modelOf("Cycle", "Cycle.cfg"), progress -> {});
+            assertEquals(new CheckOutcome.Ok(), result.outcome());
+            assertEquals(3, result.distinct());
+            assertEquals(0, worker.waitFor());
+        } finally {
+            worker.destroyForcibly();
+        }
+    }
+
+    /** A socket on all interfaces would occupy the port at 127.0.0.2 too. */
+    @Test
+    @Tag("full") // two JVMs
+    @EnabledOnOs(OS.LINUX)
+    void localRunListensOnLoopbackOnly() throws Exception {
+        DistributedCheck.Cluster cluster = DistributedCheck.Cluster.local(1);
+        List<Boolean> free = new ArrayList<>();
+        TlcOutput.Launcher server = WatchedTlc.launcher(TlcProcess::start, (line, tlc) -> {
+            if (line.contains("ENDMSG 7000")) {
+                free.add(isFree("127.0.0.1", cluster.port()));
+                free.add(isFree("127.0.0.2", cluster.port()));
+            }
+        });
+        new DistributedCheck(Tiny.files(), CheckOptions.defaults().forBriefRun(), cluster, server)
+                .check(Tiny.model("ok"), progress -> {});
+        assertEquals(List.of(false, true), free.subList(0, 2));
+    }
+
+    private static boolean isFree(String address, int port) {
+        try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getByName(address))) {
+            return socket.isBound();
+        } catch (IOException e) {
+            return false;
+        }
     }
 }
