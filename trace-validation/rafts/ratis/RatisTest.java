@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks unmodified Apache Ratis 3.2.2, with its own threads and clock, against AnyRaft.tla. */
+@Tag("real-time") // threads with election timeouts
 class RatisTest {
     /** The number of runs for each kind of faults. The results in examples/README.md are of 25. */
     private static final int RUNS = Integer.getInteger("raft.ratis-runs", 1);
@@ -128,7 +129,6 @@ class RatisTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // it runs in real time
     void runsFindOnlyKnownDefects(Faults faults, @TempDir Path disks) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS);
         List<Future<ThreadedReport>> runs = new ArrayList<>();

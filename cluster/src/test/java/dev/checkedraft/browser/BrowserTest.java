@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks that {@link Browser} finds errors and accessibility problems in a page. */
-@Tag("full") // a browser
+@Tag("browser") // a browser
 class BrowserTest {
     private static final String PAGE = "<!DOCTYPE html><html lang=en><title>t</title><main><h1>t</h1>%s</main></html>";
 

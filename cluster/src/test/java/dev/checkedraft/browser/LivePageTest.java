@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the page that each node serves, which shows the cluster live. */
-@Tag("full") // a browser
+@Tag("browser") // a browser
 class LivePageTest {
     private static final int MAX_CHECKS = 600;
 

@@ -35,7 +35,7 @@ import org.openqa.selenium.Keys;
 import org.openqa.selenium.Rectangle;
 
 /** Tests the page that shows a validated run: drawing, stepping, filtering and links. */
-@Tag("full") // a browser
+@Tag("browser") // a browser
 class PicturePageTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

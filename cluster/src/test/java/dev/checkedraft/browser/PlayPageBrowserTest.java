@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** Tests the page of {@code raft play} in a browser. */
-@Tag("full") // a browser
+@Tag("browser") // a browser
 class PlayPageBrowserTest {
     @TempDir
     private Path dir;

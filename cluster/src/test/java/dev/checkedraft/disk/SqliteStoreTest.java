@@ -273,7 +273,7 @@ class SqliteStoreTest {
     }
 
     @Test
-    @Tag("full") // SQLite waits three seconds for the lock
+    @Tag("real-time") // SQLite waits three seconds for the lock
     void doesNotReportLockedDatabaseAsDamaged() throws StoreException, SQLException {
         fill();
         try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("raft.db"));

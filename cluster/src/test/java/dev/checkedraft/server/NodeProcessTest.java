@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@code raft node} and {@code raft cluster} as processes: how they end, and which files they leave. */
+@Tag("real-time") // nodes in processes
 class NodeProcessTest {
     /** How long a client repeats a request. */
     private static final Duration PATIENCE = Duration.ofSeconds(10);
@@ -106,7 +107,6 @@ class NodeProcessTest {
     }
 
     /** Without limits on its keys, as a node that has less memory than its leader. */
-    @Tag("full") // fills the memory of a process
     @Test
     void endsWhenMemoryRunsOut() throws IOException, InterruptedException {
         Member alone = FreePorts.members(1).get(0);

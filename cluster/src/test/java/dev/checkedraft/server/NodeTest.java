@@ -43,10 +43,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node through its ports: its responses to clients, and that it refuses invalid input. */
+@Tag("real-time") // nodes with their threads and sockets
 class NodeTest {
     /** How often a condition is checked, with a pause in between. */
     private static final int MAX_CHECKS = 600;

@@ -46,10 +46,12 @@ import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a cluster with TLS: it works, and refuses peers and clients without the right certificate. */
+@Tag("real-time") // nodes with their threads and sockets
 class TlsTest {
     private static final long HIGH_TERM = 1_000_000;
 

@@ -111,7 +111,7 @@ class FailingDiskTest {
 
     /** Hardening guides recommend to mount data directories so. SQLite's library is then loaded from elsewhere. */
     @Test
-    @Tag("full") // starts a process: a JVM loads the library once
+    @Tag("real-time") // starts a process: a JVM loads the library once
     void runsOnNoexecMount() throws IOException, InterruptedException {
         Path data = Files.createDirectory(directory.resolve("noexec"));
         try {

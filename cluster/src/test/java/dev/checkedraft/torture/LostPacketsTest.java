@@ -10,9 +10,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the loss of packets by torture's proxy, and the summary of faults that never occurred. */
+@Tag("real-time") // sockets
 class LostPacketsTest {
     private static void send(Socket to, byte frame) throws IOException {
         DataOutputStream out = new DataOutputStream(to.getOutputStream());

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the page of {@code raft verify --html} with small results of every kind. */
-@Tag("full") // a browser
+@Tag("browser") // a browser
 class SummaryTest {
     private static final String PLANTED = "</pre><script>alert(1)</script><img src=x onerror='alert(2)'>";
 

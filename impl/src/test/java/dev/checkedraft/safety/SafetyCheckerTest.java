@@ -39,7 +39,7 @@ class SafetyCheckerTest {
     }
 
     @Test
-    @Tag("slow") // 20,000 runs
+    @Tag("long") // 20,000 runs
     void bothFindSameViolations() {
         bothFindSameViolations(20_000);
         for (Property property : COMPARED) {

@@ -30,7 +30,7 @@ class RebasedTraceTest {
 
     /** Repeats the same decisions from higher terms. Ticks are left out, since timeouts depend on the term. */
     @Property(tries = 200, shrinking = ShrinkingMode.OFF)
-    @Tag("full") // thousands of runs
+    @Tag("long") // thousands of runs
     void traceIsIndependentOfBaseTerm(@ForAll long seed) {
         Schedule drawn = Plan.of(seed, 300).run(TraceSink.NONE).schedule();
         List<Decision> decisions = drawn.decisions().stream()

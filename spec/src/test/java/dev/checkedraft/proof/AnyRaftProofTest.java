@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** AnyRaft is proved, and is not where a permission is widened. */
-@Tag("full") // 60 edited specs
+@Tag("prover") // 60 edited specs
 class AnyRaftProofTest {
     private static final String PLAN = "AnyRaftInduction";
 
@@ -41,7 +41,7 @@ class AnyRaftProofTest {
     private Path directory;
 
     @Test
-    @Tag("slow") // raft verify proves the same, but does not fail for an obligation near its limit
+    @Tag("proof") // raft verify proves the same, but does not fail for an obligation near its limit
     void allIsProved() throws Exception {
         Proving.check(Proving.all(PLAN));
     }
@@ -141,7 +141,7 @@ class AnyRaftProofTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"any-noop-always"})
-    @Tag("slow") // generates all obligations again, and proves those that differ
+    @Tag("proof") // generates all obligations again, and proves those that differ
     void aControlKeepsAll(String mutant) throws Exception {
         List<Obligation> changed = changed(mutant);
         assertNotEquals(List.of(), changed);

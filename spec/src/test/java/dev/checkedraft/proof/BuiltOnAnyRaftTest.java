@@ -59,7 +59,7 @@ class BuiltOnAnyRaftTest {
 
     @ParameterizedTest
     @ValueSource(strings = {READS, MEMBERS})
-    @Tag("slow") // raft verify proves the same, but does not fail for an obligation near its limit
+    @Tag("proof") // raft verify proves the same, but does not fail for an obligation near its limit
     void allIsProved(String plan) throws Exception {
         Proving.check(Proving.all(plan));
     }
@@ -78,7 +78,7 @@ class BuiltOnAnyRaftTest {
 
     @ParameterizedTest
     @MethodSource("mutants")
-    @Tag("full") // a spec read anew for each
+    @Tag("prover") // a spec read anew for each
     void aMutantLosesAClaim(String plan, String manifest, String id) throws Exception {
         Path root = Mutants.of(SPEC, manifest).find(id).apply(SPEC, directory).root();
         if (REFUSED.contains(id)) {

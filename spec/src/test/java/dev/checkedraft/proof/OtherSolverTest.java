@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nobody has to trust Z3 alone: of obligations drawn at random, cvc5 confirms most, and denies none. */
-@Tag("full") // it needs cvc5, and for AnyRaft a gigabyte
+@Tag("real-time") // it needs cvc5, and for AnyRaft a gigabyte
 class OtherSolverTest {
     private static final int DRAWN = 100;
 

@@ -61,7 +61,7 @@ class PlanTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
-    @Tag("slow") // each path through each action
+    @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {
         Proof proof = Proof.read(SPEC.root(), plan);
         Set<Integer> steps =

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A spec with one thing wrong is not proved, and one with a harmless change is. */
-@Tag("full") // the obligations that 35 edited specs change
+@Tag("prover") // the obligations that 35 edited specs change
 class ProofMutantTest {
     private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
 

@@ -68,7 +68,7 @@ class ProofTest {
      */
     @ParameterizedTest
     @ValueSource(ints = {3, 5})
-    @Tag("full") // the proof again, twice
+    @Tag("prover") // the proof again, twice
     void allIsProvedWithMajoritiesCounted(int servers) throws Exception {
         List<Obligation> counted =
                 Proof.read(SPEC, "RaftInduction", servers).obligations(OF_MAJORITIES::contains).stream()
@@ -135,7 +135,7 @@ class ProofTest {
 
     /** The same obligations, word for word, each time. */
     @Test
-    @Tag("full") // all obligations again
+    @Tag("prover") // all obligations again
     void theObligationsAreTheSameEachTime() throws IOException {
         Map<String, String> texts = new TreeMap<>();
         ALL.forEach(one -> texts.put(one.id(), one.text()));
@@ -155,7 +155,7 @@ class ProofTest {
                         + " HandleAppendEntriesResponse",
                 "RaftInduction.tla; AskMsg == \\A m \\in; AskMsg == termLog[0] = << >> \\/ \\A m \\in; ''",
             })
-    @Tag("full") // a spec read anew for each formula
+    @Tag("prover") // a spec read anew for each formula
     void aFormulaThatAsksForWhatIsNotThereIsSeen(String module, String right, String wrong, String action)
             throws Exception {
         List<Obligation> some = Proof.read(edited(module, right, wrong), "RaftInduction")
@@ -164,7 +164,7 @@ class ProofTest {
     }
 
     @Test
-    @Tag("full") // all obligations again
+    @Tag("prover") // all obligations again
     void aCommentChangesNothing() throws IOException {
         Path spec = copy();
         for (String module : MODULES) {
@@ -189,7 +189,7 @@ class ProofTest {
 
     /** Conjuncts in another order are the same formulas in another order. */
     @Test
-    @Tag("full") // the proof again
+    @Tag("prover") // the proof again
     void anotherOrderChangesNoVerdict() throws Exception {
         Random random = new Random(5);
         List<Obligation> some = new ArrayList<>();

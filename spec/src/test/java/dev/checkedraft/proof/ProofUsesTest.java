@@ -50,7 +50,7 @@ class ProofUsesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
-    @Tag("slow") // the proof again without each of its uses
+    @Tag("proof") // the proof again without each of its uses
     void eachUseIsNeeded(String plan) throws Exception {
         Proof proof = Proof.read(Path.of("").toAbsolutePath(), plan);
         Map<String, List<Obligation>> bySameUses = new LinkedHashMap<>();

@@ -25,7 +25,7 @@ class UnsafeEditsTest {
 
     @ParameterizedTest
     @MethodSource("edits")
-    @Tag("full") // a spec read anew for each
+    @Tag("prover") // a spec read anew for each
     void isNotProved(UnsafeEdit edit, @TempDir Path directory) throws Exception {
         Path spec = edit.apply(SPEC, directory);
         String plan = edit.module() + "Induction";

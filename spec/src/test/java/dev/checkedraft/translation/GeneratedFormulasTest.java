@@ -44,7 +44,7 @@ class GeneratedFormulasTest {
     }
 
     @Property(tries = 1, shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
-    @Tag("full") // a minute
+    @Tag("prover") // a minute
     void manyFormulas(@ForAll long seed) throws IOException {
         for (int done = 0; done < MANY; done += TOGETHER) {
             check(seed + done, TOGETHER);

@@ -46,7 +46,7 @@ class StateCountsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"AnyRaft", "Reads"})
-    @Tag("full") // each parameter takes every value
+    @Tag("prover") // each parameter takes every value
     void anyRaftAllowsWhatItDid(String spec) throws Exception {
         compare(List.of(spec));
     }
@@ -70,7 +70,7 @@ class StateCountsTest {
                 "RaftProperties; RaftProperties.tla; committed[k].term < currentTerm[i] =>; committed[k].term + 1 <"
                         + " currentTerm[i] =>",
             })
-    @Tag("full") // a JVM for each
+    @Tag("prover") // a JVM for each
     void lessIsSeen(String spec, String file, String right, String wrong) throws Exception {
         SpecFiles copy = SpecCopy.of(SpecFiles.in(Path.of("")), directory);
         Path changed = copy.root().resolve(file);

@@ -43,7 +43,7 @@ class TranslationFaultsTest {
     }
 
     @Test
-    @Tag("full") // each rule of the translator
+    @Tag("prover") // each rule of the translator
     void noFaultIsFoundInTheTranslatorAsItIs() throws IOException {
         assertEquals(List.of(), differences(ComparedFormulas.spec(Translator::new)));
     }
@@ -54,7 +54,7 @@ class TranslationFaultsTest {
 
     @ParameterizedTest
     @MethodSource("rules")
-    @Tag("full") // each rule of the translator is made wrong
+    @Tag("prover") // each rule of the translator is made wrong
     void aWrongRuleIsFound(String rule) throws IOException {
         TranslatedSpec spec =
                 ComparedFormulas.spec((kinds, constants, named) -> new FaultyTranslator(kinds, constants, named, rule));

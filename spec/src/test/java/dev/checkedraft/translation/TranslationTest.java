@@ -27,7 +27,7 @@ class TranslationTest {
     private static final Map<Integer, Integer> STEPS = Map.of(1, 100, 2, 300, 3, 500);
 
     @Test
-    @Tag("full") // 1,800 steps, each judged by TLC
+    @Tag("prover") // 1,800 steps, each judged by TLC
     void theTranslationSaysWhatTlcSays() throws IOException {
         TranslatedSpec spec = ComparedFormulas.spec(Translator::new);
         Comparison comparison = new Comparison(spec, ComparedFormulas.formulas());

@@ -25,7 +25,7 @@ class CommandFuzzTest {
     }
 
     @Test
-    @Tag("full") // takes minutes
+    @Tag("long") // takes minutes
     void allCommandsEndWithVerdictOrOneLineError() throws Exception {
         assertCommandsEndWell("200", CASES);
     }

@@ -65,7 +65,7 @@ class CommandsTest {
     }
 
     @Test
-    @Tag("full") // TLC runs twice
+    @Tag("long") // TLC runs twice
     void checkWritesWitnessAsTraceAndPage() throws IOException {
         String file = dir.resolve("witness.ndjson").toString();
         Path page = dir.resolve("witness.html");
@@ -96,7 +96,7 @@ class CommandsTest {
     }
 
     @Test
-    @Tag("full") // three JVMs
+    @Tag("real-time") // three JVMs
     void distributedCheckFindsSameStates() {
         CommandRun run = raft("check", "smoke", "--distributed");
         assertEquals(0, run.exit(), run.out() + run.err());

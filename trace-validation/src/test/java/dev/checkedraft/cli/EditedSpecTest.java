@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs {@code check} and {@code prove} on an edited copy of the spec, in which a new leader believes that all servers have its log. */
-@Tag("full") // runs TLC
+@Tag("long") // runs TLC
 class EditedSpecTest {
     private static final Path SPEC = Path.of("..", "spec");
 

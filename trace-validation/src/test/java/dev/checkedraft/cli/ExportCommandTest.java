@@ -148,7 +148,7 @@ class ExportCommandTest {
 
     /** Runs TLC as a user would, in the exported directory. */
     @Test
-    @Tag("full") // several runs of TLC
+    @Tag("long") // several runs of TLC
     void tlcValidatesExportedModule() throws Exception {
         assertTrue(tlc(TRACE).contains("Invariant IsUnfinished is violated"));
         assertTrue(

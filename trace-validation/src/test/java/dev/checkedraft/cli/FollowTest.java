@@ -27,12 +27,14 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the validation of traces while they are being written. */
 @Timeout(120)
+@Tag("real-time") // a thread that follows growing files
 class FollowTest {
     private static final TraceEvent IMPOSSIBLE =
             new TraceEvent(Action.RESTART, "n2", null, null, null, Map.of("currentTerm", 99L));

@@ -23,7 +23,7 @@ class HeapLimitsTest {
     }
 
     @Test
-    @Tag("full") // takes a minute on idle cores
+    @Tag("long") // takes a minute on idle cores
     void hostileTracesEndWithVerdictOrLimit() throws Exception {
         Map<String, String> expected = new LinkedHashMap<>();
         expected.put("many candidates", "3 | more than 10000 spec states explain the trace up to here");

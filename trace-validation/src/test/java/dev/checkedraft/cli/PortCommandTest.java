@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("full") // starts a JVM for each node
+@Tag("long") // starts a JVM for each node
 class PortCommandTest {
     /** Tests the core as separate processes, which other tests run in one process. */
     @Test

@@ -47,7 +47,7 @@ class EndlessCoreTest {
     }
 
     @Test
-    @Tag("full") // each loop uses ten seconds of processor time
+    @Tag("real-time") // each loop uses ten seconds of processor time
     void otherCommandsReportEveryKindOfHang() throws Exception {
         String explored = outputOf(LOOPS, "explore");
         assertTrue(explored.contains("FAILED: the core hangs on an input: n"), explored);

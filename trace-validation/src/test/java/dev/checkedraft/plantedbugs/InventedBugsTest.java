@@ -36,19 +36,19 @@ class InventedBugsTest {
     }
 
     @Test
-    @Tag("full") // 26 bugs, each planted and searched for
+    @Tag("planted") // 26 bugs, each planted and searched for
     void verifyFindsBugsThatNeedRareSituations() throws Exception {
         checkAllFound("situations", Bug.situations(), InventedBugsTest::verify);
     }
 
     @Test
-    @Tag("full") // 13 bugs, each planted and searched for
+    @Tag("planted") // 13 bugs, each planted and searched for
     void findsEveryMembershipBug() throws Exception {
         checkAllFound("members", Bug.members(), (core, known, foundBy) -> members(core, known));
     }
 
     @Test
-    @Tag("full") // more than 20 bugs, each planted and searched for
+    @Tag("planted") // more than 20 bugs, each planted and searched for
     void findsEveryBugInSnapshotsAndOptions() throws Exception {
         checkAllFound("options", Bug.options(), (core, known, foundBy) -> options(core, known));
     }

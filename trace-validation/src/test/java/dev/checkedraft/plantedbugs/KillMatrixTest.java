@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
  * Plants every bug of the catalogue in the Java core, and runs detectors until enough of them have found it. With
  * {@code -Draft.rewrite=true} all detectors run, and the table goes to {@code planted-bugs.txt}.
  */
-@Tag("full") // 53 bugs, each searched for until enough checks have found it
+@Tag("planted") // 53 bugs, each searched for until enough checks have found it
 class KillMatrixTest {
     private static final boolean WRITES = Boolean.getBoolean("raft.rewrite");
 

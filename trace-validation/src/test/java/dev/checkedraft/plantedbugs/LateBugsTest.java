@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * message that a correct core ignores, which may show only much later, or to a message that other correct
  * implementations may send but this core does not.
  */
-@Tag("full") // 22 bugs, each planted and searched for
+@Tag("planted") // 22 bugs, each planted and searched for
 class LateBugsTest {
     private static final int STATES = 60_000;
 

@@ -17,7 +17,7 @@ class VariantsOfTheCoreTest {
     private static final Set<String> WITHOUT_SNAPSHOTS = Set.of("pipelined", "written-again");
 
     @Test
-    @Tag("full") // nine cores, each checked by four detectors
+    @Tag("planted") // nine cores, each checked by four detectors
     void noDetectorReportsACorrectVariant() throws Exception {
         // Even a few runs of the pipelined core take minutes.
         List<Bug> fast = Bug.variants().stream()
@@ -27,7 +27,7 @@ class VariantsOfTheCoreTest {
     }
 
     @Test
-    @Tag("slow") // minutes for each core
+    @Tag("variants") // minutes for each core
     void noDetectorReportsACorrectVariantInManyRuns() throws Exception {
         assertEquals(List.of(), reported(Bug.variants(), 300));
     }

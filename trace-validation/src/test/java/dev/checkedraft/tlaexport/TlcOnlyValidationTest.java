@@ -47,7 +47,7 @@ class TlcOnlyValidationTest {
     }
 
     @Test
-    @Tag("full") // several runs of TLC
+    @Tag("long") // several runs of TLC
     void findsSameDivergenceAsValidator() throws Exception {
         int diverged = 0;
         for (int seed = 1; seed <= 3; seed++) {
@@ -74,7 +74,7 @@ class TlcOnlyValidationTest {
 
     /** Values may be JSON or text in any language. Different values must stay different. */
     @Test
-    @Tag("full") // several runs of TLC
+    @Tag("long") // several runs of TLC
     void acceptsAnyCharactersInValues() throws Exception {
         List<String> values = List.of("{\"op\":\"a\\\\b\"}", "gr\u00fcn", "gr\\u00fcn", "\u65e5\u672c\ud83d\ude00\n\t");
         List<TraceEvent> events = new ArrayList<>();

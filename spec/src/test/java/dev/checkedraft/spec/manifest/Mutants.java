@@ -2,9 +2,13 @@ package dev.checkedraft.spec.manifest;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** A manifest of mutants, in its order. */
 public record Mutants(@JsonProperty("mutants") List<Mutant> all) {
@@ -24,6 +28,23 @@ public record Mutants(@JsonProperty("mutants") List<Mutant> all) {
             }
         }
         return mutants;
+    }
+
+    /** The mutants of all manifests. */
+    public static Mutants ofAllManifests(SpecFiles spec) throws IOException {
+        List<Mutant> all = new ArrayList<>();
+        for (Path manifest : manifests(spec)) {
+            all.addAll(of(spec, manifest.getFileName().toString()).all());
+        }
+        return new Mutants(all);
+    }
+
+    static List<Path> manifests(SpecFiles spec) throws IOException {
+        try (Stream<Path> files = Files.list(spec.root().resolve("mutants"))) {
+            return files.filter(file -> file.toString().endsWith(".json"))
+                    .sorted()
+                    .toList();
+        }
     }
 
     public Mutant find(String id) {

@@ -48,7 +48,7 @@ class CheckpointTest {
     }
 
     @Test
-    @Tag("full") // TLC runs twice, once until its checkpoint
+    @Tag("long") // TLC runs twice, once until its checkpoint
     void goesOnFromItsCheckpoint() throws Exception {
         CheckOptions options = ProjectSpec.options().withMetadir(directory.resolve("states"));
         TlcOutput.Launcher killed = WatchedTlc.launcher(CheckpointTest::withEarlyCheckpoint, (line, tlc) -> {

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("real-time") // JVMs that talk over sockets
 class DistributedTest {
     private static final String WORKER_STATISTICS = """
             @!@!@STARTMSG 7003:0 @!@!@
@@ -41,7 +42,6 @@ class DistributedTest {
 
     /** The local run's numbers are in the manifest, where {@link ModelsTest} holds them. */
     @Test
-    @Tag("slow")
     void aServerAndTwoWorkersFindTheStatesOfALocalRun() throws Exception {
         Model small = ProjectSpec.files().models().find("small").orElseThrow();
         assertTrue(small.expect().distinct() > 0);
@@ -53,7 +53,6 @@ class DistributedTest {
     }
 
     @Test
-    @Tag("full") // two JVMs
     void repeatsTheSearchIfTheServerCrashesDuringShutdown() throws Exception {
         List<TlcProcess.Command> started = new ArrayList<>();
         CheckResult result = check(command -> {

@@ -49,7 +49,7 @@ class ModelCheckerTest {
 
     /** TLC does not say which; they are tried one by one. */
     @Test
-    @Tag("full") // a run of TLC for each property
+    @Tag("long") // a run of TLC for each property
     void namesTheTemporalPropertyThatIsViolated() throws Exception {
         Model model = Tiny.model("stuttering");
         Model expectingNothing = Tiny.modelOf(model.module(), model.config());
@@ -62,7 +62,7 @@ class ModelCheckerTest {
     }
 
     @Test
-    @Tag("full") // TLC runs twice
+    @Tag("long") // TLC runs twice
     void tellsTheStepsOfACounterexample() throws Exception {
         ModelChecker checker = new ModelChecker(Tiny.files(), OPTIONS);
         Model model = Tiny.model("action");
@@ -89,7 +89,7 @@ class ModelCheckerTest {
 
     /** A model without end: TLC is ended, and with it its JVM and its files. */
     @Test
-    @Tag("full") // five seconds of an endless run
+    @Tag("real-time") // five seconds of an endless run
     void endsTlcWhenTimeIsUp() throws Exception {
         Tiny.writeEndless(directory);
         List<TlcProgress> told = new ArrayList<>();
@@ -102,7 +102,7 @@ class ModelCheckerTest {
     }
 
     @Test
-    @Tag("full") // a run of TLC
+    @Tag("real-time") // a run of TLC
     void endsTlcWhenInterrupted() throws Exception {
         Tiny.writeEndless(directory);
         Thread caller = Thread.currentThread();
@@ -127,7 +127,7 @@ class ModelCheckerTest {
 
     /** A worker pool of the real thing on one host. */
     @Test
-    @Tag("full") // three JVMs
+    @Tag("real-time") // three JVMs
     void checksDistributed() throws Exception {
         CheckResult local = assertAsExpected("ok");
         CheckResult distributed = new DistributedCheck(Tiny.files(), OPTIONS, DistributedCheck.Cluster.local(2))
@@ -138,7 +138,7 @@ class ModelCheckerTest {
 
     /** TLC leaves out the first state there. */
     @Test
-    @Tag("full") // two JVMs
+    @Tag("real-time") // two JVMs
     void findsTheRunThatViolatesAnInvariantDistributed() throws Exception {
         CheckResult result = new DistributedCheck(Tiny.files(), OPTIONS, DistributedCheck.Cluster.local(1))
                 .check(Tiny.model("invariant"), progress -> {});

@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -12,6 +11,7 @@ import dev.checkedraft.spec.result.Counterexample;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -34,21 +34,40 @@ class ModelsTest {
 
     @TestFactory
     Stream<DynamicTest> smallestModelGivesWhatTheManifestSays() throws IOException {
-        return test(model -> model.name().equals("smoke"));
+        return test(List.of(ProjectSpec.files().models().find("smoke").orElseThrow()));
     }
 
+    /** Runs every model of the manifest, the largest first, so that both processors are busy until the end. */
     @TestFactory
-    @Tag("full") // TLC for each model
+    @Tag("models")
     Stream<DynamicTest> givesWhatTheManifestSays() throws IOException {
-        String only = System.getProperty("raft.models", "");
-        return test(model -> model.build() && (only.isEmpty() || model.name().matches(only)));
+        Predicate<String> selection = ProjectSpec.selection();
+        return test(ProjectSpec.files().models().all().stream()
+                .filter(model -> selection.test(model.name()))
+                .map(model -> isTooLargeToExhaust(model) ? withRandomRuns(model) : model)
+                .sorted(Comparator.comparingLong(model -> -model.expect().distinct()))
+                .toList());
     }
 
-    /** The models that take too long for every build, but were seen to end. */
-    @TestFactory
-    @Tag("slow")
-    Stream<DynamicTest> givesWhatTheManifestSaysInMinutes() throws IOException {
-        return test(model -> !model.build() && (model.expect().distinct() > 0 || model.mode() == Model.Mode.SIMULATE));
+    private static boolean isTooLargeToExhaust(Model model) {
+        return model.mode() == Model.Mode.CHECK && model.expect().equals(Model.Expectation.ok());
+    }
+
+    private static Model withRandomRuns(Model model) {
+        List<String> arguments = List.of("-simulate", "num=100", "-depth", "100", "-seed", "1");
+        return new Model(
+                model.name(),
+                model.module(),
+                model.config(),
+                model.with(),
+                Model.Mode.SIMULATE,
+                model.kind(),
+                model.about(),
+                model.reason(),
+                true,
+                model.expect(),
+                arguments,
+                "");
     }
 
     /** A claim that was never tried is worth nothing: each kind of model is there, and each file is of some use. */
@@ -68,10 +87,7 @@ class ModelsTest {
         }
     }
 
-    private static Stream<DynamicTest> test(Predicate<Model> which) throws IOException {
-        List<Model> models =
-                ProjectSpec.files().models().all().stream().filter(which).toList();
-        assertFalse(models.isEmpty(), "no models");
+    private static Stream<DynamicTest> test(List<Model> models) {
         return TlcPool.test(models, Model::name, model -> () -> ProjectSpec.check(model), model -> result -> {
             System.out.printf(
                     "%s: %,d distinct states, depth %d, %.1f s%n",

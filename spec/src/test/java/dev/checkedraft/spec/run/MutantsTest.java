@@ -1,8 +1,8 @@
 package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Cleanup;
@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -79,22 +80,34 @@ class MutantsTest {
             "vote-stored-before-term",
             "vote-twice");
 
+    /** These mutants have quorums that AnyRaft's assumptions exclude, so the unchanged spec refuses their bounds. */
+    private static final Set<String> NOT_MEETING = Set.of("any-elections-do-not-meet", "any-commit-does-not-meet");
+
     @TestFactory
-    @Tag("slow") // a run of TLC for each mutant
+    @Tag("mutants")
     Stream<DynamicTest> isCaught() throws IOException {
-        return areCaught(mutant -> true);
+        return areCaught(selected());
     }
 
     @TestFactory
     Stream<DynamicTest> twoAreCaught() throws IOException {
-        return areCaught(mutant -> Set.of("vote-twice", "ack-before-durable").contains(mutant.id()));
+        Mutants mutants = Mutants.of(ProjectSpec.files());
+        return areCaught(List.of(mutants.find("vote-twice"), mutants.find("ack-before-durable")));
     }
 
-    private static Stream<DynamicTest> areCaught(Predicate<Mutant> which) throws IOException {
+    private static List<Mutant> all() throws IOException {
+        return Mutants.ofAllManifests(ProjectSpec.files()).all();
+    }
+
+    private static List<Mutant> selected() throws IOException {
+        Predicate<String> selection = ProjectSpec.selection();
+        return all().stream().filter(mutant -> selection.test(mutant.id())).toList();
+    }
+
+    private static Stream<DynamicTest> areCaught(List<Mutant> unsorted) {
         // The long runs first, lest one be left for the end alone: those that come to no violation before all states
         // are found.
-        List<Mutant> mutants = Mutants.of(ProjectSpec.files()).all().stream()
-                .filter(which)
+        List<Mutant> mutants = unsorted.stream()
                 .sorted(Comparator.comparing(
                         mutant -> !mutant.control() && !mutant.module().equals("MCLiveness")))
                 .toList();
@@ -106,23 +119,13 @@ class MutantsTest {
 
     /** The invariants of the proof fail long before harm is done. Where they are not looked at, the paper's properties fail. */
     @TestFactory
-    @Tag("full") // a run of TLC for each mutant
+    @Tag("mutants")
     Stream<DynamicTest> doesHarm() throws IOException {
-        return doesHarm(Mutant.Harm::build);
-    }
-
-    @TestFactory
-    @Tag("slow")
-    Stream<DynamicTest> doesHarmInMinutes() throws IOException {
-        return doesHarm(harm -> !harm.build());
-    }
-
-    private static Stream<DynamicTest> doesHarm(Predicate<Mutant.Harm> which) throws IOException {
-        List<Mutant> harmful = Mutants.of(ProjectSpec.files()).all().stream()
-                .filter(mutant -> mutant.harm() != null && which.test(mutant.harm()))
+        List<Mutant> harmful = selected().stream()
+                .filter(mutant -> mutant.harm() != null)
+                .sorted(Comparator.comparing(mutant -> mutant.harm().build()))
                 .flatMap(mutant -> mutant.harmful().stream())
                 .toList();
-        assertFalse(harmful.isEmpty(), "no harm");
         return TlcPool.test(
                 harmful,
                 Mutant::id,
@@ -135,9 +138,9 @@ class MutantsTest {
      * message.
      */
     @TestFactory
-    @Tag("slow")
+    @Tag("mutants")
     Stream<DynamicTest> isCaughtByARunOfItsOwn() throws IOException {
-        List<Mutant> hunted = Mutants.of(ProjectSpec.files()).all().stream()
+        List<Mutant> hunted = selected().stream()
                 .filter(mutant -> mutant.module().equals("MCHunt"))
                 .toList();
         return TlcPool.test(hunted, Mutant::id, mutant -> () -> told(mutant), mutant -> steps -> {
@@ -150,33 +153,60 @@ class MutantsTest {
         });
     }
 
-    /** What does harm is not what the model forbids the spec itself: the same configuration holds without the change. */
+    /**
+     * A mutant is caught because of its change: the unchanged spec holds with the same configuration. Mutants with the same
+     * configuration share one run. MCMembershipStart, with four servers, has too many states.
+     */
     @TestFactory
-    @Tag("slow")
-    Stream<DynamicTest> isCaughtByWhatTheSpecItselfPasses() throws IOException {
-        List<Mutant> mutants = Mutants.of(ProjectSpec.files()).all().stream()
-                .flatMap(mutant -> mutant.harmful().stream())
+    @Tag("unmutated")
+    Stream<DynamicTest> unchangedSpecHoldsWithItsConfiguration() throws IOException {
+        Set<List<Object>> configurations = new HashSet<>();
+        List<Mutant> mutants = selected().stream()
+                .flatMap(mutant -> Stream.concat(Stream.of(mutant), mutant.harmful().stream()))
+                .filter(mutant -> !mutant.control() && !mutant.config().startsWith("models/"))
+                .filter(mutant -> !mutant.module().equals("MCMembershipStart"))
+                .filter(mutant -> configurations.add(
+                        List.of(mutant.module(), mutant.config(), mutant.constants(), mutant.property())))
                 .toList();
         return TlcPool.test(mutants, Mutant::id, mutant -> () -> withoutTheChange(mutant), mutant -> result -> {
             System.out.printf(
                     "without mutant %s: %,d distinct states, depth %d, %.1f s%n",
                     mutant.id(), result.distinct(), result.depth(), result.seconds());
-            assertEquals(Optional.empty(), mutant.unchanged().expect().differenceFrom(result));
+            Optional<String> difference = mutant.unchanged().expect().differenceFrom(result);
+            if (NOT_MEETING.contains(mutant.id())) {
+                assertTrue(difference.orElse("nothing").contains("Assumption"), difference.toString());
+            } else {
+                assertEquals(Optional.empty(), difference);
+            }
         });
     }
 
-    /** A configuration of the models' own is one that {@link ModelsTest} holds, in every build, for the spec itself. */
+    /** A configuration in {@code models} is one with which {@link ModelsTest} checks the unchanged spec. */
     @Test
     void sharesOnlyConfigurationsOfModelsThatHold() throws IOException {
         List<String> held = ProjectSpec.files().models().all().stream()
-                .filter(model -> model.build() && !model.expect().violation())
+                .filter(model ->
+                        model.expect().distinct() > 0 && !model.expect().violation())
                 .filter(model -> model.with().isEmpty())
                 .map(model -> model.module() + " models/" + model.config())
                 .toList();
-        for (Mutant mutant : Mutants.of(ProjectSpec.files()).all()) {
+        for (Mutant mutant : all()) {
             if (mutant.config().startsWith("models/")) {
                 assertTrue(held.contains(mutant.module() + " " + mutant.config()), mutant.id());
                 assertEquals(Map.of(), mutant.constants(), mutant.id());
+            }
+        }
+    }
+
+    /** TLC runs only the mutants that a change affects, but even a changed comment can make an edit miss its text. */
+    @Test
+    void everyMutantHasItsOwnNameAndFitsTheSpec() throws IOException {
+        Set<String> ids = new HashSet<>();
+        for (Mutant mutant : all()) {
+            assertTrue(ids.add(mutant.id()), mutant.id());
+            for (Mutant.Edit edit : mutant.edits()) {
+                String text = Files.readString(ProjectSpec.files().find(edit.file()));
+                assertNotEquals(text, mutant.edited(edit.file(), text), mutant.id());
             }
         }
     }
@@ -195,10 +225,13 @@ class MutantsTest {
     /** Controls show that a change is not caught for being a change. */
     @Test
     void hasControls() throws IOException {
-        assertTrue(Mutants.of(ProjectSpec.files()).all().stream()
-                        .filter(Mutant::control)
-                        .count()
-                >= 2);
+        for (String file : List.of("Raft.tla", "AnyRaft.tla")) {
+            long controls = all().stream()
+                    .filter(mutant ->
+                            mutant.control() && mutant.edits().get(0).file().equals(file))
+                    .count();
+            assertTrue(controls >= 2, file);
+        }
     }
 
     private static void assertAsExpected(Mutant mutant, CheckResult result) {
@@ -233,8 +266,11 @@ class MutantsTest {
     private static CheckResult withoutTheChange(Mutant mutant) throws IOException, InterruptedException {
         Path directory = Cleanup.temporaryDirectory("mutant");
         try {
-            return new ModelChecker(mutant.copy(ProjectSpec.files(), directory), ProjectSpec.options())
-                    .check(mutant.unchanged());
+            // Those of Raft.tla have many more states, for which the optimizing compiler pays.
+            CheckOptions options = mutant.module().equals("MCRaft")
+                    ? ProjectSpec.options()
+                    : ProjectSpec.options().forBriefRun();
+            return new ModelChecker(mutant.copy(ProjectSpec.files(), directory), options).check(mutant.unchanged());
         } finally {
             Cleanup.delete(directory);
         }

@@ -1,11 +1,13 @@
 package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.SpecChange;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /** The spec of this project, as its jar has it, and how the tests run TLC on it. */
 final class ProjectSpec {
@@ -20,13 +22,13 @@ final class ProjectSpec {
         return FILES;
     }
 
-    /** One worker, and a time limit that no model of the build comes near. */
+    /** One worker, and a time limit that no short model comes near. */
     static CheckOptions options() {
         return CheckOptions.defaults().withWorkers(1).withHeap("1g").withTimeout(Duration.ofMinutes(15));
     }
 
     /**
-     * Checks a model of this spec, or of a changed one, that is small enough for every build. What must hold is checked in
+     * Checks a model of this spec, or of a changed one, that takes at most a minute or so. What must hold is checked in
      * a JVM of its own, where nothing that an earlier run left behind can hide a violation.
      */
     static CheckResult check(SpecFiles files, Model model) throws IOException, InterruptedException {
@@ -42,9 +44,22 @@ final class ProjectSpec {
     }
 
     static CheckResult check(Model model) throws IOException, InterruptedException {
-        return model.build()
+        return model.build() || model.expect().violation()
                 ? check(FILES, model)
                 : new ModelChecker(FILES, options().withTimeout(Duration.ofHours(2))).check(model);
+    }
+
+    /**
+     * Selects the models, comparisons and mutants to run, by name. These are all, unless {@code -Draft.spec.before} names
+     * a directory with an earlier version of the spec, or {@code -Draft.models} is a regular expression for the names.
+     */
+    static Predicate<String> selection() throws IOException {
+        String before = System.getProperty("raft.spec.before", "");
+        String names = System.getProperty("raft.models", "");
+        Predicate<String> named = name -> names.isEmpty() || name.matches(names);
+        return before.isEmpty()
+                ? named
+                : named.and(SpecChange.affected(SpecFiles.in(Path.of(before)), FILES)::contains);
     }
 
     private static SpecFiles extract() {

@@ -1,12 +1,12 @@
 package dev.checkedraft.spec.run;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Models;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -26,27 +26,22 @@ class SoundnessTest {
     private record Printed(Set<String> full, Set<String> reduced) {}
 
     @TestFactory
-    @Tag("slow") // all states, message by message
+    @Tag("reductions")
     Stream<DynamicTest> reductionsChangeNothing() throws IOException {
-        return test(Models.Soundness::build);
+        return test(ProjectSpec.selection());
     }
 
     @TestFactory
     Stream<DynamicTest> reductionsChangeNothingInTheSmallestModel() throws IOException {
-        return test(comparison -> comparison.name().equals("plain-2-1-1"));
+        return test("plain-2-1-1"::equals);
     }
 
-    /** The comparisons that take minutes each. */
-    @TestFactory
-    @Tag("slow")
-    Stream<DynamicTest> reductionsChangeNothingInMinutes() throws IOException {
-        return test(comparison -> !comparison.build());
-    }
-
-    private static Stream<DynamicTest> test(Predicate<Models.Soundness> which) throws IOException {
-        List<Models.Soundness> comparisons =
-                ProjectSpec.files().models().soundness().stream().filter(which).toList();
-        assertFalse(comparisons.isEmpty(), "nothing to compare");
+    /** Runs the comparisons with these names, the long ones first. */
+    private static Stream<DynamicTest> test(Predicate<String> names) throws IOException {
+        List<Models.Soundness> comparisons = ProjectSpec.files().models().soundness().stream()
+                .filter(comparison -> names.test(comparison.name()))
+                .sorted(Comparator.comparing(Models.Soundness::build))
+                .toList();
         return TlcPool.test(
                 comparisons,
                 Models.Soundness::name,

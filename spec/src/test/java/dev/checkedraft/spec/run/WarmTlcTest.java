@@ -23,7 +23,7 @@ import tlc2.util.BufferedRandomAccessFile;
 class WarmTlcTest {
     /** Those before have other variables and definitions, and violate other properties. */
     @Test
-    @Tag("full") // each run twice
+    @Tag("long") // each run twice
     void aRunDoesNotDependOnThoseBeforeItInTheSameJvm() throws Exception {
         Model model =
                 ProjectSpec.files().models().find("witness-leader-restart").orElseThrow();

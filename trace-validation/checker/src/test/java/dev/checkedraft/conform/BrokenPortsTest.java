@@ -75,13 +75,13 @@ class BrokenPortsTest {
     }
 
     @Test
-    @Tag("full") // a process for each mistake
+    @Tag("planted") // a process for each mistake
     void findsEveryBugPlantedInPython() throws IOException, InterruptedException, ProtocolException {
         assertFindsEveryPlantedBug(PortingKit.Language.PYTHON);
     }
 
     @Test
-    @Tag("slow") // a process for each mistake
+    @Tag("planted") // a process for each mistake
     void findsEveryBugPlantedInJavaScript() throws IOException, InterruptedException, ProtocolException {
         assertFindsEveryPlantedBug(PortingKit.Language.JAVASCRIPT);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Bugs of Rafts in use, planted in the port in Python, are found by as many runs as {@code conform} makes by default. */
-@Tag("full") // a process for each bug
+@Tag("planted") // a process for each bug
 class BugsInUseTest {
     @TempDir
     Path folder;

@@ -121,7 +121,7 @@ class ExistingPortTest {
     }
 
     @Test
-    @Tag("full") // hundreds of paths in processes
+    @Tag("long") // hundreds of paths in processes
     void coverTakesEveryStep() throws InterruptedException {
         PathCover.Paths paths = PathCover.of(new Bounds(2, 2, 1, 1));
         ConformReport report = test().cover(paths, totals -> {}).mustConform();

@@ -39,14 +39,14 @@ class ExtrasTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // 200 runs of each
+    @Tag("long") // 200 runs of each
     void javaCoreConformsWithEachOption(Extra extra) {
         conforms(Conformance.check(JavaPort::new, options(Set.of(extra), 200)));
     }
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // 30 runs of processes in each language
+    @Tag("long") // 30 runs of processes in each language
     void examplesConformWithAllOptions(PortingKit.Language language) throws InterruptedException {
         assumeTrue(language.isHere(), "no interpreter here");
         conforms(PortingKit.check(language.command(language.extras), options(ALL, 30)));
@@ -55,7 +55,7 @@ class ExtrasTest {
     /** The code for options must not affect ports when no option is enabled. */
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // 20 runs of processes in each language
+    @Tag("long") // 20 runs of processes in each language
     void examplesConformWithoutOptions(PortingKit.Language language) throws InterruptedException {
         assumeTrue(language.isHere(), "no interpreter here");
         conforms(PortingKit.check(language.command(language.extras), options(Set.of(), 20)));

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Bugs that only show if a change of members overlaps with another event. */
-@Tag("full") // runs of processes
+@Tag("long") // runs of processes
 class OverlappingChangeStepsTest {
     private static final int RUNS = 12;
 

@@ -66,7 +66,7 @@ class PortProcessTest {
     }
 
     @Test
-    @Tag("full") // it waits for deadlines
+    @Tag("real-time") // it waits for deadlines
     void reportsClosedStdout() throws Exception {
         PortException e = fails("os.close(1); time.sleep(600)", 30);
         assertEquals(Failure.Kind.DIED, e.kind());
@@ -75,7 +75,7 @@ class PortProcessTest {
 
     /** This must be noticed long before the deadline. */
     @Test
-    @Tag("full") // it waits for deadlines
+    @Tag("real-time") // it waits for deadlines
     void reportsTextWithoutNewline() throws Exception {
         long start = System.nanoTime();
         PortException e = fails("sys.stdout.write('{\"a\":1}'); sys.stdout.flush(); time.sleep(600)", 60);
@@ -132,7 +132,7 @@ class PortProcessTest {
 
     /** A child process would keep the pipes open, so it must end with the port. */
     @Test
-    @Tag("full") // it waits for deadlines
+    @Tag("real-time") // it waits for deadlines
     void killsChildProcesses() throws Exception {
         String child = """
             import subprocess

@@ -39,7 +39,7 @@ class PortsTest {
     Path folder;
 
     @Test
-    @Tag("full") // 30 runs of processes
+    @Tag("long") // 30 runs of processes
     void javaScriptPortConforms() throws InterruptedException {
         PortingKit.Language javaScript = PortingKit.Language.JAVASCRIPT;
         assumeTrue(javaScript.isHere(), "no node here");
@@ -52,7 +52,7 @@ class PortsTest {
 
     @ParameterizedTest
     @EnumSource(Level.class)
-    @Tag("full") // 90 runs of processes
+    @Tag("long") // 90 runs of processes
     void pythonPortConforms(Level level) throws InterruptedException {
         assumeTrue(PortingKit.hasPython(), "no python3 here");
         ConformReport report =
@@ -125,7 +125,7 @@ class PortsTest {
 
     @ParameterizedTest
     @MethodSource("examples")
-    @Tag("full") // each schedule is made short
+    @Tag("long") // each schedule is made short
     void brokenPortFailsWithShortSchedule(PortingKit.Bug bug) throws IOException, InterruptedException {
         assumeTrue(PortingKit.hasPython(), "no python3 here");
         // The report must not depend on how far a busy machine gets with shortening it.

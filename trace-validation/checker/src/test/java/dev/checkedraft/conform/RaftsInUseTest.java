@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests conform with unmodified Raft implementations from Debian's packages: etcd, libraft and hashicorp/raft. */
-@Tag("full") // compiles Go and C, and drives processes
+@Tag("rafts") // compiles Go and C, and drives processes
 class RaftsInUseTest {
     private static final Path RAFTS = PortingKit.MODULE.resolve("rafts");
     private static final Path HASHICORP = Path.of("/usr/share/gocode/src/github.com/hashicorp/raft");
@@ -72,6 +72,7 @@ class RaftsInUseTest {
 
     /** The test must not send entries in a leader's name that it only has as a snapshot. */
     @Test
+    @Tag("saved")
     void testSendsNoEntriesThatLeaderCompacted() throws IOException, InterruptedException {
         Path port = etcd("full");
         Schedule saved = Schedule.load(PortingKit.MODULE.resolve("checker/src/test/resources/etcd-snapshot.schedule"));
@@ -111,16 +112,19 @@ class RaftsInUseTest {
 
     /** A follower responds with the length of its log, even if the message covered less. */
     @Test
+    @Tag("saved")
     void libraftReportsLogLengthAsMatchIndex() throws IOException, InterruptedException {
         diverges("length.schedule", "HandleAppendEntries: sent.matchIndex");
     }
 
     @Test
+    @Tag("saved")
     void libraftCommitsEntriesOfOldTermsByCounting() throws IOException, InterruptedException {
         diverges("counting.schedule", "HandleAppendEntriesResponse: commitIndex");
     }
 
     @Test
+    @Tag("saved")
     void hashicorpHasKnownBugs() throws IOException, InterruptedException {
         Path port = hashicorp();
         Path schedules = RAFTS.resolve("hashicorp");

@@ -18,7 +18,7 @@ class VariantsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // a run of conform for each variant
+    @Tag("long") // a run of conform for each variant
     void conforms(Variants variant) {
         ConformReport report = Conformance.check(variant.nodes, PortingKit.options(0, RUNS, Level.ALL));
         report.mustConform();

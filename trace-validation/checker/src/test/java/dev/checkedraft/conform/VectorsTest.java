@@ -120,7 +120,7 @@ class VectorsTest {
 
     /** Replays the scenarios in TLC, which must evaluate every expression of Raft.tla that it counts. */
     @Test
-    @Tag("full") // TLC counts each expression
+    @Tag("long") // TLC counts each expression
     void vectorsCoverEveryBranchOfTheSpec() throws IOException, InterruptedException {
         Map<Integer, List<List<TraceEvent>>> traces = new TreeMap<>();
         for (VectorMaker.Scenario scenario : VectorMaker.scenarios(SCENARIOS)) {
@@ -177,7 +177,7 @@ class VectorsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // 121 mistakes in two languages
+    @Tag("long") // 121 mistakes in two languages
     void vectorsFindEveryBugOfASingleNode(PortingKit.Language language)
             throws IOException, InterruptedException, ProtocolException {
         assumeTrue(language.isHere(), "no interpreter here");
@@ -204,7 +204,7 @@ class VectorsTest {
 
     /** Checks that run_vectors.py and {@link Vectors} find the same failures. */
     @Test
-    @Tag("full") // five broken ports and all vectors
+    @Tag("long") // five broken ports and all vectors
     void runVectorsFindsTheSameBugs() throws IOException, InterruptedException, ProtocolException {
         assumeTrue(PortingKit.hasPython(), "no python3 here");
         for (PortingKit.Bug bug : PortingKit.bugs(PortingKit.Language.PYTHON)) {

@@ -95,7 +95,7 @@ class EtcdAdapterTest extends AdapterTest {
     }
 
     @Test
-    @Tag("full") // an adapter and a verdict for each
+    @Tag("long") // an adapter and a verdict for each
     void almostAllWrongValuesAreLocated() throws IOException, InterruptedException {
         List<String> missed = new ArrayList<>();
         for (long seed = 1; seed <= 10; seed++) {

@@ -63,7 +63,7 @@ class CompiledActionTest {
 
     /** Altered specs are compiled correctly too, so the compiler does not depend on the text of Raft.tla. */
     @Test
-    @Tag("full") // TLC evaluates each step
+    @Tag("long") // TLC evaluates each step
     void compiledMutantsAgreeWithTlc() throws IOException {
         int differ = 0;
         for (Map.Entry<String, SpecMutant> mutant : SpecMutant.all().entrySet()) {

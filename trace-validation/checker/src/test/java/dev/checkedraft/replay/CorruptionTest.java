@@ -60,7 +60,7 @@ class CorruptionTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // thousands of traces
+    @Tag("long") // thousands of traces
     void rejectsEveryCorruptionThatIsNotHarmless(Corruption corruption) {
         Map<Outcome, Integer> fates = new EnumMap<>(Outcome.class);
         for (int seed = 1; seed <= TRIES; seed++) {

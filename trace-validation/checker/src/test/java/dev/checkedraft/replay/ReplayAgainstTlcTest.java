@@ -32,7 +32,7 @@ class ReplayAgainstTlcTest {
     private static final int TRACES = 120;
 
     @Test
-    @Tag("full") // TLC judges each run by itself
+    @Tag("long") // TLC judges each run by itself
     void replayAndPlainTlcGiveSameVerdict() {
         List<FastTool> tlc = IntStream.rangeClosed(1, 4)
                 .mapToObj(ReplayAgainstTlcTest::plainTlc)

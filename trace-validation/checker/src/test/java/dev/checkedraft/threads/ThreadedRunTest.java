@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Runs the multi-threaded core of this project: it conforms, and planted flaws are found. */
+@Tag("real-time") // threads with election timeouts
 class ThreadedRunTest {
     private static ThreadedReport run(Faults faults, Flaw flaw, int rounds) throws IOException {
         return new ThreadedRun(faults, 3, 7, 60, () -> new ThreadedCore(flaw)).live(rounds);
@@ -26,7 +27,6 @@ class ThreadedRunTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("full") // runs in real time
     void correctRaftConformsUnderAllFaults(Faults faults) throws IOException {
         run(faults, Flaw.NONE, 60).mustConform();
     }

@@ -91,7 +91,7 @@ class ReadSafetyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ROUNDS", "LEASES"})
-    @Tag("full") // 200 runs
+    @Tag("long") // 200 runs
     void acceptsCorrectReadsInManyRuns(Variant variant) {
         assertAccepted(variant, 100);
     }
@@ -104,7 +104,7 @@ class ReadSafetyTest {
 
     @ParameterizedTest
     @EnumSource(names = {"OLD_ANSWERS", "NEWER_TERMS", "BROKEN_PROMISES", "KEPT_LEASE"})
-    @Tag("full") // many runs until three have a stale answer
+    @Tag("long") // many runs until three have a stale answer
     void rejectsRareStaleReads(Variant variant) {
         assertRejectedAtAnswer(variant);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * clock of a shared machine cannot show reliably. After an intended change, update the constants to the values in the
  * test's failure.
  */
-@Tag("full") // a measurement, for which the trace must be long
+@Tag("long") // a measurement, for which the trace must be long
 class AllocationTest {
     /** The bytes allocated for an event that is only read, and for one that is validated too. */
     private static final long READ = 1215;

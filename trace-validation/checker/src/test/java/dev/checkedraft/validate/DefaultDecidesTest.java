@@ -51,7 +51,7 @@ class DefaultDecidesTest {
     }
 
     @Test
-    @Tag("full") // minutes: ten thousand runs
+    @Tag("long") // minutes: ten thousand runs
     void defaultDecidesWheneverStrictDoesInManyRuns() {
         check(1_000, 10_000);
     }

@@ -33,7 +33,7 @@ class ExhaustiveMergeTest {
     private int tooMuch;
 
     @Test
-    @Tag("full") // 10,000 merges
+    @Tag("long") // 10,000 merges
     void neverContradictsExhaustiveSearch() {
         for (long seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed++) {
             ShortRuns.PartialTrace run = ShortRuns.run(seed);

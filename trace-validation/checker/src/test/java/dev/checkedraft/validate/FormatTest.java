@@ -76,7 +76,7 @@ class FormatTest {
     }
 
     @Test
-    @Tag("full") // a thousand runs
+    @Tag("long") // a thousand runs
     void acceptsEveryVariantOfAThousandRuns() throws IOException {
         assertAccepted(SEED, RUNS);
     }
@@ -103,7 +103,7 @@ class FormatTest {
     }
 
     @Test
-    @Tag("full") // a thousand runs
+    @Tag("long") // a thousand runs
     void findsAThousandChangesThatAreNotHarmless() throws IOException {
         assertChangesFound(SEED, RUNS);
     }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.TestInstance;
  * Checks that the work for an event does not grow with the trace, in the cases where that could easily happen.
  * Allocated memory stands for the work, because times on a shared machine are unreliable.
  */
-@Tag("full") // traces must be long for it to show
+@Tag("long") // traces must be long for it to show
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class GrowthTest {
     private static final int SHORT = 8_000;

@@ -109,7 +109,7 @@ class LateFieldsTest {
     }
 
     @Test
-    @Tag("full") // a thousand runs
+    @Tag("long") // a thousand runs
     void acceptsAThousandRuns() {
         assertAnyRunsAccepted(1000, 2000);
     }

@@ -163,7 +163,7 @@ class OmittedFieldsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"prevLogIndex", "entries", "to"})
-    @Tag("full") // it runs into a limit
+    @Tag("long") // it runs into a limit
     void namesMissingFieldsIfTooManySendsMatch(String field) {
         List<TraceEvent> events = without(TestRuns.events(6, 3, EVENTS), Set.of(field));
         Verdict.Undecided verdict =

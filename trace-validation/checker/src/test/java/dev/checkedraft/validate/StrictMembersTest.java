@@ -71,7 +71,7 @@ class StrictMembersTest {
     }
 
     @Test
-    @Tag("full") // 1,000 runs take some minutes
+    @Tag("long") // 1,000 runs take some minutes
     void acceptsManyRunsOfTheCore() {
         replay(1_000);
     }

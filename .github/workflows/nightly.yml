@@ -1,0 +1,18 @@
+name: nightly
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+jobs:
+  run:
+    uses: ./.github/workflows/lane.yml
+    strategy:
+      fail-fast: false
+      matrix:
+        java: [17, 25]
+        part: [models, reductions, mutants, unmutated, prover, proof, planted, variants, rafts, long, real-time, browser, pit, release]
+    with:
+      java: ${{ matrix.java }}
+      part: ${{ matrix.part }}
