@@ -161,7 +161,6 @@ class DistributedTest {
 
     /** Only the step back to the initial state violates Grows. */
     @Test
-    @Tag("full") // two JVMs
     void checksActionPropertiesOnStepsToKnownStates() throws Exception {
         CheckResult result = checkCycle("TRUE", "PROPERTY Grows", DistributedCheck.Cluster.local(1));
         assertEquals(new CheckOutcome.Violation(CheckOutcome.Kind.PROPERTY, List.of("Grows")), result.outcome());
@@ -169,7 +168,6 @@ class DistributedTest {
 
     @ParameterizedTest
     @CsvSource({"TRUE, PROPERTIES Moves Arrives, does not check liveness", "1 = 2, PROPERTY Moves, is false"})
-    @Tag("full") // two JVMs each
     void refusesWhatTheManifestDoesNotShow(String assumption, String checks, String reason) {
         String message = assertThrows(
                         IllegalArgumentException.class,
@@ -180,7 +178,6 @@ class DistributedTest {
 
     /** The server has no other worker. */
     @Test
-    @Tag("full") // two JVMs
     void commandForOtherHostsStartsWorker() throws Exception {
         int port = DistributedCheck.Cluster.local(1).port();
         DistributedCheck check =
@@ -201,7 +198,6 @@ class DistributedTest {
 
     /** A socket on all interfaces would occupy the port at 127.0.0.2 too. */
     @Test
-    @Tag("full") // two JVMs
     @EnabledOnOs(OS.LINUX)
     void localRunListensOnLoopbackOnly() throws Exception {
         DistributedCheck.Cluster cluster = DistributedCheck.Cluster.local(1);
