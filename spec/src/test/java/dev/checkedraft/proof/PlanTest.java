@@ -36,7 +36,12 @@ class PlanTest {
 
     /** A plan that claims less would still be complete, and each of its claims proved. */
     @ParameterizedTest
-    @CsvSource({"RaftInduction, compare-tiny", "AnyRaftInduction, any-smoke", "ReadsInduction, reads"})
+    @CsvSource({
+        "RaftInduction, compare-tiny",
+        "AnyRaftInduction, any-smoke",
+        "ReadsInduction, reads",
+        "RaftMessagesInduction, messages"
+    })
     void claimsAllThatModelsCheck(String plan, String model) throws IOException {
         List<String> missing = new ArrayList<>(
                 ModelConfig.of(SPEC.models().find(model).orElseThrow(), SPEC).allProperties());

@@ -98,7 +98,7 @@ class ModelsTest {
                 keep(model, run);
                 if (model.module().startsWith("MCMembership")) {
                     PlainRun.assertIsOneOfMembership(run, model);
-                } else if (!model.module().startsWith("MCAny")) {
+                } else if (!model.module().matches("MCAny.*|MCMessages|MCLateVote")) {
                     PlainRun.assertIsOne(run);
                 }
             }

@@ -1,0 +1,1 @@
+../RaftMessages.tla
