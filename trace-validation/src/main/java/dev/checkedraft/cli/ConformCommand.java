@@ -126,8 +126,18 @@ final class ConformCommand implements Callable<Integer> {
             description = "how long a node may take to answer; default: 5, and 30 for the first answer of a process")
     private double deadline = 5;
 
-    @Option(names = "--replay", paramLabel = "FILE", description = "run only the schedule in FILE")
+    @Option(
+            names = "--replay",
+            paramLabel = "FILE",
+            description = "run only the schedule in FILE; a transcript of --record needs no command")
     private @Nullable Path replay;
+
+    @Option(
+            names = "--record",
+            paramLabel = "FILE",
+            description = "with --replay, for an existing Raft: save the schedule and the servers' answers as a"
+                    + " transcript, which can be replayed without the Raft")
+    private @Nullable Path record;
 
     @Option(
             names = "--cover",
@@ -180,8 +190,10 @@ final class ConformCommand implements Callable<Integer> {
         boolean isReplay = schedule != null;
         ConformOutput output =
                 new ConformOutput(command, options, format.equals("json"), isReplay, save, junitXml, html, transcript);
+        Processes processes = command.isEmpty() ? null : new Processes(command, isReplay, new AtomicBoolean());
+        ConformServers servers = ConformServers.of(processes, replay, record);
         output.prepare();
-        Conformance conformance = new Conformance(new Processes(command, isReplay, new AtomicBoolean()), options);
+        Conformance conformance = new Conformance(servers.launcher(), options);
         ProgressPrinter progress = new ProgressPrinter();
         conformance.listen(progress::print);
         ExitHook atExit = new ExitHook(() -> Main.checkOutput(output.write(conformance.stop())));
@@ -196,7 +208,10 @@ final class ConformCommand implements Callable<Integer> {
             atExit.remove();
         }
         progress.clear();
-        return output.write(report);
+        servers.check();
+        int exit = output.write(report);
+        servers.save(report, options);
+        return exit;
     }
 
     /**
@@ -275,9 +290,6 @@ final class ConformCommand implements Callable<Integer> {
     }
 
     private ConformOptions options() {
-        if (command.isEmpty()) {
-            throw new WrongUsage("add the command that starts a node after --, such as: -- python3 my_raft.py");
-        }
         if (!List.of("text", "json").contains(format)) {
             throw new WrongUsage("--format must be text or json, not " + format);
         }

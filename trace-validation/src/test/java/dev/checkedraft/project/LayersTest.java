@@ -61,6 +61,7 @@ class LayersTest {
         drive            port emit explain validate replay safety schedule core trace text tracesafety
         portadapter      drive core explain port replay schedule text trace validate
         existing         drive port schedule emit core trace
+        transcript       drive port
         threads          drive explain replay emit trace
         conform          existing drive port explore replay tlc safety search schedule core trace portadapter text
         testkit          schedule core
@@ -70,7 +71,7 @@ class LayersTest {
         picture          text report explain judge validate replay core trace
         verify           picture report explain explore proof replay tlc search sim schedule trace spec.manifest spec.result safety validate
         Commands:
-        cli              tlaexport proof conform drive port explore picture report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result verify
+        cli              transcript tlaexport proof conform drive port explore picture report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result verify
         Node:
         kv               port text core
         disk             core trace

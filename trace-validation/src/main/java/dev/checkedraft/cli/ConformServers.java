@@ -1,0 +1,108 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport;
+import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.text.TextInput;
+import dev.checkedraft.transcript.Playback;
+import dev.checkedraft.transcript.Recorder;
+import dev.checkedraft.transcript.RunTranscript;
+import dev.checkedraft.transcript.TranscriptText;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The servers of {@code raft conform}: the program's processes, which may be recorded, or a transcript's answers. */
+sealed interface ConformServers {
+    /**
+     * Chooses the servers for these options.
+     *
+     * @param processes null if no command was given
+     * @param replay the file of {@code --replay}, which is a valid schedule
+     */
+    static ConformServers of(Pipe.@Nullable Launcher processes, @Nullable Path replay, @Nullable Path record)
+            throws IOException {
+        if (record != null) {
+            if (processes == null || replay == null || !Files.isRegularFile(replay)) {
+                throw new WrongUsage(
+                        "--record needs a schedule in a file, and a command: --replay FILE --record FILE -- CMD");
+            }
+            AtomicFile.prepare(record);
+            return new Recorded(new Recorder(processes), text(replay), record);
+        } else if (processes != null) {
+            return new Live(processes);
+        } else if (replay == null || !Files.isRegularFile(replay)) {
+            throw noCommand();
+        }
+        return new Played(replay, new Playback(transcript(replay, text(replay))));
+    }
+
+    private static WrongUsage noCommand() {
+        return new WrongUsage("add the command that starts a node after --, such as: -- python3 my_raft.py");
+    }
+
+    private static String text(Path file) throws IOException {
+        try (InputStream in = TextInput.utf8(Files.newInputStream(file))) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
+    private static RunTranscript transcript(Path file, String text) {
+        RunTranscript transcript;
+        try {
+            transcript = TranscriptText.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + ":" + e.getMessage(), e);
+        }
+        if (transcript == null) {
+            throw noCommand();
+        }
+        return transcript;
+    }
+
+    Pipe.Launcher launcher();
+
+    /** Called before a report is printed. Throws if it says nothing about the servers. */
+    default void check() {}
+
+    /** Called after a report was printed. */
+    default void save(ConformReport report, ConformOptions options) throws IOException, InterruptedException {}
+
+    record Live(Pipe.Launcher launcher) implements ConformServers {}
+
+    record Played(Path file, Playback launcher) implements ConformServers {
+        @Override
+        public void check() {
+            String mismatch = launcher.mismatch();
+            if (mismatch != null) {
+                throw new IllegalArgumentException(file + ": " + mismatch + "; the schedule, the options or the version"
+                        + " of raft differ from the recorded ones: record it again with the Raft");
+            }
+        }
+    }
+
+    record Recorded(Recorder launcher, String schedule, Path file) implements ConformServers {
+        /** Writes the transcript only if it repeats the verdict. */
+        @Override
+        public void save(ConformReport report, ConformOptions options) throws IOException, InterruptedException {
+            if (report.header() == null) {
+                throw new IllegalArgumentException(
+                        file + " was not written: --record needs an existing Raft (protocol 3) whose servers start");
+            }
+            String text = TranscriptText.format(schedule, launcher.transcript(report.conversations()));
+            Playback playback = new Playback(transcript(file, text));
+            ConformReport again = new Conformance(playback, options).replay(Schedule.parse(text));
+            if (playback.mismatch() != null || again.verdict() != report.verdict() || again.kind() != report.kind()) {
+                throw new IllegalArgumentException(
+                        file + " was not written: the servers' answers alone lead to another verdict, " + again.text());
+            }
+            AtomicFile.writeString(file, text);
+        }
+    }
+}
