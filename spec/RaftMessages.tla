@@ -55,7 +55,7 @@ Led == DOMAIN base                  \* the terms that have a leader
 TermAt(term, index) == IF term \in Led /\ index \in DOMAIN base[term] THEN base[term][index] ELSE term
 
 \* The term's leader may have written an entry at this index.
-Written(term, index) == term \in Led /\ index > Len(base[term])
+Written(term, index) == term \in Led /\ index > 0 /\ index \notin DOMAIN base[term]
 Positions == {p \in [term : Term, index : Index] : Written(p.term, p.index)}
 
 \* A later leader lacks the entry of term t at index k.

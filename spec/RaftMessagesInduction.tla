@@ -65,8 +65,6 @@ NoneIsFirst ==
 
 \* But if any leader lacks an entry, one is the first.
 First(t, k) == LET lacking == {u \in Led : Lacks(u, t, k)} IN CHOOSE u \in lacking : \A w \in lacking : u <= w
-SomeIsFirst ==
-    \A t, u \in Led, k \in Index : Lacks(u, t, k) => Lacks(First(t, k), t, k) /\ First(t, k) <= u
 
 ChosenKept == \A t, u \in Led, k \in Index : Chosen(t, k) => ~Lacks(u, t, k)
 

@@ -206,7 +206,9 @@ public final class Symbols {
      */
     public Term operator(String name, List<Variable> parameters, String sort, Term meaning) {
         Apply symbol = named(name, parameters, sort, meaning, s -> Term.equal(s, meaning));
-        Set<String> all = operators.computeIfAbsent(name, k -> new LinkedHashSet<>());
+        // Two modules can define operators of one name with different parameters.
+        String signature = name + parameters.stream().map(Variable::sort).toList() + sort;
+        Set<String> all = operators.computeIfAbsent(signature, k -> new LinkedHashSet<>());
         if (all.add(symbol.function())) {
             for (String other : all) {
                 if (!other.equals(symbol.function())) {

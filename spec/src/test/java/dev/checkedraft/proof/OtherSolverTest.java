@@ -32,7 +32,15 @@ class OtherSolverTest {
     private Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "RaftMessagesInduction",
+                "AnyRaftMessagesInduction"
+            })
     void itConfirmsMost(String plan) throws IOException, InterruptedException {
         boolean isThere = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "cvc5")));

@@ -40,7 +40,8 @@ class PlanTest {
         "RaftInduction, compare-tiny",
         "AnyRaftInduction, any-smoke",
         "ReadsInduction, reads",
-        "RaftMessagesInduction, messages"
+        "RaftMessagesInduction, messages",
+        "AnyRaftMessagesInduction, any-messages"
     })
     void claimsAllThatModelsCheck(String plan, String model) throws IOException {
         List<String> missing = new ArrayList<>(
@@ -52,7 +53,14 @@ class PlanTest {
 
     /** A false claim of each sort, with all others as its reason. */
     @ParameterizedTest
-    @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "AnyRaftMessagesInduction"
+            })
     void falseIsNotProved(String plan) throws Exception {
         List<ProofVerdict> verdicts = ofFalse(plan, name -> name.startsWith("Never"), FEW::contains);
         assertEquals(
@@ -65,7 +73,14 @@ class PlanTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "AnyRaftMessagesInduction"
+            })
     @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {
         Proof proof = Proof.read(SPEC.root(), plan);
@@ -82,7 +97,14 @@ class PlanTest {
 
     /** A claim about steps is held to be well-defined only if it is: what is known of two states contradicts nothing. */
     @ParameterizedTest
-    @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "AnyRaftMessagesInduction"
+            })
     void aStepThatAsksForWhatIsNotThereIsSeen(String plan) throws Exception {
         Path spec = with(
                 plan, "Lie == \\A i \\in Server : log'[i][Len(log'[i]) + 1].term > 0", claim("Lie", "step", List.of()));

@@ -44,12 +44,28 @@ class ProofUsesTest {
             "NoHeartbeats",
             "ReadsOK",
             "ReadsAreCurrent",
-            "LeasesAreCurrent");
+            "LeasesAreCurrent",
+            "ChosenIsForever",
+            "LateOK",
+            "KeepsVote",
+            "KeepsLeader",
+            "KeepsLog",
+            "KeepsUpToDate",
+            "KeepsCommit",
+            "ReplacingIsObserved");
 
     private static final Prover PROVER = new Prover(1, Prover.LIMIT / 10, 0);
 
     @ParameterizedTest
-    @ValueSource(strings = {"RaftInduction", "AnyRaftInduction", "RaftMembershipInduction", "ReadsInduction"})
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "RaftMessagesInduction",
+                "AnyRaftMessagesInduction"
+            })
     @Tag("proof") // the proof again without each of its uses
     void eachUseIsNeeded(String plan) throws Exception {
         Proof proof = Proof.read(Path.of("").toAbsolutePath(), plan);
