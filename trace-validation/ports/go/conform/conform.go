@@ -2,7 +2,11 @@
 //
 // Each server runs in a bubble of testing/synctest. There, the clock only advances when `conform` sends a tick, and an input has
 // been handled once all goroutines wait. If the Raft uses the global functions of math/rand, put //go:debug randseednop=0 in your
-// main package, so that they can be seeded.
+// main package, so that they can be seeded. In a module whose go.mod names a version before 1.23, also put
+// //go:debug asynctimerchan=0 there.
+//
+// Waiting for a sync.Mutex, or for real I/O, does not count as waiting. So no goroutine may hold a mutex that another one wants while
+// it waits for a timer, a message or the disk: the clock would never advance, and Go reports that all goroutines are asleep.
 package conform
 
 import (
@@ -41,7 +45,7 @@ type Raft interface {
 	Receive(request any) (response any, err error) // handles a request; runs in a goroutine of its own
 	Describe(request, response any) Fields         // the meaning of the response, or of the request if response is nil. Returns nil if the paper lacks it
 	Propose(value string)                          // runs in a goroutine of its own
-	Stop()                                         // ends all goroutines
+	Stop()                                         // ends all goroutines, within an hour of the simulated clock
 }
 
 // The inputs of options are passed to a Raft that has these methods, each in a goroutine of its own.
@@ -206,6 +210,7 @@ func (n *Node) run() {
 	n.drainDisk()
 	close(n.Stopped)
 	n.raft.Stop()
+	time.Sleep(time.Hour) // the bubble's clock stops when this returns, and goroutines may only see Stop once they wake up
 }
 
 func (n *Node) handle(i *input) {
