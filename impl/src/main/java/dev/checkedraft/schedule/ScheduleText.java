@@ -25,6 +25,7 @@ import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -37,6 +38,13 @@ final class ScheduleText {
 
     private static final Setup DEFAULTS = Setup.of(1, 0);
 
+    /** More than any line needs. */
+    private static final int MAX_WORDS = 100;
+
+    /** A message about a line is cut off here, since it may quote a long word. */
+    private static final int MAX_MESSAGE = 250;
+
+    private final ScheduleLimits limits = new ScheduleLimits();
     private int nodes = 0;
     private int minElectionTimeout = DEFAULTS.minElectionTimeout();
     private int maxElectionTimeout = DEFAULTS.maxElectionTimeout();
@@ -85,7 +93,8 @@ final class ScheduleText {
     static Schedule parse(String text) {
         ScheduleText parser = new ScheduleText();
         int number = 0;
-        for (String line : text.lines().toList()) {
+        for (Iterator<String> lines = text.lines().iterator(); lines.hasNext(); ) {
+            String line = lines.next();
             number++;
             int comment = line.indexOf('#');
             String content = (comment < 0 ? line : line.substring(0, comment)).strip();
@@ -95,7 +104,9 @@ final class ScheduleText {
             try {
                 parser.line(new Words(content));
             } catch (IllegalArgumentException e) {
-                throw new ScheduleFormatException(number + ": " + e.getMessage(), e);
+                String message = number + ": " + e.getMessage();
+                throw new ScheduleFormatException(
+                        message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) + "..." : message, e);
             }
         }
         if (parser.nodes == 0) {
@@ -132,7 +143,11 @@ final class ScheduleText {
                     "names",
                     "voters",
                     "with" -> setting(verb, words);
-            default -> decisions.add(decision(verb, words));
+            default -> {
+                Decision decision = decision(verb, words);
+                limits.add(decision, baseLog, maxElectionTimeout);
+                decisions.add(decision);
+            }
         }
         words.end();
     }
@@ -156,6 +171,12 @@ final class ScheduleText {
             case "with" -> options.addAll(words.rest("an option"));
             default -> seed = words.number("a seed");
         }
+        ScheduleLimits.check(
+                "an election timeout", Math.max(minElectionTimeout, maxElectionTimeout), ScheduleLimits.TIMEOUT);
+        ScheduleLimits.check("the heartbeat interval", heartbeatInterval, ScheduleLimits.TIMEOUT);
+        ScheduleLimits.check("the initial term", baseTerm, ScheduleLimits.TERM);
+        ScheduleLimits.check("the length of the initial log", baseLog, ScheduleLimits.ENTRIES);
+        ScheduleLimits.check("the number of options", options.size(), MAX_WORDS);
         if (nodes > 0 && !name.equals("election-timeout") && !name.equals("heartbeat-interval")) {
             // The two timeouts can be validated only together.
             setup();
@@ -253,7 +274,13 @@ final class ScheduleText {
         private int next = 0;
 
         Words(String line) {
-            words = line.split("\\s+", -1);
+            words = line.split("\\s+", MAX_WORDS + 1);
+            if (words.length > MAX_WORDS) {
+                throw new IllegalArgumentException("a line has at most " + MAX_WORDS + " words");
+            }
+            for (String word : words) {
+                ScheduleLimits.check("the bytes of a word", ScheduleLimits.bytes(word), ScheduleLimits.WORD_BYTES);
+            }
         }
 
         boolean more() {

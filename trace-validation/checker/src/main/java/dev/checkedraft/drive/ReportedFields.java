@@ -2,6 +2,7 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.port.AnswerLimits;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.trace.LogSize;
@@ -40,7 +41,8 @@ public final class ReportedFields {
         if (is.value("entries") instanceof Map<?, ?>) {
             // A snapshot replaces the log up to an index. Of its entries, only the last one's term is known.
             JsonFields size = is.object("entries").only(List.of("length", "lastTerm"));
-            return MessageFields.snapshot(term, from, to, size.number("length", 1), size.number("lastTerm", 1));
+            return MessageFields.snapshot(
+                    term, from, to, size.number("length", 1, AnswerLimits.SNAPSHOT_INDEX), size.number("lastTerm", 1));
         }
         return MessageFields.appendEntries(
                 term,

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.port.AnswerLimits;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
@@ -154,6 +155,7 @@ final class AnswerLine {
             throw new ProtocolException("did must be an array");
         }
         int k = 0;
+        int messages = 0;
         for (; json.nextToken() != JsonToken.END_ARRAY; k++) {
             String path = "did[" + k + "]";
             if (json.currentToken() != JsonToken.START_OBJECT) {
@@ -168,6 +170,8 @@ final class AnswerLine {
                     rest.put(field, value);
                 }
             }
+            messages += rest.containsKey("send") ? 1 : 0;
+            AnswerLimits.checkMessages(messages);
             if (!rest.isEmpty()) {
                 readAction(JsonFields.of(rest, path), path, actions);
             }
@@ -225,7 +229,7 @@ final class AnswerLine {
         }
         if (is.has("snapshot")) {
             JsonFields snapshot = is.object("snapshot").only(List.of("index", "term"));
-            written.snapshot(snapshot.number("index", 1), snapshot.number("term", 1));
+            written.snapshot(snapshot.number("index", 1, AnswerLimits.SNAPSHOT_INDEX), snapshot.number("term", 1));
         }
         if (is.has("log")) {
             written.log(is.logChange("log").from(), is.logChange("log").entries());

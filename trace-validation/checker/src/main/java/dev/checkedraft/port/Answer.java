@@ -361,6 +361,7 @@ public record Answer(
         String error = answer.has("error") ? answer.string("error") : null;
         List<Map<String, Object>> send = new ArrayList<>();
         if (answer.has("send")) {
+            AnswerLimits.checkMessages(answer.list("send").size());
             for (JsonFields message : answer.objects("send")) {
                 send.add(Messages.read(message));
                 message.oneOf("from", servers);

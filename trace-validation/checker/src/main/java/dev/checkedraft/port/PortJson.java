@@ -6,7 +6,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.SerializedString;
+import dev.checkedraft.text.JacksonVersion;
 import dev.checkedraft.text.JsonWriter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,16 +24,26 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * may not repeat a field. {@link JsonFields} checks the values' types.
  */
 public final class PortJson {
-    private static final JsonFactory JSON = JsonFactory.builder()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(20)
-                    .maxNumberLength(1000)
-                    .maxNameLength(1000)
-                    .build())
-            .build();
+    private static final int MAX_DEPTH = 200;
+
+    /** The most characters of a number, or of the name of a field. */
+    private static final int MAX_TOKEN = 1000;
+
+    private static final JsonFactory JSON = factory();
 
     private PortJson() {}
+
+    private static JsonFactory factory() {
+        JacksonVersion.check();
+        return JsonFactory.builder()
+                .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(MAX_DEPTH)
+                        .maxNumberLength(MAX_TOKEN)
+                        .maxNameLength(MAX_TOKEN)
+                        .build())
+                .build();
+    }
 
     /** Parses a line that consists of exactly one value. */
     public static @Nullable Object read(String line) throws ProtocolException {
@@ -65,6 +77,10 @@ public final class PortJson {
 
     /** Describes an exception of a parser. */
     public static ProtocolException notJson(IOException e) {
+        if (e instanceof StreamConstraintsException) {
+            return new ProtocolException("the JSON exceeds a limit: a nesting depth of " + MAX_DEPTH + ", or "
+                    + MAX_TOKEN + " characters in a number or the name of a field");
+        }
         String where = "";
         String problem = e.getMessage();
         if (e instanceof JsonProcessingException json) {

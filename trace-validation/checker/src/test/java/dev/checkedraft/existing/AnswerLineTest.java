@@ -8,6 +8,7 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.ProtocolException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -96,9 +97,32 @@ class AnswerLineTest {
 
     /** The parser reports no location for a violated limit. */
     @Test
-    void rejectsMessageThatIsNestedTooDeeply() {
-        String message = "[".repeat(30) + "]".repeat(30);
-        refused("{\"did\":[{\"send\":" + message + ",\"to\":\"n2\"}]," + STATE + "}", "nesting depth");
+    void rejectsMessageThatIsNestedTooDeeply() throws ProtocolException {
+        assertEquals(1, read(sends("[".repeat(197) + "]".repeat(197), 1)).size());
+        refused(sends("[".repeat(198) + "]".repeat(198), 1), "exceeds a limit: a nesting depth of 200");
+    }
+
+    private static String sends(String message, int count) {
+        String send = "{\"send\":" + message + ",\"to\":\"n2\"}";
+        return "{\"did\":[" + String.join(",", Collections.nCopies(count, send)) + "]," + STATE + "}";
+    }
+
+    @Test
+    void rejectsMessagesWithoutEnd() throws ProtocolException {
+        assertEquals(2_000, read(sends("1", 2_000)).size());
+        refused(sends("1", 2_001), "messages without end");
+    }
+
+    @Test
+    void rejectsSnapshotsBeyondAnyLog() {
+        for (String index : List.of("400001", "1000000000", "4294967297")) {
+            String write = "{\"write\":1,\"is\":{\"snapshot\":{\"index\":" + index + ",\"term\":1}}}";
+            refused(
+                    "{\"did\":[" + write + "]," + STATE + "}",
+                    "did[0].is.snapshot.index must be a whole number from 1 to 400000");
+            String is = "{\"type\":\"AppendEntries\",\"term\":1,\"entries\":{\"length\":" + index + ",\"lastTerm\":1}}";
+            refused(sends("1,\"is\":" + is, 1), "did[0].is.entries.length must be a whole number from 1 to 400000");
+        }
     }
 
     /** Any line is either read or rejected with a ProtocolException. */

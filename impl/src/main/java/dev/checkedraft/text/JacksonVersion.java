@@ -1,0 +1,28 @@
+package dev.checkedraft.text;
+
+import com.fasterxml.jackson.core.Version;
+import com.fasterxml.jackson.core.json.PackageVersion;
+
+/** Checks the version of Jackson. In a user's build, Maven prefers the user's own version to ours. */
+public final class JacksonVersion {
+    /** The first minor version of Jackson 2 with all limits on input that the readers set. */
+    private static final int MINOR = 16;
+
+    private JacksonVersion() {}
+
+    /**
+     * Call this before a parser with limits is set up.
+     *
+     * @throws LinkageError if the version on the class path is too old
+     */
+    public static void check() {
+        check(PackageVersion.VERSION);
+    }
+
+    static void check(Version found) {
+        if (found.getMinorVersion() < MINOR) {
+            throw new LinkageError("Checked Raft needs Jackson 2." + MINOR + " or later, but the class path has"
+                    + " jackson-core " + found + ": declare a later jackson-core and jackson-databind in your build");
+        }
+    }
+}
