@@ -100,6 +100,7 @@ public final class Main {
     private static int execute(String... args) {
         CommandLine command = new CommandLine(new Main());
         commands(args.length == 0 ? "" : args[0]).forEach(command::addSubcommand);
+        HelpText.install(command);
         command.setExpandAtFiles(false); // an argument such as @name is text, not a file with more arguments
         command.setCaseInsensitiveEnumValuesAllowed(true);
         command.setParameterExceptionHandler((e, line) -> reportWrongUsage(e, e.getCommandLine()));

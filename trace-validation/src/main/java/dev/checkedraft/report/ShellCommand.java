@@ -8,8 +8,13 @@ public final class ShellCommand {
     private ShellCommand() {}
 
     /** The launcher, as the user called it. */
+    public static String launcher() {
+        return System.getProperty("raft.launcher", "./raft");
+    }
+
+    /** The same, quoted if necessary. */
     public static String raft() {
-        return quoted(System.getProperty("raft.launcher", "./raft"));
+        return quoted(launcher());
     }
 
     public static String quoted(List<String> words) {

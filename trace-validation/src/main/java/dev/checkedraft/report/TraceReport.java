@@ -213,7 +213,8 @@ public record TraceReport(
                 ? "hold after every event"
                 : "checked after " + evidence.safe() + " of " + evidence.events()
                         + " events; they can be checked only while a single state of the spec explains"
-                        + " the trace, and reads only if the trace reports the server's commitIndex";
+                        + " the trace, and answers to reads only if the trace reports the server's commitIndex"
+                        + " and is not merged from several";
         lines.add("safety properties of RaftProperties.tla: " + safety);
         if (verbose) {
             for (Branch branch : never) {

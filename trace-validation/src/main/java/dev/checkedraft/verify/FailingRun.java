@@ -3,6 +3,7 @@ package dev.checkedraft.verify;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.picture.FoundRun;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.search.Minimizer;
 import dev.checkedraft.search.Minimizer.Minimal;
@@ -63,6 +64,11 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
         return new FailingRun(found.size(), minimal, !shortest.isReduced(), again, what, file);
     }
 
+    /** The shell command that runs a saved schedule. */
+    static String command(Path schedule) {
+        return ShellCommand.raft() + " simulate --schedule " + ShellCommand.quoted(schedule.toString()) + " -o -";
+    }
+
     /** Explains the first event that is not a step of the spec; empty if there is none. */
     private String explanation() {
         return run.verdict() instanceof Verdict.Diverged diverged
@@ -74,22 +80,20 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
     public String text() {
         return String.format(
                 Locale.ROOT,
-                "FAILED: %s%nA schedule of %d decisions, reduced to %d%s, saved as %s (run it with raft simulate"
-                        + " --schedule %s -o -):%n%s%n%s",
+                "FAILED: %s%nA schedule of %d decisions, reduced to %d%s, saved as %s (run it with %s):%n%s%n%s",
                 what,
                 decisions,
                 minimal.size(),
                 isCutShort ? " (a shorter one may exist: minimization reached its limit)" : "",
                 file,
-                file,
+                command(file),
                 Transcript.of(minimal),
                 explanation());
     }
 
     /** The run as a picture. */
     public FoundRun picture() {
-        List<String> findings =
-                List.of("FAILED: " + what, "To run it again: raft simulate --schedule " + file + " -o -");
+        List<String> findings = List.of("FAILED: " + what, "To run it again: " + command(file));
         return new FoundRun(String.valueOf(file.getFileName()), findings, out -> {
             try (TraceWriter writer = new TraceWriter(out, minimal.setup().traceHeader(Map.of()))) {
                 RunOutcome.of(minimal, writer);

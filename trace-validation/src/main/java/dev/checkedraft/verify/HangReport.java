@@ -29,8 +29,8 @@ public final class HangReport {
                     Locale.ROOT, "endless-%08x.schedule", run.text().hashCode()));
             try {
                 run.save(file, "The core hangs on the last input");
-                System.err.println("The run up to this input is saved as " + file
-                        + " (run it with raft simulate --schedule " + file + " -o -)");
+                System.err.println("The run up to this input is saved as " + file + " (run it with "
+                        + FailingRun.command(file) + ")");
             } catch (IOException e) {
                 System.err.println("The run up to this input cannot be saved: " + e);
             }
