@@ -8,6 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Validates the nodes' traces against the spec while they are written. Uses one thread for each node, and merges the
@@ -18,15 +21,31 @@ public final class OnlineValidation {
     private final AtomicBoolean isComplete = new AtomicBoolean();
     private final CompletableFuture<TraceReport> verdict = new CompletableFuture<>();
 
+    private final AtomicReference<@Nullable String> gap = new AtomicReference<>();
+
     /** Starts to validate the traces of these nodes. */
     public OnlineValidation(List<Path> directories) {
+        Consumer<String> gaps = gaps(gap, verdict);
         List<String> names = directories.stream().map(Path::toString).toList();
-        LiveValidation.Source files = (directory, isStopped) -> new TraceParts(Path.of(directory), isComplete::get);
+        LiveValidation.Source files =
+                (directory, isStopped) -> new TraceParts(Path.of(directory), isComplete::get, gaps);
         LiveValidation validation =
                 LiveValidation.of(names, true, files, ValidatorOptions.DEFAULT.raftOnly(), verdict::complete);
         Thread thread = new Thread(() -> run(validation, verdict), "online validation");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    /** Records the first gap, unless there was a verdict before it. */
+    private static Consumer<String> gaps(
+            AtomicReference<@Nullable String> gap, CompletableFuture<TraceReport> verdict) {
+        return reason -> gap.compareAndSet(null, verdict.isDone() ? null : reason);
+    }
+
+    /** Why the validation has ended without a verdict, because a trace does not go on; null if all do. */
+    @Nullable
+    String gap() {
+        return gap.get();
     }
 
     private static void run(LiveValidation validation, CompletableFuture<TraceReport> verdict) {

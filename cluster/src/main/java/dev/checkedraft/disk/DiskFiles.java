@@ -85,7 +85,7 @@ public final class DiskFiles {
     }
 
     /** Syncs a directory. Does nothing if this user may not read it. */
-    static void sync(Path directory) throws IOException {
+    public static void sync(Path directory) throws IOException {
         try (FileChannel names = FileChannel.open(directory)) {
             names.force(true);
         } catch (AccessDeniedException e) {

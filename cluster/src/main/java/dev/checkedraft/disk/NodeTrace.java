@@ -75,6 +75,11 @@ public final class NodeTrace implements AutoCloseable {
         return String.valueOf(file.getFileName()).startsWith("trace-");
     }
 
+    /** Whether a node's trace has ended for good. */
+    public static boolean hasEnded(Path directory) {
+        return Files.exists(directory.resolve(ENDED_FILE));
+    }
+
     /** The name of a part's file. */
     public static String file(int part) {
         return String.format("trace-%06d.ndjson", part);
@@ -89,7 +94,7 @@ public final class NodeTrace implements AutoCloseable {
     public static @Nullable NodeTrace open(
             Path directory, Config config, boolean votersChange, Store store, TraceOptions options)
             throws StoreException {
-        if (Files.exists(directory.resolve(ENDED_FILE))) {
+        if (hasEnded(directory)) {
             return null;
         }
         boolean hasRun = store.state().hardState().currentTerm() > 0;

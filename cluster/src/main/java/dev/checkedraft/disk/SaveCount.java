@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
@@ -21,8 +22,12 @@ final class SaveCount implements Closeable {
     private final FileChannel file;
 
     SaveCount(Path directory) throws IOException {
+        boolean isNew = !Files.exists(directory.resolve(FILE));
         file = FileChannel.open(
                 directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        if (isNew) {
+            DiskFiles.sync(directory); // a missing file counts as removed
+        }
     }
 
     /** The last number written; 0 if there is none, or the file is damaged. */

@@ -48,6 +48,9 @@ public final class SqliteStore implements Store {
     /** With fewer free pages, of 4 KB each, the database is not compacted. */
     private static final int MIN_FREE_PAGES = 2_000;
 
+    /** After a larger transaction, the write-ahead log shrinks to this size. It usually has half of it. */
+    private static final int MAX_LOG_BYTES = 8 << 20;
+
     private static final List<String> SCHEMA = List.of(
             "PRAGMA application_id = " + APPLICATION_ID,
             "PRAGMA user_version = " + VERSION,
@@ -84,6 +87,9 @@ public final class SqliteStore implements Store {
 
     private final SaveCount saveCount;
 
+    /** Whether a save has begun and not ended: after a failed one, nothing more may be written. */
+    private boolean isSaving = false;
+
     /**
      * Opens a node's store, or creates it if the directory is empty.
      *
@@ -101,7 +107,8 @@ public final class SqliteStore implements Store {
         Connection db = null;
         try {
             DiskFiles.makeDirectories(directory, DiskFiles::sync);
-            lock = FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            lock = FileChannel.open(
+                    directory.resolve(DatabaseFiles.LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             FileLock held = lock.tryLock();
             if (held == null) {
                 throw new StoreException(directory + ": in use by another node");
@@ -109,10 +116,12 @@ public final class SqliteStore implements Store {
             if (!Files.exists(file)) {
                 create(directory, file, owner);
             }
+            Path log = WriteAheadLog.of(file);
             // The previous run may have ended because this file could not be synced.
-            DiskFiles.rewrite(directory.resolve(FILE + "-wal"));
+            DiskFiles.rewrite(log);
+            checkHasLog(file);
             saveCount = new SaveCount(directory);
-            long damage = WriteAheadLog.damage(directory.resolve(FILE + "-wal"));
+            long damage = WriteAheadLog.damage(log);
             if (damage >= 0) {
                 throw new StoreException(file + ": has lost saved data: " + FILE + "-wal is damaged at byte " + damage
                         + ", before intact transactions");
@@ -143,7 +152,7 @@ public final class SqliteStore implements Store {
     /** The node that a directory's database belongs to; without members if an earlier version has written it. */
     public static NodeIdentity owner(Path directory) throws StoreException {
         Path file = directory.resolve(FILE);
-        try (Connection db = connect(file)) {
+        try (Connection db = connectForCheck(file)) {
             String members = hasColumn(db, "owner", "members")
                     ? text(db, "SELECT members FROM owner WHERE members IS NOT NULL")
                     : "";
@@ -156,17 +165,35 @@ public final class SqliteStore implements Store {
         }
     }
 
+    /** Checks that a database that was in use has its write-ahead log, or the number that shows that it needs none. */
+    private static void checkHasLog(Path file) throws SQLException, IOException, StoreException {
+        if (!DatabaseFiles.isIncomplete(file)) {
+            return;
+        }
+        try (Connection db = connectForCheck(file)) {
+            // Versions without this column did not write the number.
+            if (hasColumn(db, "hard_state", "saves")) {
+                throw DatabaseFiles.incomplete(file);
+            }
+        }
+    }
+
     /**
-     * Checks that the database has all transactions that were synced. Opens it for reading only: otherwise, SQLite would
-     * overwrite what follows a damaged part of the write-ahead log.
+     * Opens a database for reading only, if it has a write-ahead log: otherwise, SQLite would overwrite what follows a
+     * damaged part. Without one, SQLite may have to undo a change of the journal mode that a crash has interrupted.
      */
+    private static Connection connectForCheck(Path file) throws SQLException, IOException {
+        SQLiteConfig config = new SQLiteConfig();
+        config.setReadOnly(!WriteAheadLog.isEmpty(WriteAheadLog.of(file)));
+        return connect(file, config);
+    }
+
+    /** Checks that the database has all transactions that were synced. */
     private static void checkLacksNothing(Path file, long expected) throws SQLException, IOException, StoreException {
         if (expected == 0) {
             return;
         }
-        SQLiteConfig reading = new SQLiteConfig();
-        reading.setReadOnly(true);
-        try (Connection db = connect(file, reading)) {
+        try (Connection db = connectForCheck(file)) {
             long found = hasColumn(db, "hard_state", "saves") ? saves(db) : 0;
             if (found < expected) {
                 throw new StoreException(file + ": has lost saved data: expected at least " + expected
@@ -195,14 +222,19 @@ public final class SqliteStore implements Store {
         SqliteLibrary.load(file.resolveSibling(""));
         // Otherwise, a query follows each insert, which takes longer than the insert.
         config.setGetGeneratedKeys(false);
-        return config.createConnection("jdbc:sqlite:" + file);
+        // As a URI, because the driver would take what follows a question mark for options.
+        return config.createConnection("jdbc:sqlite:" + file.toUri());
     }
 
     /** Creates the database under another name first, so that a crash leaves no incomplete one. */
     private static void create(Path directory, Path file, NodeIdentity owner)
             throws IOException, SQLException, StoreException {
-        Path wal = directory.resolve(FILE + "-wal");
-        if (Files.exists(wal)
+        Path inner = directory.resolve(owner.node());
+        if (Files.exists(inner.resolve(FILE))) {
+            throw new StoreException(
+                    directory + ": expected the directory of one node, found that of a cluster: use " + inner);
+        }
+        if (Files.exists(WriteAheadLog.of(file))
                 || Files.exists(directory.resolve(SaveCount.FILE))
                 || Files.exists(directory.resolve(NodeTrace.file(1)))) {
             throw new StoreException(file + ": missing, although this node ran here before");
@@ -250,11 +282,13 @@ public final class SqliteStore implements Store {
         check("the state of node", owner.node(), text(db, "SELECT node FROM owner"), file);
         check("the state of cluster", owner.cluster(), text(db, "SELECT cluster FROM owner"), file);
         newMembers = KnownMembers.check(db, owner, file);
-        check("journal mode", "wal", text(db, "PRAGMA journal_mode = WAL"), file);
         // SQLite itself syncs only checkpoints, that is, what it copies from the write-ahead log into the database.
         // Commits are synced by sync(). On macOS, fullfsync also flushes the disk's cache.
         execute(db, "PRAGMA synchronous = " + (syncs ? "NORMAL" : "OFF"));
         execute(db, "PRAGMA fullfsync = ON");
+        check("journal mode", "wal", text(db, "PRAGMA journal_mode = WAL"), file);
+        execute(db, "PRAGMA journal_size_limit = " + MAX_LOG_BYTES);
+        emptyLog(db);
         compactIfMostlyFree(db);
         tail = loadTail(db);
         log = new LogTable(db, StateMachineTable.base(db, file));
@@ -270,7 +304,7 @@ public final class SqliteStore implements Store {
         setHardState = db.prepareStatement(
                 "UPDATE hard_state SET current_term = ?, voted_for = ?, last_index = ?, checksum = ?,"
                         + " trace_part = ?, trace_position = ?, trace_length = ?, trace_checksum = ?, saves = ?");
-        writeAheadLog = syncs ? openSynced(file.resolveSibling(FILE + "-wal")) : null;
+        writeAheadLog = syncs ? openSynced(WriteAheadLog.of(file)) : null;
     }
 
     /** Compacts the file if most of it is free. Does nothing if the disk has no space for a copy. */
@@ -278,12 +312,25 @@ public final class SqliteStore implements Store {
         long pages = Long.parseLong(text(db, "PRAGMA page_count"));
         long free = Long.parseLong(text(db, "PRAGMA freelist_count"));
         if (free > MIN_FREE_PAGES && free > pages / 2) {
-            try {
-                execute(db, "VACUUM");
-                execute(db, "PRAGMA wal_checkpoint(TRUNCATE)");
-            } catch (SQLException e) {
-                // The database remains usable.
-            }
+            tryToExecute(db, "VACUUM");
+            emptyLog(db);
+        }
+    }
+
+    /**
+     * Moves all transactions from the write-ahead log to the database. The frames of one that did not end would take
+     * space, and could look like later transactions after the next crash.
+     */
+    private static void emptyLog(Connection db) {
+        tryToExecute(db, "PRAGMA wal_checkpoint(TRUNCATE)");
+    }
+
+    /** Executes a statement that only tidies up. */
+    private static void tryToExecute(Connection db, String sql) {
+        try {
+            execute(db, sql);
+        } catch (SQLException e) {
+            // The disk is full, or another program reads the database, which remains usable.
         }
     }
 
@@ -390,6 +437,7 @@ public final class SqliteStore implements Store {
     @Override
     public void save(Changes changes) throws StoreException {
         try {
+            isSaving = true;
             Checkpoint checkpoint = changes.checkpoint();
             if (checkpoint != null) {
                 log.store(checkpoint);
@@ -422,6 +470,7 @@ public final class SqliteStore implements Store {
             sync(writeAheadLog);
             saves++;
             saveCount.write(saves);
+            isSaving = false;
         } catch (SQLException e) {
             throw new StoreException(file + ": cannot write: " + oneLine(e));
         } catch (IOException e) {
@@ -459,6 +508,11 @@ public final class SqliteStore implements Store {
     @Override
     public void close() throws StoreException {
         try {
+            if (!isSaving && !db.isClosed()) {
+                db.setAutoCommit(true);
+                // The file then shows that it is complete without a write-ahead log.
+                tryToExecute(db, "PRAGMA journal_mode = DELETE");
+            }
             db.close();
             if (writeAheadLog != null) {
                 writeAheadLog.close();

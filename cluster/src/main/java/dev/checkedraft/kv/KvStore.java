@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -33,13 +35,26 @@ public class KvStore {
     /** Prefix of the row name of a session; as long as {@link #KEY}. */
     private static final String SESSION = "ses ";
 
+    /**
+     * The name of a row that only a cluster restored from a backup has. Such a cluster uses the indexes after the backup
+     * a second time, while clients may still have sessions with these numbers. So its sessions get random numbers.
+     */
+    private static final String RESTORED = "restored";
+
+    /** The entry that opens a session in a restored cluster. */
+    private static final Pattern NUMBERED_SESSION =
+            Pattern.compile("\\{\"op\":\"session\",\"number\":([1-9][0-9]{15})}");
+
+    /** Random numbers of sessions are from here, above any index, to twice as much, where JavaScript is still exact. */
+    private static final long FIRST_RANDOM_SESSION = 1L << 52;
+
     /** The memory that a row takes in addition to its characters, in bytes: two strings and their places in maps. */
     private static final int ROW_OVERHEAD = 200;
 
     private final Map<String, String> values = new HashMap<>();
 
     /**
-     * Sessions by number, which is the index of the entry that opened them, least recently used first. Only {@link
+     * Sessions by number, which is the index of the entry that opened them (but see {@link #RESTORED}), least recently used first. Only {@link
      * #markUsed} changes the order, which must depend on nothing but the entries: otherwise, the nodes would drop different
      * sessions.
      */
@@ -47,6 +62,7 @@ public class KvStore {
 
     private final int maxSessions;
     private long applied = 0;
+    private boolean isRestored = false;
 
     /** The sum of all rows' hashes, so that adding or removing a row is cheap. */
     private long digest = 0;
@@ -75,25 +91,64 @@ public class KvStore {
         this.maxSessions = maxSessions;
     }
 
+    /** The rows with which a cluster starts that is restored from a backup with these rows. */
+    public static Map<String, String> restored(Map<String, String> rows) {
+        Map<String, String> all = new HashMap<>(rows);
+        all.put(RESTORED, "");
+        return all;
+    }
+
+    /**
+     * The value of the entry that a leader appends for a command.
+     *
+     * @param random a number that differs for each entry, also between clusters with the same history
+     */
+    public String entryValue(Command command, long random) {
+        long number = FIRST_RANDOM_SESSION + Math.floorMod(random, FIRST_RANDOM_SESSION);
+        return isRestored && command.op() == Command.Op.SESSION
+                ? "{\"op\":\"session\",\"number\":" + number + "}"
+                : command.encoded();
+    }
+
     /** Applies the next committed entry. Returns the result for its client. */
     public CommandResult apply(long index, Entry entry) {
         if (index != applied + 1) {
             throw new IllegalStateException("expected the entry " + (applied + 1) + " to be applied, found " + index);
         }
         applied = index;
-        return entry.isNoOp()
-                ? CommandResult.applied(index, false)
-                : apply(index, Command.parse(entry.value().getBytes(StandardCharsets.UTF_8)));
+        if (entry.isNoOp()) {
+            return CommandResult.applied(index, false);
+        }
+        String value = entry.value();
+        Matcher numbered = NUMBERED_SESSION.matcher(value);
+        return numbered.matches()
+                ? openSession(index, Long.parseLong(String.valueOf(numbered.group(1))))
+                : apply(index, Command.parse(value.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /**
+     * Checks that an entry with this value can be applied.
+     *
+     * @throws IllegalArgumentException if it cannot
+     */
+    public static void checkEntryValue(String value) {
+        if (!NUMBERED_SESSION.matcher(value).matches()) {
+            Command.parse(value.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    private CommandResult openSession(long index, long number) {
+        markUsed(number, new Session(0, CommandResult.applied(index, false), index));
+        if (sessions.size() > maxSessions) {
+            long oldest = sessions.keySet().iterator().next();
+            recordChange(SESSION + oldest, row(sessions.remove(oldest)), null);
+        }
+        return CommandResult.of(200, Map.of("session", number));
     }
 
     private CommandResult apply(long index, Command command) {
         if (command.op() == Command.Op.SESSION) {
-            markUsed(index, new Session(0, CommandResult.applied(index, false), index));
-            if (sessions.size() > maxSessions) {
-                long oldest = sessions.keySet().iterator().next();
-                recordChange(SESSION + oldest, row(sessions.remove(oldest)), null);
-            }
-            return CommandResult.of(200, Map.of("session", index));
+            return openSession(index, index);
         }
         if (command.session() == 0) {
             return execute(index, command);
@@ -191,6 +246,9 @@ public class KvStore {
     }
 
     private @Nullable String row(String name) {
+        if (name.equals(RESTORED)) {
+            return isRestored ? "" : null;
+        }
         String rest = name.substring(KEY.length());
         return name.startsWith(KEY) ? values.get(rest) : row(sessions.get(Long.parseLong(rest)));
     }
@@ -203,7 +261,7 @@ public class KvStore {
 
     /** The number of rows. */
     public int size() {
-        return values.size() + sessions.size();
+        return values.size() + sessions.size() + (isRestored ? 1 : 0);
     }
 
     /** All rows, by name. */
@@ -211,6 +269,9 @@ public class KvStore {
         Map<String, String> rows = new LinkedHashMap<>();
         values.forEach((key, value) -> rows.put(KEY + key, value));
         sessions.forEach((number, session) -> rows.put(SESSION + number, String.valueOf(row(session))));
+        if (isRestored) {
+            rows.put(RESTORED, "");
+        }
         return rows;
     }
 
@@ -224,13 +285,14 @@ public class KvStore {
         sessions.clear();
         changed.clear();
         applied = index;
+        isRestored = rows.containsKey(RESTORED);
         List<Map.Entry<Long, Session>> loaded = new ArrayList<>();
         rows.forEach((name, row) -> {
             if (name.startsWith(KEY)) {
                 values.put(name.substring(KEY.length()), row);
             } else if (name.startsWith(SESSION)) {
                 loaded.add(Map.entry(Long.parseLong(name.substring(SESSION.length())), session(row)));
-            } else {
+            } else if (!name.equals(RESTORED)) {
                 throw new IllegalArgumentException("expected a key or a session, found " + name);
             }
         });

@@ -68,24 +68,24 @@ final class NodeFiles {
         }
     }
 
-    /**
-     * Copies the database as a killed process leaves it, with one wrong byte in the write-ahead log. Returns the copy's
-     * directory; null if there is no such log.
-     */
+    /** Copies the database as a killed process leaves it. Returns the copy's directory; null before the first start. */
     @Nullable
-    Path copyWithDamagedLog(long seed) throws IOException {
-        Path log = directory.resolve("raft.db-wal");
-        if (!Files.exists(log) || Files.size(log) == 0) {
+    Path copyAsKilled() throws IOException {
+        if (!Files.exists(directory.resolve("raft.db-wal"))) {
             return null;
         }
         Path copy = newDirectory();
-        for (String name : List.of("raft.db", "raft.db-saves")) {
+        for (String name : List.of("raft.db", "raft.db-wal", "raft.db-saves")) {
             Files.copy(directory.resolve(name), copy.resolve(name));
         }
-        byte[] bytes = Files.readAllBytes(log);
+        return copy;
+    }
+
+    /** Changes one byte of the write-ahead log in such a copy. */
+    static void damageLog(Path copy, long seed) throws IOException {
+        byte[] bytes = Files.readAllBytes(copy.resolve("raft.db-wal"));
         bytes[Math.floorMod(SplitMix64.mix(seed), bytes.length)] ^= 1;
         Files.write(copy.resolve("raft.db-wal"), bytes);
-        return copy;
     }
 
     /** Deletes all files, as if the disk was replaced. The events of the next trace follow those of the old one. */

@@ -20,6 +20,7 @@ import dev.checkedraft.replica.Input;
 import dev.checkedraft.replica.Metrics;
 import dev.checkedraft.replica.Replica;
 import dev.checkedraft.replica.Transport;
+import dev.checkedraft.sim.Milestone;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.snapshot.MemoryLimits;
 import dev.checkedraft.snapshot.SnapshotMessage;
@@ -36,6 +37,7 @@ final class ReplicaDisk implements Server.Disk {
 
     private final Config config;
     private final SimulatedClients clients;
+    private final Backups backups;
     private final List<ReplicaDisk> replaceable;
     private final @Nullable NodeFiles files;
     private Store store = new MemoryStore();
@@ -54,7 +56,13 @@ final class ReplicaDisk implements Server.Disk {
      * @param replaceable all disks of the run, including this one; empty if disks are never replaced
      * @param files null for a disk in memory, without a trace
      */
-    ReplicaDisk(Config config, SimulatedClients clients, List<ReplicaDisk> replaceable, @Nullable NodeFiles files) {
+    ReplicaDisk(
+            Config config,
+            SimulatedClients clients,
+            Backups backups,
+            List<ReplicaDisk> replaceable,
+            @Nullable NodeFiles files) {
+        this.backups = backups;
         this.config = config;
         this.clients = clients;
         this.replaceable = replaceable;
@@ -85,13 +93,15 @@ final class ReplicaDisk implements Server.Disk {
     @Override
     public Server start(long step) {
         try {
-            if (files != null) {
-                reopen(files, step);
-            }
+            boolean hasRestored = reopen(step);
             if (isReplacedAt(step)) {
                 replace();
             }
-            return startReplica(step);
+            ReplicaServer server = startReplica(step);
+            if (hasRestored) {
+                server.reportLater(Milestone.RESTORED);
+            }
+            return server;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (StoreException e) {
@@ -99,14 +109,29 @@ final class ReplicaDisk implements Server.Disk {
         }
     }
 
-    /** Opens the store again. Checks that a damaged copy of its files is refused, unless no saved data was damaged. */
-    private void reopen(NodeFiles files, long step) throws StoreException, IOException {
-        Path damaged = files.copyWithDamagedLog(config.seed() + step);
-        closeStore();
-        store = open(files.directory());
-        if (damaged == null) {
-            return;
+    /** Opens the store again, and offers it for a backup. Returns whether an earlier backup was restored instead. */
+    private boolean reopen(long step) throws StoreException, IOException {
+        Path killed = files == null ? null : files.copyAsKilled();
+        try {
+            if (files != null) {
+                closeStore();
+                store = open(files.directory());
+            }
+            boolean hasRestored = backups.onRestart(identity(), store, killed, config.seed(), step);
+            if (killed != null) {
+                checkRefusesDamage(killed, step);
+            }
+            return hasRestored;
+        } finally {
+            if (killed != null) {
+                DiskFiles.delete(killed);
+            }
         }
+    }
+
+    /** Checks that a damaged copy of the files is refused, unless no saved data was damaged. */
+    private void checkRefusesDamage(Path damaged, long step) throws IOException {
+        NodeFiles.damageLog(damaged, config.seed() + step);
         try (Store opened = open(damaged)) {
             if (!opened.state().equals(store.state())) {
                 throw new IllegalStateException(
@@ -115,7 +140,6 @@ final class ReplicaDisk implements Server.Disk {
         } catch (StoreException e) {
             // It refuses the copy.
         }
-        DiskFiles.delete(damaged);
     }
 
     /**
@@ -143,7 +167,7 @@ final class ReplicaDisk implements Server.Disk {
         store = files == null ? new MemoryStore() : open(files.directory());
     }
 
-    private Server startReplica(long step) throws StoreException {
+    private ReplicaServer startReplica(long step) throws StoreException {
         TraceOptions options = new TraceOptions(Long.MAX_VALUE, Long.MAX_VALUE, (config.seed() & 1) == 0);
         trace = files == null ? null : NodeTrace.open(files.directory(), config, true, store, options);
         // Between two and nine entries are kept, so that many followers need a snapshot.
@@ -162,8 +186,12 @@ final class ReplicaDisk implements Server.Disk {
     }
 
     private SqliteStore open(Path directory) throws StoreException {
-        List<String> voters = config.voters().sets().get(0);
-        return SqliteStore.open(directory, new NodeIdentity("simulation", config.id(), voters), false);
+        return SqliteStore.open(directory, identity(), false);
+    }
+
+    private NodeIdentity identity() {
+        return new NodeIdentity(
+                "simulation", config.id(), config.voters().sets().get(0));
     }
 
     /** The replica's store and transport, which pass everything on to the {@link ReplicaServer}. */

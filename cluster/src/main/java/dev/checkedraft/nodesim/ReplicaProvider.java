@@ -31,12 +31,17 @@ public final class ReplicaProvider implements ServerProvider {
 
     @Override
     public IntFunction<Server.Disk> disks(Setup setup, TraceSink sink) {
+        return disks(setup, sink, Backups.Reader.CORRECT);
+    }
+
+    static IntFunction<Server.Disk> disks(Setup setup, TraceSink sink, Backups.Reader reader) {
         SimulatedClients clients = new SimulatedClients(setup.options().contains(LOST_KEYS));
+        Backups backups = new Backups(reader, clients);
         List<ReplicaDisk> disks = new ArrayList<>();
         List<ReplicaDisk> replaceable = setup.options().contains(NEW_DISKS) ? disks : List.of();
         for (int node = 1; node <= setup.nodes(); node++) {
             NodeFiles files = setup.options().contains(FILES) ? new NodeFiles(sink) : null;
-            disks.add(new ReplicaDisk(setup.config(node), clients, replaceable, files));
+            disks.add(new ReplicaDisk(setup.config(node), clients, backups, replaceable, files));
         }
         return node -> disks.get(node - 1);
     }

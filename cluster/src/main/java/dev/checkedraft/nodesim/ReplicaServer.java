@@ -71,6 +71,9 @@ final class ReplicaServer implements Server {
 
     private final List<Input> pendingInputs = new ArrayList<>();
 
+    /** What was reached at the start, when there was no step to report it in. */
+    private final List<Milestone> unreported = new ArrayList<>();
+
     // The state of the current turn.
     private @Nullable Effects effects;
     private @Nullable Message handled;
@@ -101,6 +104,11 @@ final class ReplicaServer implements Server {
         traceUpdated.run();
     }
 
+    /** Reports a milestone with the next input. */
+    void reportLater(Milestone milestone) {
+        unreported.add(milestone);
+    }
+
     @Override
     public CompactedState state() {
         return new CompactedState(core, clients.committed());
@@ -120,6 +128,8 @@ final class ReplicaServer implements Server {
     @Override
     public void handle(Decision.Input input, @Nullable Object message, Effects now) {
         effects = now;
+        unreported.forEach(now::reached);
+        unreported.clear();
         hasSaved = false;
         oldTerm = core.currentTerm();
         core.config().peers().forEach(peer -> matched.put(peer, core.matchIndex(peer)));

@@ -15,6 +15,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -68,6 +69,34 @@ final class SimulatedClients {
         for (long index = committed.size() + 1L; index <= core.commitIndex(); index++) {
             committed.add(core.log().get(Math.toIntExact(index - first - 1)));
         }
+    }
+
+    /** For the clients whose last acknowledged write is among the first entries, its key and value. */
+    Map<String, Long> acknowledgedUpTo(long index) {
+        Map<String, Long> values = new TreeMap<>();
+        for (Client client : clients) {
+            if (client.acknowledged > 0 && client.index <= index) {
+                values.put(client.key, client.acknowledged);
+            }
+        }
+        return values;
+    }
+
+    /** The open sessions. A request that is not answered yet counts as their last. */
+    List<RestoredCluster.Session> sessions() {
+        return clients.stream()
+                .filter(client -> client.session != 0)
+                .map(client -> new RestoredCluster.Session(client.session, client.value))
+                .toList();
+    }
+
+    /** The number of a session, or the index of an entry. */
+    static long number(CommandResult outcome) {
+        Matcher number = NUMBER.matcher(outcome.json());
+        if (!number.find()) {
+            throw new IllegalStateException("expected a number in " + outcome.json());
+        }
+        return Long.parseLong(number.group());
     }
 
     /** The next write of a client, which is chosen by the schedule's value. */
@@ -187,15 +216,6 @@ final class SimulatedClients {
                 result = outcome.json();
                 value++;
             }
-        }
-
-        /** The number of a session, or the index of an entry. */
-        private static long number(CommandResult outcome) {
-            Matcher number = NUMBER.matcher(outcome.json());
-            if (!number.find()) {
-                throw new IllegalStateException("expected a number in " + outcome.json());
-            }
-            return Long.parseLong(number.group());
         }
 
         void check(String node, KvStore machine, long step) {

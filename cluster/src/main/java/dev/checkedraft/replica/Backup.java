@@ -5,6 +5,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.disk.DatabaseFiles;
 import dev.checkedraft.disk.DiskFiles;
 import dev.checkedraft.disk.NodeIdentity;
 import dev.checkedraft.disk.SqliteStore;
@@ -26,34 +27,39 @@ import java.util.Map;
  * @param term the term of the new nodes
  * @param lastIndex the index of the last entry
  * @param lastTerm its term
- * @param rows the keys and sessions after this entry
+ * @param rows the rows of the new nodes, with the keys and sessions after this entry
  */
 public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTerm, Map<String, String> rows) {
     /**
-     * Reads and checks a backup, without changing it.
+     * Reads and checks a backup, or the database of a node that has stopped, without changing it.
      *
      * @param directory where a copy has space for a moment
      */
     public static Backup read(Path file, Path directory) throws StoreException, IOException {
         Path copy = Files.createTempDirectory(Files.createDirectories(directory), "backup");
         try {
-            Files.copy(file, copy.resolve(SqliteStore.FILE));
+            DatabaseFiles.copy(file, copy);
             NodeIdentity owner = SqliteStore.owner(copy);
-            try (Store store = SqliteStore.open(copy, owner)) {
-                return of(owner, store, file);
+            try (Store store = SqliteStore.open(copy, owner, false)) {
+                return of(owner, store);
             }
+        } catch (StoreException e) {
+            // The user does not know the copy.
+            String problem = String.valueOf(e.getMessage()).replace(copy.resolve(SqliteStore.FILE) + ": ", "");
+            throw new StoreException(problem.startsWith(file + ": ") ? problem : file + ": " + problem);
         } finally {
             DiskFiles.delete(copy);
         }
     }
 
-    private static Backup of(NodeIdentity owner, Store store, Path file) throws StoreException {
+    /** The backup of what a store had when it was opened. */
+    public static Backup of(NodeIdentity owner, Store store) throws StoreException {
         DurableState state = store.state();
         List<Entry> log = state.log();
         Snapshot first = state.snapshot();
         long index = first == null ? 0 : first.index();
         if (index + log.size() == 0) {
-            throw new StoreException(file + ": expected the data of a node that has run, found none");
+            throw new StoreException("expected the data of a node that has run, found none");
         }
         long lastTerm = log.isEmpty() && first != null
                 ? first.term()
@@ -67,18 +73,21 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
                 machine.apply(index, entry);
             }
         }
-        return new Backup(owner, state.hardState().currentTerm(), index, lastTerm, machine.rows());
+        return new Backup(owner, state.hardState().currentTerm(), index, lastTerm, KvStore.restored(machine.rows()));
     }
 
-    /** Creates a node's data. All nodes of the new cluster must start with the same backup and voters. */
-    public void restore(Path directory, NodeIdentity node) throws StoreException {
-        Snapshot snapshot = new Snapshot(lastIndex, lastTerm, Voters.of(node.members()));
-        try (Store store = SqliteStore.open(directory, node)) {
-            store.save(new Store.Changes(
-                    new HardState(term, null),
-                    List.of(),
-                    null,
-                    new Store.Checkpoint(snapshot, true, lastIndex, new HashMap<>(rows), rows.size())));
-        }
+    /** The number of keys and sessions. */
+    public int size() {
+        return rows.size() - KvStore.restored(Map.of()).size();
+    }
+
+    /** Fills a new node's store. All nodes of the new cluster must start with the same backup and voters. */
+    public void restore(Store store, List<String> voters) throws StoreException {
+        Snapshot snapshot = new Snapshot(lastIndex, lastTerm, Voters.of(voters));
+        store.save(new Store.Changes(
+                new HardState(term, null),
+                List.of(),
+                null,
+                new Store.Checkpoint(snapshot, true, lastIndex, new HashMap<>(rows), rows.size())));
     }
 }

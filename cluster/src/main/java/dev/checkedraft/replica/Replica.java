@@ -10,6 +10,7 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
+import dev.checkedraft.core.SplitMix64;
 import dev.checkedraft.disk.NodeTrace;
 import dev.checkedraft.disk.Store;
 import dev.checkedraft.disk.Store.Checkpoint;
@@ -319,7 +320,7 @@ public final class Replica implements AutoCloseable {
             send(new NoState(core.id(), request.from(), request.start()));
         } else if (core.isLeader() && !snapshots.isAccepted(request, tick)) {
             // An entry that the node cannot have acknowledged before its disk was empty, see EmptyNode.
-            String value = Command.openSession().encoded();
+            String value = entryValue(Command.openSession());
             handled(core.append(value), null, value, 0);
             appended = true;
             snapshots.accept(request, core.lastIndex(), tick);
@@ -422,11 +423,17 @@ public final class Replica implements AutoCloseable {
             reply.answer(CommandResult.error(
                     507, "no memory for more values: delete keys, or restart all nodes with more memory"));
         } else {
-            String value = command.encoded();
+            String value = entryValue(command);
             handled(core.append(value), null, value, 0);
             appended = true;
             writes.add(core.lastIndex(), reply, tick);
         }
+    }
+
+    /** The value of the next entry. The seed is another one in each run of a node. */
+    private String entryValue(Command command) {
+        long run = SplitMix64.mix(core.config().seed() + SplitMix64.STEP * core.currentTerm());
+        return machine.entryValue(command, SplitMix64.mix(run + SplitMix64.STEP * core.lastIndex()));
     }
 
     private void handled(Ready ready, @Nullable Message message, @Nullable String value, long round) {

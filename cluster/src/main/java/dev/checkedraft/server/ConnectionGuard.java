@@ -12,6 +12,7 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslClosedEngineException;
 import io.netty.handler.ssl.SslHandler;
@@ -140,7 +141,9 @@ final class ConnectionGuard {
         Throwable root = cause instanceof DecoderException && inner != null ? inner : cause;
         if (String.valueOf(root.getMessage()).startsWith("maxPipelineDepth")) {
             refuse(channel, "requests", "expected fewer requests before the first is answered: " + root.getMessage());
-        } else if (!(root instanceof IOException || root instanceof RejectedExecutionException)) {
+        } else if (!(root instanceof IOException
+                || root instanceof PrematureChannelClosureException
+                || root instanceof RejectedExecutionException)) {
             refuse(channel, "fault", "internal error: " + root);
         }
     }

@@ -16,8 +16,14 @@ import java.util.regex.Pattern;
  * @param httpPort the port for clients
  */
 public record Member(String id, String host, int peerPort, int httpPort) {
+    /** The regular expression for the name of a node. */
+    public static final String ID = "[A-Za-z0-9_.-]{1,64}";
+
+    /** The maximum number of nodes. */
+    public static final int MOST = 9;
+
     private static final Pattern TEXT =
-            Pattern.compile("([A-Za-z0-9_.-]{1,64})=([A-Za-z0-9.-]{1,255}):([0-9]{1,5})/([0-9]{1,5})");
+            Pattern.compile("(" + ID + ")=([A-Za-z0-9.-]{1,255}):([0-9]{1,5})/([0-9]{1,5})");
 
     /** The format that {@link #parse} reads. */
     public static final String FORM = "ID=HOST:PEERPORT/HTTPPORT,...";
@@ -42,7 +48,7 @@ public record Member(String id, String host, int peerPort, int httpPort) {
                     Integer.parseInt(String.valueOf(m.group(3))),
                     Integer.parseInt(String.valueOf(m.group(4)))));
         }
-        if (members.size() > 9 || members.stream().map(Member::id).distinct().count() != members.size()) {
+        if (members.size() > MOST || members.stream().map(Member::id).distinct().count() != members.size()) {
             throw new IllegalArgumentException("expected 1 to 9 nodes with different names, found " + text);
         }
         return members;

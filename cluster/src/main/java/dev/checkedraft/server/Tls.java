@@ -1,5 +1,6 @@
 package dev.checkedraft.server;
 
+import dev.checkedraft.report.ShellCommand;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.ClientAuth;
@@ -108,8 +109,8 @@ public final class Tls {
     private static File file(Path directory, String name) {
         Path file = directory.resolve(name);
         if (!Files.isReadable(file)) {
-            throw new IllegalArgumentException(
-                    file + ": expected a readable file; create test certificates with ./raft certs " + directory);
+            throw new IllegalArgumentException(file + ": expected a readable file; create test certificates with "
+                    + ShellCommand.raft() + " certs " + ShellCommand.quoted(directory.toString()));
         }
         return file.toFile();
     }

@@ -4,7 +4,7 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import dev.checkedraft.core.MessageKind;
-import dev.checkedraft.kv.Command;
+import dev.checkedraft.kv.KvStore;
 import dev.checkedraft.options.PreVoting.PreVote;
 import dev.checkedraft.options.PreVoting.PreVoteResponse;
 import dev.checkedraft.options.Transfer.TimeoutNow;
@@ -15,7 +15,6 @@ import dev.checkedraft.replica.AppendSize;
 import dev.checkedraft.replica.Input;
 import dev.checkedraft.snapshot.SnapshotMessage;
 import dev.checkedraft.text.JsonWriter;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -117,7 +116,7 @@ record WireFrame(String cluster, boolean traced, Input.PeerMessage message) {
             String value = entry.textOrNull("value");
             if (value != null && !value.isEmpty()) {
                 // Refuse a command that no node could apply, before it gets into the log.
-                Command.parse(value.getBytes(StandardCharsets.UTF_8));
+                KvStore.checkEntryValue(value);
             }
         }
     }

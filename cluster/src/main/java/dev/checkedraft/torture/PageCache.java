@@ -93,7 +93,10 @@ final class PageCache implements Closeable {
 
     /** Removes what was not synced from the files of a node that is not running. */
     static void lose(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve("raft.db-saves")); // never synced
+        Path saves = directory.resolve("raft.db-saves");
+        if (Files.exists(saves)) {
+            Files.write(saves, new byte[0]); // only its name is synced
+        }
         Path log = directory.resolve("raft.db-wal");
         if (!Files.exists(log) || Files.size(log) < WAL_HEADER) {
             return;

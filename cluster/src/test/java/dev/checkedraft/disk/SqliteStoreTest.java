@@ -250,6 +250,7 @@ class SqliteStoreTest {
         // While another connection is open, closing the store keeps the log.
         try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("raft.db"));
                 Statement statement = db.createStatement()) {
+            statement.execute("PRAGMA journal_mode = WAL");
             statement.execute("SELECT * FROM owner");
             open().close();
             byte[] left = Files.readAllBytes(log);

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -96,20 +97,47 @@ class NodesTest {
         List<String> options = List.of(fault, ReplicaProvider.OPTION);
         for (int seed = 1; seed < 200; seed++) {
             Plan plan = RunPart.NODES.plan(seed);
-            Plan planted = new Plan(
-                    plan.setup().doing(options),
-                    plan.profile(),
-                    plan.seed(),
-                    plan.steps(),
-                    plan.beginning(),
-                    plan.ending());
-            SafetyViolation failure = planted.run(TraceSink.NONE).failure();
+            SafetyViolation failure =
+                    withOptions(plan, options).run(TraceSink.NONE).failure();
             if (failure != null && failure.property().label().equals(property)) {
                 System.out.println(fault + ", seed " + seed + ": " + failure.getMessage());
                 return;
             }
         }
         fail("not found");
+    }
+
+    /** The runs are those of {@code raft verify}, with another way to read backups, and with files where that needs them. */
+    @Tag("planted") // searches
+    @ParameterizedTest
+    @CsvSource({"backup-without-log, was on the disk of the backup", "backup-with-same-numbers, and is not applied"})
+    void findsFaultsOfRestore(String fault, String problem) {
+        for (int seed = 1; seed <= RunPart.NODES.runs(); seed++) {
+            Plan plan = RunPart.NODES.plan(seed);
+            List<String> options = new ArrayList<>(plan.setup().options());
+            if (fault.endsWith("log") && !options.contains(ReplicaProvider.FILES)) {
+                options.remove(ReplicaProvider.LOST_KEYS);
+                options.add(ReplicaProvider.FILES);
+            }
+            options.add(fault);
+            SafetyViolation failure =
+                    withOptions(plan, options).run(TraceSink.NONE).failure();
+            if (failure != null && String.valueOf(failure.getMessage()).contains(problem)) {
+                System.out.println(fault + ", seed " + seed + ": " + failure.getMessage());
+                return;
+            }
+        }
+        fail("not found");
+    }
+
+    private static Plan withOptions(Plan plan, List<String> options) {
+        return new Plan(
+                plan.setup().doing(options),
+                plan.profile(),
+                plan.seed(),
+                plan.steps(),
+                plan.beginning(),
+                plan.ending());
     }
 
     /** The transcript of a failing schedule shows what the nodes did. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.replica.Metrics;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.PrematureChannelClosureException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,8 @@ class ConnectionGuardTest {
         ConnectionGuard guard = new ConnectionGuard(1, 1, () -> 0, metrics, log::add);
         EmbeddedChannel channel = new EmbeddedChannel();
         guard.failed(channel, new IOException("Connection reset by peer"));
+        // As when a request takes too long, and the guard closes its connection.
+        guard.failed(channel, new PrematureChannelClosureException("Channel closed while still aggregating message"));
         assertEquals(List.of(), log);
         guard.failed(channel, new IllegalStateException("unforeseen"));
         guard.failed(channel, new DecoderException(new IllegalStateException("again")));

@@ -274,6 +274,7 @@ public enum RunPart {
                         Milestone.VOTERS_CHANGED, 50,
                         Milestone.QUORUM_LOST, 10,
                         Milestone.DISK_REPLACED, 6,
+                        Milestone.RESTORED, 50,
                         Milestone.MACHINE_REPAIRED, 20);
         };
     }

@@ -75,7 +75,9 @@ public enum Milestone {
     /** A server whose state machine was changed got that of a majority. */
     MACHINE_REPAIRED("state machines repaired"),
     /** After the faults ended, the cluster settled and kept its leader. */
-    RECOVERY("recoveries after all faults");
+    RECOVERY("recoveries after all faults"),
+    /** A cluster was restored from a server's backup, and served old and new clients. */
+    RESTORED("clusters restored from a backup");
 
     private final String label;
 

@@ -77,10 +77,10 @@ class LayersTest {
         disk             core trace
         snapshot         port text disk kv core
         replica          disk kv core snapshot options trace
-        server           port text replica disk kv core snapshot options
+        server           report port text replica disk kv core snapshot options
         Cluster:
         nodesim          replica snapshot disk kv options sim schedule safety trace core
-        cluster          server replica disk kv cli report replay text core
+        cluster          server replica disk kv cli report replay trace text core
         torture          cluster server replica disk kv cli report options core
         """;
 

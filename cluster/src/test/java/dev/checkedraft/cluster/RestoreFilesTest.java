@@ -1,0 +1,196 @@
+package dev.checkedraft.cluster;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.core.Config;
+import dev.checkedraft.disk.NodeIdentity;
+import dev.checkedraft.disk.SqliteStore;
+import dev.checkedraft.disk.StoreException;
+import dev.checkedraft.kv.Command;
+import dev.checkedraft.kv.Command.Op;
+import dev.checkedraft.kv.CommandResult;
+import dev.checkedraft.replica.Input;
+import dev.checkedraft.replica.Metrics;
+import dev.checkedraft.replica.Replica;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
+
+/** {@code raft cluster restore} keeps all writes of the files that it is given, or refuses them. */
+class RestoreFilesTest {
+    private static final int KEYS = 20;
+
+    @TempDir
+    Path directory;
+
+    private long starts = 0;
+
+    /** The only node of a cluster, without threads. */
+    private final class SingleNode implements AutoCloseable {
+        private final Replica.Parts parts = Replica.Parts.defaults();
+        private final Replica replica;
+
+        SingleNode(Path data) throws StoreException {
+            List<String> ids = List.of("n1");
+            SqliteStore store = SqliteStore.open(data, new NodeIdentity("raft", "n1", ids), false);
+            replica = new Replica(Config.of("n1", ids, ++starts), store, null, parts, message -> {}, new Metrics());
+            while (!replica.core().isLeader()) {
+                replica.turn(List.of(new Input.Tick()));
+            }
+        }
+
+        CommandResult write(Command command) throws StoreException {
+            List<CommandResult> answers = new ArrayList<>();
+            replica.turn(List.of(new Input.Write(command, answers::add)));
+            return answers.get(0);
+        }
+
+        int put(long session, String key) throws StoreException {
+            return write(new Command(Op.PUT, session, session == 0 ? 0 : 1, key, null, "v"))
+                    .status();
+        }
+
+        long openSession() throws StoreException {
+            return Long.parseLong(write(Command.openSession()).json().replaceAll("\\D", ""));
+        }
+
+        int keys() {
+            return parts.machine().keys();
+        }
+
+        @Override
+        public void close() throws StoreException {
+            replica.close();
+        }
+    }
+
+    /** Writes keys, and copies the node's files as kill -9 leaves them. The first key is in the main file. */
+    private Path killedNode() throws StoreException, IOException {
+        Path data = directory.resolve("n1");
+        try (SingleNode node = new SingleNode(data)) {
+            assertEquals(200, node.put(0, "k0"));
+        }
+        Path killed = Files.createDirectory(directory.resolve("killed"));
+        try (SingleNode node = new SingleNode(data)) {
+            for (int k = 1; k < KEYS; k++) {
+                assertEquals(200, node.put(0, "k" + k));
+            }
+            for (String name : List.of("lock", "raft.db", "raft.db-wal", "raft.db-saves")) {
+                Files.copy(data.resolve(name), killed.resolve(name));
+            }
+        }
+        return killed;
+    }
+
+    /** Returns the refusal; empty if there is none. */
+    private String restore(Path backup, String data, String... more) {
+        StringBuilder refusal = new StringBuilder();
+        new CommandLine(new RestoreCommand())
+                .setExecutionExceptionHandler(
+                        (e, line, parsed) -> refusal.append(e.getMessage()).length())
+                .execute(Stream.concat(
+                                Stream.of(backup.toString(), "--data=" + directory.resolve(data)), Stream.of(more))
+                        .toArray(String[]::new));
+        return refusal.toString();
+    }
+
+    private SingleNode restored(Path backup, String data) throws StoreException {
+        assertEquals("", restore(backup, data));
+        return new SingleNode(directory.resolve(data).resolve("n1"));
+    }
+
+    private void assertRestoresAll(Path backup, String data) throws StoreException {
+        try (SingleNode node = restored(backup, data)) {
+            assertEquals(KEYS, node.keys());
+        }
+    }
+
+    private void assertRefused(Path backup, String why, String... more) throws IOException {
+        String refusal = restore(backup, "refused", more);
+        assertTrue(refusal.contains(why), refusal);
+        try (Stream<Path> left = Files.list(directory.resolve("refused"))) {
+            assertEquals(List.of(), left.toList());
+        }
+    }
+
+    @Test
+    void restoresKilledNodeWithItsLog() throws StoreException, IOException {
+        Path killed = killedNode();
+        byte[] log = Files.readAllBytes(killed.resolve("raft.db-wal"));
+        assertRestoresAll(killed.resolve("raft.db"), "direct");
+        assertRestoresAll(Files.createSymbolicLink(directory.resolve("link"), killed.resolve("raft.db")), "linked");
+        assertArrayEquals(log, Files.readAllBytes(killed.resolve("raft.db-wal")));
+
+        Files.copy(killed.resolve("raft.db-wal"), directory.resolve("copy.db-wal"));
+        assertRestoresAll(Files.copy(killed.resolve("raft.db"), directory.resolve("copy.db")), "renamed");
+    }
+
+    @Test
+    void restoresCopyOfStoppedNode() throws StoreException, IOException {
+        killedNode();
+        assertRestoresAll(Files.copy(directory.resolve("n1/raft.db"), directory.resolve("copy.db")), "copied");
+    }
+
+    @Test
+    void refusesDatabaseThatLacksItsLog() throws StoreException, IOException {
+        Path killed = killedNode();
+        Path file = killed.resolve("raft.db");
+        assertRefused(Files.copy(file, directory.resolve("copy.db")), "copy.db-wal and copy.db-saves are missing");
+        Files.delete(killed.resolve("raft.db-wal"));
+        assertRefused(file, file + ": has lost saved data");
+        Files.delete(killed.resolve("raft.db-saves"));
+        assertRefused(file, file + ": may have lost saved data");
+    }
+
+    /** Its files could change while they are copied. */
+    @Test
+    void refusesDatabaseOfRunningNode() throws StoreException, IOException {
+        try (SingleNode node = new SingleNode(directory.resolve("n1"))) {
+            assertEquals(200, node.put(0, "k"));
+            assertRefused(directory.resolve("n1/raft.db"), "in use by its node");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a,a", "a,../b", "a,..", "a b", "1,2,3,4,5,6,7,8,9,10"})
+    void refusesNamesThatNoNodeCanHave(String voters) throws StoreException, IOException {
+        assertRefused(killedNode().resolve("raft.db"), "expected", "--voters", voters);
+    }
+
+    /** Each cluster opens a session at the same index: the old one, and two that are restored from the same backup. */
+    @Test
+    void neverGivesOutSessionAgain() throws StoreException, IOException {
+        Path backup = killedNode().resolve("raft.db");
+        List<Long> earlier = new ArrayList<>();
+        try (SingleNode old = new SingleNode(directory.resolve("n1"))) {
+            earlier.add(old.openSession());
+        }
+        for (String data : List.of("first", "second")) {
+            long session;
+            try (SingleNode node = restored(backup, data)) {
+                session = node.openSession();
+                assertEquals(200, node.put(session, "new"));
+                for (long stale : earlier) {
+                    assertNotEquals(stale, session);
+                    assertEquals(410, node.put(stale, "old"));
+                }
+                earlier.add(session);
+            }
+            try (SingleNode restarted = new SingleNode(directory.resolve(data).resolve("n1"))) {
+                assertEquals(200, restarted.put(session, "repeated"));
+                assertEquals(KEYS + 1, restarted.keys());
+            }
+        }
+    }
+}
