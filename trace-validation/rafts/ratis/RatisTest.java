@@ -44,62 +44,12 @@ class RatisTest {
     /** The shortest election timeout, in milliseconds. */
     private static final int TIMEOUT = 150;
 
+    private static final int ROUNDS = 40;
+
     /** The number of concurrent runs. They can exceed the number of processors, since they mostly wait. */
     private static final int CONCURRENT_RUNS = 10;
 
-    /** Known defect: a leader takes the length of a follower's log, from a reply to a heartbeat, as the matchIndex. */
-    private static final String MATCH_INDEX_DEFECT = "HandleAppendEntriesResponse: matchIndex";
-
-    /** Known defect: an AppendEntries without entries or a previous one makes a follower commit its first entry. */
-    private static final String FIRST_ENTRY_DEFECT = "HandleAppendEntries: commitIndex";
-
-    /** Known defect: a follower keeps entries that conflict with a snapshot, so its log ends in an older term. */
-    private static final Pattern KEPT_CONFLICT_DEFECT = Pattern.compile(
-            "HandleAppendEntries: log: spec (\\d+) entries, the last of term (\\d+), trace (\\d+) entries, the last of term (\\d+)");
-
-    /** Known defect: a leader answers a read without heartbeats if it has confirmed the same commit index before. */
-    private static final String STALE_READ_DEFECT = " answered a read with the values up to index ";
-
-    /** The most attempts at a run. Rarely, a trace has too many explanations, and the validator is undecided. */
-    private static final int ATTEMPTS = 3;
-
-    /**
-     * Whether a divergence is a known defect of Ratis 3.2.2, as described in README.md. Another defect is that an
-     * election raises the term without the server's lock, and before it is stored. Depending on the timing, different
-     * fields differ.
-     */
-    private static boolean isKnown(String name) {
-        return name.equals(MATCH_INDEX_DEFECT)
-                || name.equals(FIRST_ENTRY_DEFECT)
-                || name.startsWith("HandleRequestVote: ")
-                || name.equals("HandleAppendEntries: sent.term");
-    }
-
-    private static boolean keepsConflict(Finding finding) {
-        Matcher log = KEPT_CONFLICT_DEFECT.matcher(finding.headline());
-        return log.find()
-                && Long.parseLong(log.group(3)) > Long.parseLong(log.group(1))
-                && Long.parseLong(log.group(4)) < Long.parseLong(log.group(2));
-    }
-
-    private static List<String> unknownFailures(ThreadedReport report) {
-        Predicate<String> keptConflict =
-                name -> report.findings().stream().anyMatch(each -> each.name().equals(name) && keepsConflict(each));
-        return report.failures(keptConflict.or(RatisTest::isKnown)).stream()
-                .filter(failure -> !failure.contains(STALE_READ_DEFECT))
-                .toList();
-    }
-
-    private static ThreadedReport decidedRun(Faults faults, long seed, Path disks) throws IOException {
-        ThreadedReport report;
-        int attempt = 0;
-        do {
-            report = run(faults, seed, 40, disks.resolve("attempt-" + ++attempt));
-        } while (attempt < ATTEMPTS && report.findings().isEmpty() && report.verdict() instanceof Verdict.Undecided);
-        return report;
-    }
-
-    private static ThreadedReport run(Faults faults, long seed, int rounds, Path disks) throws IOException {
+    private static ThreadedReport run(Faults faults, long seed, Path disks) throws IOException {
         String name = faults + "-" + seed;
         List<RaftPeer> peers = Stream.of("n1", "n2", "n3")
                 .map(peer -> RaftPeer.newBuilder().setId(peer).setAddress(peer).build())
@@ -109,7 +59,7 @@ class RatisTest {
         RaftGroup group = RaftGroup.valueOf(RaftGroupId.valueOf(id), peers);
         ThreadedReport report = new ThreadedRun(
                         faults, peers.size(), seed, TIMEOUT, () -> new RatisServer(group, disks.resolve(name)))
-                .live(rounds);
+                .live(ROUNDS);
         String save = System.getProperty("raft.ratis-traces");
         if (save != null) {
             try (TraceWriter writer =
@@ -120,31 +70,50 @@ class RatisTest {
         return report;
     }
 
+    /** Rarely, a trace has too many explanations, and the validator is undecided. Such runs are counted, not repeated. */
     @Test
-    void shortRunIsAccepted(@TempDir Path disks) throws IOException {
-        ThreadedReport report = run(Faults.CALM, 0, 12, disks);
-        assertEquals(List.of(), report.failures(RatisTest::isKnown));
-        assertTrue(report.events().size() > 10, () -> String.join("\n", report.lines()));
+    void runsFindOnlyKnownBugs(@TempDir Path disks) throws InterruptedException, ExecutionException {
+        List<String> unknown = new ArrayList<>();
+        int undecided = 0;
+        for (Faults faults : Faults.values()) {
+            List<ThreadedReport> reports = runs(faults, disks);
+            print(faults, reports);
+            for (ThreadedReport report : reports) {
+                assertTrue(report.events().size() > 10, () -> String.join("\n", report.lines()));
+                unknown.addAll(RatisBugs.unknownFailures(report));
+                if (report.findings().isEmpty() && report.verdict() instanceof Verdict.Undecided) {
+                    unknown.remove(report.verdict().toString());
+                    undecided++;
+                }
+            }
+        }
+        assertEquals(List.of(), unknown);
+        assertTrue(undecided <= RUNS * Faults.values().length / 4, undecided + " runs are undecided");
     }
 
-    @ParameterizedTest
-    @EnumSource
-    void runsFindOnlyKnownDefects(Faults faults, @TempDir Path disks) throws InterruptedException, ExecutionException {
+    private static List<ThreadedReport> runs(Faults faults, Path disks) throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS);
         List<Future<ThreadedReport>> runs = new ArrayList<>();
         for (int seed = 1; seed <= RUNS; seed++) {
             long runSeed = seed;
-            runs.add(threads.submit(() -> decidedRun(faults, runSeed, disks)));
+            runs.add(threads.submit(() -> run(faults, runSeed, disks)));
         }
+        threads.shutdown();
+        List<ThreadedReport> reports = new ArrayList<>();
+        for (Future<ThreadedReport> run : runs) {
+            reports.add(run.get());
+        }
+        return reports;
+    }
+
+    private static void print(Faults faults, List<ThreadedReport> reports) {
         Map<String, Integer> found = new TreeMap<>();
         long events = 0;
         int wrong = 0;
         int accepted = 0;
         int reads = 0;
         int behind = 0;
-        List<String> others = new ArrayList<>();
-        for (Future<ThreadedReport> each : runs) {
-            ThreadedReport report = each.get();
+        for (ThreadedReport report : reports) {
             events += report.events().size();
             wrong += report.wrong().isEmpty() ? 0 : 1;
             accepted += report.findings().isEmpty() ? 1 : 0;
@@ -155,13 +124,10 @@ class RatisTest {
                     .map(Finding::name)
                     .distinct()
                     .forEach(name -> found.merge(name, 1, Integer::sum));
-            others.addAll(unknownFailures(report));
         }
-        threads.shutdown();
         System.out.println(faults + ": " + RUNS + " runs, " + events + " events, " + reads + " reads, " + accepted
                 + " without a divergence, " + wrong + " wrong for clients or state machines, " + behind
                 + " with a server behind; found "
                 + found);
-        assertTrue(others.isEmpty(), () -> String.join("\n", others));
     }
 }
