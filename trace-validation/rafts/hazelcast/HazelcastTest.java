@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,11 +26,13 @@ class HazelcastTest {
 
     @ParameterizedTest
     @MethodSource("schedules")
+    @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, () -> new DrivenHazelcast((input, state) -> false));
     }
 
     @Test
+    @Tag("rafts") // random runs
     void conformsWithoutInputsThatTriggerKnownBugs() {
         ConformOptions options = ConformOptions.DEFAULT
                 .withNodes(3)

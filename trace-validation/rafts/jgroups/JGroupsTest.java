@@ -4,6 +4,7 @@ import dev.checkedraft.examples.ExampleSchedules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -15,6 +16,7 @@ class JGroupsTest {
 
     @ParameterizedTest
     @MethodSource("schedules")
+    @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, DrivenJGroups::new);
     }

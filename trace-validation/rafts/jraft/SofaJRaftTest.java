@@ -7,6 +7,7 @@ import dev.checkedraft.examples.ReportedFieldsCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** sofa-jraft 1.4.1 under the schedules of {@code raft conform}. */
 class SofaJRaftTest {
     @Test
+    @Tag("rafts") // random runs
     void runsAreAccepted() {
         Conformance.drive(
                         JRaftServer::new,
@@ -27,6 +29,7 @@ class SofaJRaftTest {
 
     @ParameterizedTest
     @MethodSource("schedules")
+    @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, JRaftServer::new);
     }

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ class KraftTest {
 
     /** Runs each seed separately, so that the test continues after a run that finds the known bug. */
     @Test
+    @Tag("rafts") // random runs
     void onlyTheKnownBugIsFound() {
         List<Long> found = new ArrayList<>();
         for (long seed = 1; seed <= RUNS; seed++) {
@@ -53,6 +55,7 @@ class KraftTest {
     /** README.md explains the bug. */
     @ParameterizedTest
     @MethodSource("schedules")
+    @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, KraftServer::new);
     }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -25,6 +26,7 @@ class DrivenMicroRaftTest {
 
     @ParameterizedTest
     @MethodSource("schedules")
+    @Tag("saved")
     void scheduleHasExpectedVerdict(Path file) throws IOException {
         ExampleSchedules.assertVerdict(file, DrivenMicroRaft::new);
     }
@@ -35,6 +37,7 @@ class DrivenMicroRaftTest {
     }
 
     @Test
+    @Tag("rafts") // random runs
     void randomSchedulesFindABug() {
         ConformOptions options = ConformOptions.DEFAULT
                 .withNodes(3)

@@ -66,11 +66,13 @@ class BuiltOnAnyRaftTest {
 
     /** What is said of reads follows from the invariant, for which it needs all that AnyRaft's proof shows. */
     @Test
+    @Tag("prover") // raft verify proves the same
     void readsAreCurrent() throws Exception {
         Proving.check(Proof.read(SPEC.root(), READS).obligations(claim -> claim.endsWith("AreCurrent")));
     }
 
     @Test
+    @Tag("prover") // raft verify proves the same
     void aChangeOfMembersIsOneOfAnyRaft() throws Exception {
         Proving.check(Proof.read(SPEC.root(), MEMBERS)
                 .obligations("RefinesAnyRaft"::equals, Set.of("Init", "ChangeVoters")::contains));

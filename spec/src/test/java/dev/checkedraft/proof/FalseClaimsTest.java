@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ class FalseClaimsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"Raft", "AnyRaft"})
+    @Tag("prover") // a spec read anew for each claim
     void noneIsProved(String module, @TempDir Path directory) throws Exception {
         String claims = claims(module);
         List<String> names =

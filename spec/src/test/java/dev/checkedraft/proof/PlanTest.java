@@ -61,6 +61,7 @@ class PlanTest {
                 "ReadsInduction",
                 "AnyRaftMessagesInduction"
             })
+    @Tag("prover") // seconds of Z3
     void falseIsNotProved(String plan) throws Exception {
         List<ProofVerdict> verdicts = ofFalse(plan, name -> name.startsWith("Never"), FEW::contains);
         assertEquals(
@@ -105,6 +106,7 @@ class PlanTest {
                 "ReadsInduction",
                 "AnyRaftMessagesInduction"
             })
+    @Tag("prover") // seconds of Z3
     void aStepThatAsksForWhatIsNotThereIsSeen(String plan) throws Exception {
         Path spec = with(
                 plan, "Lie == \\A i \\in Server : log'[i][Len(log'[i]) + 1].term > 0", claim("Lie", "step", List.of()));

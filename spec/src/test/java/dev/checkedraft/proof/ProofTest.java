@@ -58,6 +58,7 @@ class ProofTest {
     private Path directory;
 
     @Test
+    @Tag("prover") // raft verify proves the same, but does not fail for an obligation near its limit
     void allIsProved() throws Exception {
         Proving.check(ALL);
     }

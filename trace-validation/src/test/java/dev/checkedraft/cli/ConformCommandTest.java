@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,7 @@ class ConformCommandTest {
     }
 
     @Test
+    @Tag("long") // shortens a run of processes
     void drawsAndReplaysMembershipChanges() throws Exception {
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         Path ports = Path.of("ports/python");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands that run a core which hangs on an input must end with a verdict that names the input. */
+@Tag("real-time") // waits until the core has hung for ten seconds
 class EndlessCoreTest {
     private static final String LEADER = "        Leader leader = Leader.of(peers, log.lastIndex());\n";
 
@@ -47,7 +48,6 @@ class EndlessCoreTest {
     }
 
     @Test
-    @Tag("real-time") // each loop uses ten seconds of processor time
     void otherCommandsReportEveryKindOfHang() throws Exception {
         String explored = outputOf(LOOPS, "explore");
         assertTrue(explored.contains("FAILED: the core hangs on an input: n"), explored);

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
  * Checks that {@code raft verify} also finds bugs written after its checks. With {@code -Draft.rewrite=true}, the
  * results go to {@code planted-bugs.txt}.
  */
+@Tag("planted") // each bug is planted and searched for
 class InventedBugsTest {
     private static final int RUNS = 300;
     private static final double MOST_SECONDS = 300;
@@ -36,19 +37,16 @@ class InventedBugsTest {
     }
 
     @Test
-    @Tag("planted") // 26 bugs, each planted and searched for
     void verifyFindsBugsThatNeedRareSituations() throws Exception {
         checkAllFound("situations", Bug.situations(), InventedBugsTest::verify);
     }
 
     @Test
-    @Tag("planted") // 13 bugs, each planted and searched for
     void findsEveryMembershipBug() throws Exception {
         checkAllFound("members", Bug.members(), (core, known, foundBy) -> members(core, known));
     }
 
     @Test
-    @Tag("planted") // more than 20 bugs, each planted and searched for
     void findsEveryBugInSnapshotsAndOptions() throws Exception {
         checkAllFound("options", Bug.options(), (core, known, foundBy) -> options(core, known));
     }

@@ -14,12 +14,14 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks that a trace is found unsafe if the spec has the same bug as the code. Every single step then agrees with the
  * spec, but the safety properties, checked along the trace, fail.
  */
+@Tag("planted") // each bug is planted in the spec and in the core
 class UnsafeSpecTest {
     private static final int RUNS = 20;
 

@@ -33,6 +33,7 @@ class VariantsOfTheCoreTest {
     }
 
     @Test
+    @Tag("planted") // four detectors
     void noDetectorReportsBackOffAsInThePaper() throws Exception {
         assertEquals(List.of(), reported(Bug.variants().subList(0, 1), 3));
     }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import tla2sany.SANY;
@@ -32,6 +33,7 @@ class EditorTest {
     private Path temporary;
 
     @Test
+    @Tag("long") // a JVM for each model
     void findsAllModulesInTheDirectoryOfTheModels() throws IOException, InterruptedException {
         Path output = temporary.resolve("output");
         List<String> command = new ArrayList<>(List.of(

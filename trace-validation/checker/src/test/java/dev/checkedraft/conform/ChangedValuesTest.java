@@ -13,6 +13,7 @@ import dev.checkedraft.port.Port;
 import java.text.Normalizer;
 import java.time.Duration;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -41,6 +42,7 @@ class ChangedValuesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("planted") // a search for each bug
     void isFoundByDefaultRuns(Change change) {
         ConformOptions options =
                 ConformOptions.DEFAULT.withRuns(RUNS, 200).withPatience(PortingKit.PATIENCE, Duration.ZERO);

@@ -60,6 +60,7 @@ class ExistingPortTest {
      * The report has everything needed to reproduce the failure: a schedule that fails again, and the conversations.
      */
     @Test
+    @Tag("long") // runs of processes
     void findsMessagesSentBeforeSync() throws InterruptedException {
         ConformReport report = test("hasty").check(totals -> {});
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());

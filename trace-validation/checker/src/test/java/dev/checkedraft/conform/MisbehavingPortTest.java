@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that the report is one line that names run and step, whatever a port writes or does. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("real-time") // depends on when processes write and end
 class MisbehavingPortTest {
     /**
      * Wraps the Python port. The arguments are its folder, whether it numbers answers, and code that changes answers.
@@ -157,7 +158,6 @@ class MisbehavingPortTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("long") // seconds of processes
     void reportsExtraLine(boolean numbered) throws IOException, InterruptedException {
         assertOneLine(
                 check(numbered, "if count == 7: text = text + chr(10) + text"), "wrote a line that answers no input");
@@ -166,7 +166,6 @@ class MisbehavingPortTest {
     /** Here the line arrives after the next input was sent. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("real-time") // seconds of processes
     void reportsLateExtraLine(boolean numbered) throws IOException, InterruptedException {
         ConformReport report = check(
                 numbered,
@@ -182,7 +181,6 @@ class MisbehavingPortTest {
     /** The report shows the line, even if it is no answer. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("long") // seconds of processes
     void reportsDebugOutput(boolean numbered) throws IOException, InterruptedException {
         assertOneLine(
                 check(numbered, "if count > 6: print('term is now', node.raft.currentTerm)"),
@@ -191,7 +189,6 @@ class MisbehavingPortTest {
 
     /** The port wrote as many lines as it had inputs, so the report must not say that there was an extra line. */
     @Test
-    @Tag("long") // seconds of processes
     void reportsWrongNumberOfAnswer() throws IOException, InterruptedException {
         assertOneLine(
                 check(true, "if count == 7: answer['number'] = 3; text = json.dumps(answer)"),
@@ -209,7 +206,6 @@ class MisbehavingPortTest {
 
     /** All fields are optional, including {@code state}. */
     @Test
-    @Tag("long") // seconds of processes
     void portWithoutOptionalFieldsConforms() throws IOException, InterruptedException {
         ConformReport report = check(
                 false,
@@ -221,14 +217,12 @@ class MisbehavingPortTest {
     /** No later answer follows that would reveal the extra line. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    @Tag("long") // seconds of processes
     void reportsExtraLineAtTheEnd(boolean numbered) throws IOException, InterruptedException {
         String atTheEnd = "import atexit; atexit.register(print, 'good-bye') if count == 7 else None";
         assertOneLine(check(numbered, atTheEnd), "wrote a line that answers no input: good-bye");
     }
 
     @Test
-    @Tag("long") // seconds of processes
     void endlessOutputDoesNotFillMemory() throws IOException, InterruptedException {
         long before = usedMemory();
         ConformReport report = check("[sys.stdout.write('[]' + chr(10)) for _ in range(10**9)]");
@@ -242,14 +236,12 @@ class MisbehavingPortTest {
     }
 
     @Test
-    @Tag("long") // seconds of processes
     void ignoresLongStderr() throws IOException, InterruptedException {
         ConformReport report = check("sys.stderr.write(('noise' * 20 + chr(10)) * 10500); sys.stderr.flush()");
         assertEquals(ConformReport.Verdict.CONFORMS, report.verdict(), report.text());
     }
 
     @Test
-    @Tag("long") // seconds of processes
     void reportsLastLinesOfLongStderr() throws IOException, InterruptedException {
         ConformReport report = check(
                 "sys.stderr.write(('noise' * 20 + chr(10)) * 10500 + 'the end'); sys.stderr.flush(); text = 'garbage'");
@@ -260,7 +252,6 @@ class MisbehavingPortTest {
     }
 
     @Test
-    @Tag("long") // seconds of processes
     void findsNondeterministicAnswers() throws IOException, InterruptedException {
         String flag = PortJson.write(folder.resolve("flag").toString());
         ConformReport report = check(

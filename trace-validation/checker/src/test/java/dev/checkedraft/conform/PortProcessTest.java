@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests {@link PortProcess} with processes that fail in different ways. */
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
+@Tag("real-time") // waits for deadlines
 class PortProcessTest {
     @TempDir
     Path folder;
@@ -66,7 +67,6 @@ class PortProcessTest {
     }
 
     @Test
-    @Tag("real-time") // it waits for deadlines
     void reportsClosedStdout() throws Exception {
         PortException e = fails("os.close(1); time.sleep(600)", 30);
         assertEquals(Failure.Kind.DIED, e.kind());
@@ -75,7 +75,6 @@ class PortProcessTest {
 
     /** This must be noticed long before the deadline. */
     @Test
-    @Tag("real-time") // it waits for deadlines
     void reportsTextWithoutNewline() throws Exception {
         long start = System.nanoTime();
         PortException e = fails("sys.stdout.write('{\"a\":1}'); sys.stdout.flush(); time.sleep(600)", 60);
@@ -132,7 +131,6 @@ class PortProcessTest {
 
     /** A child process would keep the pipes open, so it must end with the port. */
     @Test
-    @Tag("real-time") // it waits for deadlines
     void killsChildProcesses() throws Exception {
         String child = """
             import subprocess

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the text of reports. Each port is the Java core with changed answers. */
@@ -166,6 +167,7 @@ class ReportsTest {
     }
 
     @Test
+    @Tag("long") // shortens a run with many replays
     void reportSuggestsHashMapOrder() throws InterruptedException {
         Set<String> answers = new HashSet<>();
         ConformReport report = check(1, answer -> {

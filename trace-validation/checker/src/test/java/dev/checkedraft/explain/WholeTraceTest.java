@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,6 +193,7 @@ class WholeTraceTest {
      */
     @ParameterizedTest
     @CsvSource({"true, false", "false, false", "true, true", "false, true"})
+    @Tag("long") // hundreds of traces
     void validatesCorruptedTracesToTheEnd(boolean strict, boolean isPartial) throws IOException {
         ValidatorOptions options = new ValidatorOptions(isPartial ? 100 : 10_000, 1_000_000, 1 << 28, strict);
         TraceHeader header = new TraceHeader(

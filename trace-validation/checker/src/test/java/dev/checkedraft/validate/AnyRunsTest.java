@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -56,6 +57,7 @@ class AnyRunsTest {
      */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long") // hundreds of runs
     void acceptsEverySafeMembershipChange(boolean onAppend) {
         List<String> servers = List.of("a", "b", "c", "d");
         TraceHeader header = new TraceHeader(
