@@ -64,7 +64,8 @@ final class RatisBugs {
     /** A message that covers no entry makes the follower commit exactly its first one. */
     private static boolean commitsFirstEntry(TraceEvent event, String headline) {
         Map<String, Object> message = event.msg();
-        boolean coversNothing = message.get("prevLogIndex").equals(0L) && message.get("entries").equals(List.of());
+        boolean coversNothing =
+                message.get("prevLogIndex").equals(0L) && message.get("entries").equals(List.of());
         return coversNothing && headline.endsWith("commitIndex: spec 0, trace 1");
     }
 
@@ -92,7 +93,8 @@ final class RatisBugs {
     private boolean isReadOfDeposedLeader(String failure) {
         return failure.contains(" answered a read with the values up to index ")
                 && events.stream()
-                        .anyMatch(event -> "Leader".equals(event.state().get("role")) && !failure.startsWith(event.node() + " "));
+                        .anyMatch(event ->
+                                "Leader".equals(event.state().get("role")) && !failure.startsWith(event.node() + " "));
     }
 
     private static boolean isElection(TraceEvent event) {

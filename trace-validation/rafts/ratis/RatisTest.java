@@ -22,9 +22,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -32,8 +29,6 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks unmodified Apache Ratis 3.2.2, with its own threads and clock, against AnyRaft.tla. */
 @Tag("real-time") // threads with election timeouts
@@ -91,7 +86,8 @@ class RatisTest {
         assertTrue(undecided <= RUNS * Faults.values().length / 4, undecided + " runs are undecided");
     }
 
-    private static List<ThreadedReport> runs(Faults faults, Path disks) throws InterruptedException, ExecutionException {
+    private static List<ThreadedReport> runs(Faults faults, Path disks)
+            throws InterruptedException, ExecutionException {
         ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_RUNS);
         List<Future<ThreadedReport>> runs = new ArrayList<>();
         for (int seed = 1; seed <= RUNS; seed++) {
