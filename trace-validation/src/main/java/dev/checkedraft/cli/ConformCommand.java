@@ -12,6 +12,7 @@ import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.ForPorts;
@@ -38,7 +39,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Test an implementation of Raft in any language against the spec.",
             "Start a process for each node, simulate the network, clocks and crashes, and check each step of the nodes"
-                    + " against the spec. Print \"conforms\", or the shortest failing schedule found. The nodes are an"
+                    + " against the spec. Print \"conforms\", or the worst finding with its grade and a short schedule. The nodes are an"
                     + " existing Raft, unmodified, or a new port. trace-validation/PORTING.md describes the protocol.",
             ""
         },
@@ -110,7 +111,7 @@ final class ConformCommand implements Callable<Integer> {
     @Option(
             names = "--go-on",
             description =
-                    "make all runs, although some fail. Failures are listed by name, and the first is the verdict")
+                    "make all runs, although some fail. Each distinct finding is explained and saved, the worst first")
     private boolean goOn;
 
     @Option(
@@ -119,6 +120,15 @@ final class ConformCommand implements Callable<Integer> {
             converter = StrippedText.class,
             description = "accept failures of this name, such as \"HandleAppendEntries: commitIndex\"; implies --go-on")
     private Set<String> known = Set.of();
+
+    @Option(
+            names = "--fail-on",
+            paramLabel = "GRADE",
+            converter = StrippedText.class,
+            description =
+                    "fail only at findings of this grade or a worse one: loses-data, unsafe, dies, stalls, or deviates,"
+                            + " which is the default. The others are still reported")
+    private String failOn = Grade.DEVIATES.label();
 
     @Option(
             names = "--deadline",
@@ -131,6 +141,9 @@ final class ConformCommand implements Callable<Integer> {
             paramLabel = "FILE",
             description = "run only the schedule in FILE; a transcript of --record needs no command")
     private @Nullable Path replay;
+
+    @Option(names = "--search", description = "with --replay: after a finding, search for a schedule that loses data")
+    private boolean search;
 
     @Option(
             names = "--record",
@@ -155,7 +168,9 @@ final class ConformCommand implements Callable<Integer> {
     @Option(
             names = "--shorten",
             paramLabel = "SECONDS",
-            description = "how long to look for a shorter schedule of a failing run; default: 30")
+            description =
+                    "the effort for a shorter schedule, and for the search for harm, counted as 10,000 inputs a second;"
+                            + " default: 30")
     private double shorten = 30;
 
     @Option(
@@ -187,7 +202,7 @@ final class ConformCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         ConformOptions options = options();
         Schedule schedule = replay == null ? null : load(replay, options);
-        boolean isReplay = schedule != null;
+        boolean isReplay = schedule != null && !search;
         ConformOutput output =
                 new ConformOutput(command, options, format.equals("json"), isReplay, save, junitXml, html, transcript);
         Processes processes = command.isEmpty() ? null : new Processes(command, isReplay, new AtomicBoolean());
@@ -200,7 +215,7 @@ final class ConformCommand implements Callable<Integer> {
         ConformReport report;
         try {
             report = schedule != null
-                    ? conformance.replay(schedule)
+                    ? replay(conformance, schedule)
                     : cover
                             ? conformance.cover(paths(), progress::show)
                             : conformance.checkFrom(only == null ? 1 : only, progress::show);
@@ -280,6 +295,10 @@ final class ConformCommand implements Callable<Integer> {
         }
     }
 
+    private ConformReport replay(Conformance conformance, Schedule schedule) throws InterruptedException {
+        return search ? conformance.searchFrom(schedule) : conformance.replay(schedule);
+    }
+
     private PathCover.Paths paths() {
         int size = nodes == null ? 3 : nodes;
         if (size != 2 && size != 3) {
@@ -298,6 +317,9 @@ final class ConformCommand implements Callable<Integer> {
         }
         if (only != null && (only < 1 || minutes != null || replay != null || cover)) {
             throw new WrongUsage("--only needs the number of a run, from 1, and no --minutes, --replay or --cover");
+        }
+        if (search && (replay == null || record != null || command.isEmpty())) {
+            throw new WrongUsage("--search needs --replay and a command, and no --record; other tests search anyway");
         }
         if (minutes != null && !(minutes > 0 && minutes < 1e6)) {
             throw new WrongUsage("--minutes must be more than 0");
@@ -324,6 +346,7 @@ final class ConformCommand implements Callable<Integer> {
                     .withLevel(level())
                     .withExtras(extras())
                     .withStrict(strict)
+                    .withFailOn(failOn())
                     .withPatience(millis(deadline), millis(shorten));
         } catch (IllegalArgumentException e) {
             throw new WrongUsage(e);
@@ -348,6 +371,14 @@ final class ConformCommand implements Callable<Integer> {
 
     private static Duration millis(double seconds) {
         return Duration.ofMillis((long) Math.ceil(seconds * 1000));
+    }
+
+    private Grade failOn() {
+        try {
+            return Grade.named(failOn);
+        } catch (IllegalArgumentException e) {
+            throw new WrongUsage("--fail-on: " + e.getMessage());
+        }
     }
 
     private Level level() {

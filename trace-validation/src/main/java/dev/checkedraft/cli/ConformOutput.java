@@ -2,6 +2,7 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
+import dev.checkedraft.conform.ConformReport.Finding;
 import dev.checkedraft.drive.Conversation;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.picture.FoundRun;
@@ -12,6 +13,7 @@ import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.JUnitXml;
 import dev.checkedraft.report.ShellCommand;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceWriter;
@@ -90,11 +92,8 @@ record ConformOutput(
         }
         // Print the verdict even if writing the files fails.
         System.out.flush();
-        if (failing != null && !replayed) {
-            Path file = save != null
-                    ? save
-                    : Path.of("conform-seed" + options.seed() + "-run" + report.run() + ".schedule");
-            saveSchedule(report, failing, file);
+        if (!replayed) {
+            saveSchedules(report, failing);
         }
         writeTranscripts(report);
         if (failing != null
@@ -109,26 +108,43 @@ record ConformOutput(
         return exit(report);
     }
 
-    /**
-     * Saves the schedule of a failed run and prints it. If saving fails, only warns, so that the verdict is not lost.
-     */
     /** Names a message that the spec does not have, which a schedule calls a RequestVote or a response to one. */
     private static String note(String step) {
         Matcher message = OWN_MESSAGE.matcher(step);
         return message.lookingAt() ? String.valueOf(message.group(1)) : "";
     }
 
-    private void saveSchedule(ConformReport report, Schedule schedule, Path file) {
-        boolean isSaved = true;
+    /** Saves the schedule of the verdict, and beside it that of each other finding. */
+    private void saveSchedules(ConformReport report, @Nullable Schedule failing) {
+        Path file =
+                save != null ? save : Path.of("conform-seed" + options.seed() + "-run" + report.run() + ".schedule");
+        if (failing != null) {
+            printSchedule(failing, file, save(failing, file, report.text(), report.schedule()));
+        }
+        int number = 1;
+        for (Finding other : report.otherFindings()) {
+            Schedule schedule = other.replayable();
+            Path beside = Path.of(file.toString().replaceFirst("(\\.schedule)?$", "-" + ++number + ".schedule"));
+            if (schedule != null && save(schedule, beside, other.text(), other.steps()) && !json) {
+                System.out.println(
+                        "Also saved: " + beside + " (" + other.grade().label() + ": " + other.name() + ")");
+            }
+        }
+    }
+
+    /** Returns whether the schedule was saved. If not, only warns, so that the verdict is not lost. */
+    private static boolean save(Schedule schedule, Path file, String headline, List<String> steps) {
         try {
             schedule.save(
-                    file,
-                    report.text(),
-                    report.schedule().stream().map(ConformOutput::note).toList());
+                    file, headline, steps.stream().map(ConformOutput::note).toList());
+            return true;
         } catch (IOException e) {
-            isSaved = false;
             System.err.println("raft: the schedule could not be saved: " + e.getMessage());
+            return false;
         }
+    }
+
+    private void printSchedule(Schedule schedule, Path file, boolean isSaved) {
         if (!json) {
             System.out.println();
             System.out.println((isSaved ? "The schedule, saved as " : "Save this schedule as ") + file + ":");
@@ -180,6 +196,7 @@ record ConformOutput(
         }
         List<String> lines = new ArrayList<>(report.details());
         lines.addAll(report.schedule());
+        report.otherFindings().forEach(other -> lines.add("also found: " + other.text()));
         if (failing != null) {
             lines.add("");
             lines.add("The schedule for --replay:");
@@ -187,7 +204,14 @@ record ConformOutput(
         }
         String name = String.join(" ", command);
         double seconds = report.totals().seconds();
-        JUnitXml.Case test = new JUnitXml.Case(name, seconds, exit(report), report.text(), String.join("\n", lines));
+        Grade grade = report.grade();
+        JUnitXml.Case test = new JUnitXml.Case(
+                name,
+                seconds,
+                exit(report),
+                report.text(),
+                String.join("\n", lines),
+                grade == null ? "" : grade.label());
         JUnitXml.write(xml, "conform", List.of(test));
     }
 
@@ -220,16 +244,36 @@ record ConformOutput(
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("verdict", report.verdict().name().toLowerCase(Locale.ROOT).replace('_', ' '));
         json.put("text", report.text());
+        Grade grade = report.grade();
+        if (grade != null) {
+            json.put("grade", grade.label());
+        }
+
         json.put("run", report.run());
         json.put("details", report.details());
         json.put("schedule", report.schedule());
         if (failing != null) {
             json.put("replay", failing.text());
         }
+        json.put("findings", report.findings().stream().map(ConformOutput::json).toList());
         json.put("runs", report.totals().runs());
         json.put("steps", report.totals().steps());
         json.put("events", report.totals().allEvents());
         return PortJson.write(json);
+    }
+
+    private static Map<String, Object> json(Finding finding) {
+        Map<String, Object> json = new LinkedHashMap<>();
+        json.put("grade", finding.grade().label());
+        json.put("name", finding.name());
+        json.put("text", finding.text());
+        json.put("run", finding.run());
+        json.put("details", finding.details());
+        Schedule schedule = finding.replayable();
+        if (schedule != null) {
+            json.put("replay", schedule.text());
+        }
+        return json;
     }
 
     private String replayCommand(Path file) {

@@ -22,8 +22,13 @@ public final class JUnitXml {
      * @param exit the exit code that the command would return for this test alone
      * @param line the result on one line
      * @param text additional lines
+     * @param type the grade of a failure; empty if it has none
      */
-    public record Case(String name, double seconds, int exit, String line, String text) {
+    public record Case(String name, double seconds, int exit, String line, String text, String type) {
+        public Case(String name, double seconds, int exit, String line, String text) {
+            this(name, seconds, exit, line, text, "");
+        }
+
         boolean isFailure() {
             return exit == ExitCode.FAILED;
         }
@@ -71,6 +76,9 @@ public final class JUnitXml {
             if (report.exit() != ExitCode.OK) {
                 xml.writeStartElement(report.isFailure() ? "failure" : "error");
                 xml.writeAttribute("message", PrintableText.lines(report.line()));
+                if (!report.type().isEmpty()) {
+                    xml.writeAttribute("type", report.type());
+                }
                 xml.writeCharacters(PrintableText.lines(report.text()));
                 xml.writeEndElement();
             }

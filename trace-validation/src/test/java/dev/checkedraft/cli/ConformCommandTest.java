@@ -52,14 +52,15 @@ class ConformCommandTest {
                 schedule.toString());
         assertEquals(ExitCode.FAILED, run.exit());
         assertEquals(1, run.out().lines().count(), run.out());
-        assertTrue(
-                run.out().startsWith("{\"verdict\":\"does not conform\",\"text\":\"does not conform: seed 1"),
-                run.out());
+        assertTrue(run.out().startsWith("{\"verdict\":\"does not conform\",\"text\":\"does not conform: "), run.out());
+        assertTrue(run.out().contains("\",\"grade\":\"loses data\",\"run\":1"), run.out());
         String report = Files.readString(xml);
         assertTrue(report.contains("<testsuite name=\"raft conform\" tests=\"1\" failures=\"1\" errors=\"0\""), report);
+        assertTrue(report.contains("type=\"loses data\""), report);
         assertTrue(Files.exists(schedule));
+        assertTrue(Files.readString(dir.resolve("failing-2.schedule")).startsWith("# deviates: seed 1"));
         String drawn = Files.readString(html);
-        assertTrue(drawn.contains("<h2 class=\"other\">does not conform: seed 1"), drawn);
+        assertTrue(drawn.contains("<h2 class=\"other\">does not conform: loses data: seed 1"), drawn);
         assertTrue(drawn.contains("<em class=\"decisive\""), drawn);
     }
 
@@ -71,7 +72,7 @@ class ConformCommandTest {
     void makesOnlyTheRunThatIsNamed() throws Exception {
         CommandRun run = conform(
                 "--only", "7", "--shorten", "0", "--save", dir.resolve("s").toString());
-        assertTrue(run.out().startsWith("does not conform: seed 1, run 7, "), run.out());
+        assertTrue(run.out().startsWith("does not conform: deviates: seed 1, run 7, "), run.out());
         assertEquals(ExitCode.USAGE, conform("--only", "0").exit());
     }
 
@@ -145,8 +146,16 @@ class ConformCommandTest {
                 PortingKit.python(Files.writeString(dir.resolve("extras.py"), text.replace(checked, "if False:")));
         Path html = dir.resolve("run.html");
         Path schedule = dir.resolve("members.schedule");
-        List<String> line = new ArrayList<>(
-                List.of("conform", "--members", "--html", html.toString(), "--save", schedule.toString(), "--"));
+        List<String> line = new ArrayList<>(List.of(
+                "conform",
+                "--members",
+                "--shorten",
+                "0",
+                "--html",
+                html.toString(),
+                "--save",
+                schedule.toString(),
+                "--"));
         line.addAll(port);
         CommandRun run = raft(line.toArray(String[]::new));
         assertEquals(ExitCode.FAILED, run.exit(), run.out());
@@ -157,6 +166,32 @@ class ConformCommandTest {
         line.addAll(port);
         run = raft(line.toArray(String[]::new));
         assertEquals(ExitCode.FAILED, run.exit(), run.out());
+    }
+
+    /** The schedule ends in a second vote, which is unsafe, but no loss of data. */
+    @Test
+    void failsOnlyAtTheGradeThatIsNamed() throws Exception {
+        String schedule = Files.writeString(dir.resolve("votes.schedule"), """
+    nodes 3
+    timeout n1
+    timeout n2
+    deliver n1 n3 RequestVote 1
+    deliver n2 n3 RequestVote 1
+    """).toString();
+        CommandRun run = conform("--replay", schedule, "--fail-on", "unsafe");
+        assertEquals(ExitCode.FAILED, run.exit(), run.out());
+        assertTrue(
+                run.out().startsWith("does not conform: unsafe: step 4: n3 votes for n1 and for n2 in term 1\n"),
+                run.out());
+
+        run = conform("--replay", schedule, "--fail-on", "loses-data");
+        assertEquals(ExitCode.OK, run.exit(), run.out());
+        assertTrue(run.out().startsWith("conforms apart from accepted findings in this schedule"), run.out());
+        assertTrue(run.out().contains("also found: unsafe: step 4: "), run.out());
+
+        run = conform("--fail-on", "bad");
+        assertEquals(ExitCode.USAGE, run.exit());
+        assertTrue(run.err().contains("--fail-on: expected one of the grades loses-data, unsafe, "), run.err());
     }
 
     /** The check is made before the first run, not after minutes of testing. */
@@ -175,6 +210,8 @@ class ConformCommandTest {
     void printsScheduleAndSavesTranscriptOfFailure() throws Exception {
         Path folder = dir.resolve("new/folder");
         CommandRun run = conform(
+                "--shorten",
+                "0",
                 "--transcript",
                 folder.toString(),
                 "--save",
@@ -183,7 +220,7 @@ class ConformCommandTest {
         String schedule = Files.readString(dir.resolve("a.schedule")).replaceFirst("#.*\n", "");
         assertTrue(run.out().contains("\n\n" + schedule + "\n"), run.out());
 
-        String input = run.out().replaceAll("(?s).* < ", "").strip();
+        String input = run.out().replaceAll("(?s).* < ([^\n]*).*", "$1");
         List<String> inputs = Files.readAllLines(Path.of(input));
         assertTrue(inputs.get(0).startsWith("{\"start\":{\"id\":\"n"), inputs::toString);
         Process again = new ProcessBuilder(PortingKit.python(dir.resolve("raft.py")))

@@ -57,13 +57,14 @@ class LayersTest {
         explain          text judge validate replay tlc core trace
         Ports:
         explore          tlc core trace schedule safety text
-        port             text options core trace schedule
-        drive            port emit explain validate replay safety schedule core trace text tracesafety
-        portadapter      drive core explain port replay schedule text trace validate
-        existing         drive port schedule emit core trace
+        rules            core trace
+        port             rules text options core trace schedule
+        drive            rules port emit explain validate replay safety schedule core trace text tracesafety
+        portadapter      rules drive core explain port replay schedule text trace validate
+        existing         rules drive port schedule emit core trace
         transcript       drive port
         threads          drive explain replay emit trace
-        conform          existing drive port explore replay tlc safety search schedule core trace portadapter text
+        conform          rules existing drive port explore replay tlc safety search schedule core trace portadapter text
         testkit          schedule core
         Reports:
         tlaexport        tlc core trace spec.run spec.manifest spec.result text
@@ -71,7 +72,7 @@ class LayersTest {
         picture          text report explain judge validate replay core trace
         verify           picture report explain explore proof replay tlc search sim schedule trace spec.manifest spec.result safety validate
         Commands:
-        cli              transcript tlaexport proof conform drive port explore picture report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result verify
+        cli              rules transcript tlaexport proof conform drive port explore picture report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result verify
         Node:
         kv               port text core
         disk             core trace

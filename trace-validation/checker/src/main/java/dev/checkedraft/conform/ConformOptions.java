@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.time.Duration;
 import java.util.Arrays;
@@ -20,11 +21,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param steps the number of steps per run
  * @param patience the maximum time for a process to answer an input
  * @param workers the number of concurrent runs
- * @param shrinking the maximum time to shorten the schedule of a failed run
+ * @param shrinking the effort to shorten a schedule, and to search for harm. It is counted as 10,000 inputs a second, not
+ *     by the clock
  * @param extras the optional features to test
  * @param strict whether to check an existing implementation against Raft.tla instead of the more permissive
  *     AnyRaft.tla
  * @param known the names of failures that do not count; null to end the test at the first failure
+ * @param failOn the mildest grade of a finding that fails the test
  */
 public record ConformOptions(
         int nodes,
@@ -38,7 +41,8 @@ public record ConformOptions(
         Duration shrinking,
         Set<Extra> extras,
         boolean strict,
-        @Nullable Set<String> known) {
+        @Nullable Set<String> known,
+        Grade failOn) {
     private static final int MOST_WORKERS = 4;
 
     /** 500 runs of 200 steps on clusters of mixed sizes, with crashes, and 5 seconds for each answer. */
@@ -98,6 +102,36 @@ public record ConformOptions(
         this(nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, null);
     }
 
+    /** Creates options with which any finding that is not known fails the test. */
+    public ConformOptions(
+            int nodes,
+            long seed,
+            int runs,
+            @Nullable Duration limit,
+            Level level,
+            int steps,
+            Duration patience,
+            int workers,
+            Duration shrinking,
+            Set<Extra> extras,
+            boolean strict,
+            @Nullable Set<String> known) {
+        this(
+                nodes,
+                seed,
+                runs,
+                limit,
+                level,
+                steps,
+                patience,
+                workers,
+                shrinking,
+                extras,
+                strict,
+                known,
+                Grade.DEVIATES);
+    }
+
     public ConformOptions {
         extras = Set.copyOf(extras);
         known = known == null ? null : Set.copyOf(known);
@@ -132,60 +166,84 @@ public record ConformOptions(
     /** These options with another cluster size; 0 for a mix. */
     public ConformOptions withNodes(int newNodes) {
         return new ConformOptions(
-                newNodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known);
+                newNodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
     /** These options with another seed. */
     public ConformOptions withSeed(long newSeed) {
         return new ConformOptions(
-                nodes, newSeed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known);
+                nodes, newSeed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
     /** These options with another number of runs, and of steps per run. */
     public ConformOptions withRuns(int newRuns, int newSteps) {
         return new ConformOptions(
-                nodes, seed, newRuns, limit, level, newSteps, patience, workers, shrinking, extras, strict, known);
+                nodes, seed, newRuns, limit, level, newSteps, patience, workers, shrinking, extras, strict, known,
+                failOn);
     }
 
     /** These options with a time limit. */
     public ConformOptions withLimit(@Nullable Duration newLimit) {
         return new ConformOptions(
-                nodes, seed, runs, newLimit, level, steps, patience, workers, shrinking, extras, strict, known);
+                nodes, seed, runs, newLimit, level, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
     /** These options with another level. */
     public ConformOptions withLevel(Level newLevel) {
         return new ConformOptions(
-                nodes, seed, runs, limit, newLevel, steps, patience, workers, shrinking, extras, strict, known);
+                nodes, seed, runs, limit, newLevel, steps, patience, workers, shrinking, extras, strict, known, failOn);
     }
 
     /** These options with other times to wait for an answer and to shorten a schedule. */
     public ConformOptions withPatience(Duration newPatience, Duration newShrinking) {
         return new ConformOptions(
-                nodes, seed, runs, limit, level, steps, newPatience, workers, newShrinking, extras, strict, known);
+                nodes,
+                seed,
+                runs,
+                limit,
+                level,
+                steps,
+                newPatience,
+                workers,
+                newShrinking,
+                extras,
+                strict,
+                known,
+                failOn);
     }
 
     /** These options with another number of concurrent runs. */
     public ConformOptions withWorkers(int newWorkers) {
         return new ConformOptions(
-                nodes, seed, runs, limit, level, steps, patience, newWorkers, shrinking, extras, strict, known);
+                nodes, seed, runs, limit, level, steps, patience, newWorkers, shrinking, extras, strict, known, failOn);
     }
 
     /** These options with other optional features. */
     public ConformOptions withExtras(Set<Extra> newExtras) {
         return new ConformOptions(
-                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, newExtras, strict, known);
+                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, newExtras, strict, known, failOn);
     }
 
     /** These options with existing implementations checked against Raft.tla, if true, or AnyRaft.tla. */
     public ConformOptions withStrict(boolean newStrict) {
         return new ConformOptions(
-                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, newStrict, known);
+                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, newStrict, known, failOn);
     }
 
     /** These options with a test that goes on after failures. Those with these names do not count. */
     public ConformOptions withKnown(Set<String> names) {
         return new ConformOptions(
-                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, names);
+                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, names, failOn);
+    }
+
+    /** These options with a test that only fails at findings of this grade, or a worse one. Others are still reported. */
+    public ConformOptions withFailOn(Grade grade) {
+        return new ConformOptions(
+                nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, grade);
+    }
+
+    /** Whether a failure of this grade keeps the test from passing. One without a grade always does. */
+    boolean failsAt(@Nullable Grade grade) {
+        return grade == null || grade.isAtLeast(failOn);
     }
 }

@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Conversation;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -26,6 +27,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param asked the name of the node that received the last input of the failed run; empty if none failed
  * @param header the header for a trace of these events; null if the schedule's setup determines it
  * @param kind the kind of failure; null if none failed
+ * @param findings the findings that are not known, the worst first, whether or not they fail the test
  */
 public record ConformReport(
         Verdict verdict,
@@ -39,7 +41,62 @@ public record ConformReport(
         String asked,
         Totals totals,
         @Nullable TraceHeader header,
-        Failure.@Nullable Kind kind) {
+        Failure.@Nullable Kind kind,
+        List<Finding> findings) {
+    /**
+     * Something that is wrong with the implementation, with a schedule that shows it.
+     *
+     * @param name the name for {@link ConformOptions#withKnown}
+     * @param run the number of the run in which it was found, or after which a search found it; 0 for a replay
+     * @param text one line, which begins with the grade
+     * @param details further lines: the evidence, and the likely cause
+     * @param steps a description of each step of the schedule
+     * @param replayable null if it was found before the first step
+     */
+    public record Finding(
+            Grade grade,
+            String name,
+            int run,
+            String text,
+            List<String> details,
+            List<String> steps,
+            @Nullable Schedule replayable) {
+        public Finding {
+            details = List.copyOf(details);
+            steps = List.copyOf(steps);
+        }
+    }
+
+    /** Creates a report without findings. */
+    public ConformReport(
+            Verdict verdict,
+            int run,
+            String text,
+            List<String> details,
+            List<String> schedule,
+            List<TraceEvent> events,
+            @Nullable Schedule replayable,
+            List<Conversation> conversations,
+            String asked,
+            Totals totals,
+            @Nullable TraceHeader header,
+            Failure.@Nullable Kind kind) {
+        this(
+                verdict,
+                run,
+                text,
+                details,
+                schedule,
+                events,
+                replayable,
+                conversations,
+                asked,
+                totals,
+                header,
+                kind,
+                List.of());
+    }
+
     /** Creates a report without the kind of failure. */
     public ConformReport(
             Verdict verdict,
@@ -89,6 +146,42 @@ public record ConformReport(
         details = List.copyOf(details);
         schedule = List.copyOf(schedule);
         conversations = List.copyOf(conversations);
+        findings = List.copyOf(findings);
+    }
+
+    /** The grade of the worst finding; null if there is none. */
+    public @Nullable Grade grade() {
+        if (findings.isEmpty()) {
+            // Wrong timeouts may only show in all runs together.
+            return verdict == Verdict.DOES_NOT_CONFORM && kind == null ? Grade.DEVIATES : null;
+        }
+        return findings.get(0).grade();
+    }
+
+    /** The findings other than the one in {@link #text}. */
+    public List<Finding> otherFindings() {
+        return findings.stream()
+                .filter(finding -> !text.endsWith(finding.text()))
+                .toList();
+    }
+
+    ConformReport withFindings(List<Finding> all) {
+        boolean accepts = verdict == Verdict.CONFORMS && !all.isEmpty();
+        String line = accepts ? text.replaceFirst("^conforms", "conforms apart from accepted findings") : text;
+        return new ConformReport(
+                verdict,
+                run,
+                line,
+                details,
+                schedule,
+                events,
+                replayable,
+                conversations,
+                asked,
+                totals,
+                header,
+                kind,
+                all);
     }
 
     /** This report with additional details. */
@@ -96,10 +189,22 @@ public record ConformReport(
         List<String> all = new ArrayList<>(details);
         all.addAll(more);
         return new ConformReport(
-                verdict, run, text, all, schedule, events, replayable, conversations, asked, totals, header, kind);
+                verdict,
+                run,
+                text,
+                all,
+                schedule,
+                events,
+                replayable,
+                conversations,
+                asked,
+                totals,
+                header,
+                kind,
+                findings);
     }
 
-    /** The full report, line by line: verdict, reason and schedule. */
+    /** The full report, line by line: verdict, reason and schedule, then the same for the other findings. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>(List.of(text));
         details.forEach(line -> lines.add("  " + line));
@@ -107,10 +212,25 @@ public record ConformReport(
             lines.add("");
             lines.add("The schedule:");
         }
-        for (int k = 0; k < schedule.size(); k++) {
-            lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, schedule.get(k)));
+        addSteps(lines, schedule);
+        for (Finding other : otherFindings()) {
+            boolean isInSchedule = other.steps().equals(schedule);
+            String withoutGrade = other.text().substring(other.grade().label().length() + 2);
+            if (isInSchedule && details.stream().anyMatch(line -> line.endsWith(withoutGrade))) {
+                continue; // it is shown as a cause
+            }
+            lines.add("");
+            lines.add("also found: " + other.text());
+            other.details().forEach(line -> lines.add("  " + line));
+            addSteps(lines, isInSchedule ? List.of() : other.steps());
         }
         return lines;
+    }
+
+    private static void addSteps(List<String> lines, List<String> steps) {
+        for (int k = 0; k < steps.size(); k++) {
+            lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, steps.get(k)));
+        }
     }
 
     /**
@@ -126,7 +246,8 @@ public record ConformReport(
         List<String> lines = new ArrayList<>(lines());
         if (replayable != null) {
             lines.add("");
-            lines.add("To run it again, call Conformance.replay(nodes, options, Schedule.parse(text)) with this text:");
+            String call = header == null ? "replay(nodes" : "redrive(servers";
+            lines.add("To run it again, call Conformance." + call + ", options, Schedule.parse(text)) with this text:");
             lines.add(replayable.text());
         }
         throw new AssertionError(String.join("\n", lines));

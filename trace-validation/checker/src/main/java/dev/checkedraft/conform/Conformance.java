@@ -12,11 +12,8 @@ import dev.checkedraft.port.Port;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortLines;
 import dev.checkedraft.port.SharedProcess;
-import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.text.Plurals;
-import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,7 +32,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Tests an implementation of Raft: runs clusters of it under random schedules, replays the events against the spec,
- * and shortens the schedule of the first run that fails. The same seed gives the same result.
+ * grades what it finds by its evidence, and shortens the schedules. The same seed gives the same result.
  */
 public final class Conformance {
     /** A signal sent to the whole process group may reach this process so much later than the nodes. */
@@ -50,11 +47,14 @@ public final class Conformance {
     private volatile @Nullable Conformance replacement = null;
 
     private final FailureLog failures;
+    private final Reports reports;
 
     private final AtomicInteger nextRun = new AtomicInteger(1);
 
     /** All clusters in use, so that {@link #stop} can kill their processes. */
     private final Set<TestCluster> clusters = ConcurrentHashMap.newKeySet();
+
+    private boolean searchesAfterReplay = false;
 
     private final CountDownLatch stopped = new CountDownLatch(1);
 
@@ -77,7 +77,8 @@ public final class Conformance {
         this.options = options;
         this.clusterFactory = clusterFactory;
         this.runTotals = new RunTotals(options);
-        this.failures = new FailureLog(options.known());
+        this.failures = new FailureLog(options);
+        this.reports = new Reports(options, runTotals);
     }
 
     /**
@@ -200,9 +201,7 @@ public final class Conformance {
             } else if (cause != null) {
                 throw new IllegalStateException(cause);
             }
-            FailedRun first = failures.decisive();
-            ConformReport report = first == null ? runTotals.passed() : shortened(cluster, first);
-            return report.withDetails(failures.lines());
+            return investigated(cluster, runTotals::passed);
         } finally {
             workers.forEach(Thread::interrupt);
         }
@@ -227,12 +226,11 @@ public final class Conformance {
         }
         stopped.countDown();
         clusters.forEach(TestCluster::kill);
-        FailedRun first = failures.decisive();
-        if (first == null) {
-            return runTotals.stopped().withDetails(failures.lines());
-        }
         String note = "The test was stopped before this schedule could be shortened.";
-        return report(first, first.result(), List.of(note)).withDetails(failures.lines());
+        List<FailedRun> findings = failures.findings().stream()
+                .map(failed -> failed.withNote(note))
+                .toList();
+        return reports.of(findings, runTotals::stopped).withDetails(failures.lines());
     }
 
     private TestCluster cluster(Pipe.Launcher nodes) {
@@ -242,8 +240,8 @@ public final class Conformance {
     }
 
     /** Whether the test was stopped, or is about to be: Ctrl-C in a terminal also kills the nodes' processes. */
-    private boolean isStopped(@Nullable Failure failure) throws InterruptedException {
-        boolean maySoon = failure != null && failure.kind() == Failure.Kind.DIED;
+    private boolean isStopped(RunResult result) throws InterruptedException {
+        boolean maySoon = result.findings().all().stream().anyMatch(failure -> failure.kind() == Failure.Kind.DIED);
         return stopped.await(maySoon ? SIGNAL_MILLIS : 0, TimeUnit.MILLISECONDS);
     }
 
@@ -273,7 +271,7 @@ public final class Conformance {
             }
             RandomRun plan = new RandomRun(options, run);
             RunResult result = cluster.run(plan);
-            if (isStopped(result.failure())) {
+            if (isStopped(result)) {
                 return;
             }
             failures.add(run, result);
@@ -306,18 +304,27 @@ public final class Conformance {
                 RunResult result = cluster.execute(setup, steps, () -> false, run == 1);
                 progress.accept(runTotals.count(result, false));
                 missing += steps.missing();
-                Failure failure = result.failure();
-                if (failure != null) {
-                    return shortened(cluster, new FailedRun(run, failure, result));
+                failures.add(run, result);
+                if (failures.hasEnded()) {
+                    break;
                 }
             }
+            int neverSent = missing;
+            return investigated(cluster, () -> runTotals.covered(cover, neverSent));
         }
-        return runTotals.covered(cover, missing);
     }
 
     /** Replays a schedule in new processes. The result is undecided if it cannot be carried out completely. */
     public ConformReport replay(Schedule schedule) throws InterruptedException {
         return inProtocolOfPort(test -> test.replayed(schedule, true));
+    }
+
+    /** Like {@link #replay(Schedule)}, but searches for harm after a finding, as a test does. */
+    public ConformReport searchFrom(Schedule schedule) throws InterruptedException {
+        return inProtocolOfPort(test -> {
+            test.searchesAfterReplay = true;
+            return test.replayed(schedule, true);
+        });
     }
 
     /** @param complete whether each decision must have an effect. Those of generated schedules need not */
@@ -329,96 +336,27 @@ public final class Conformance {
             runTotals.count(replay.result(), replay.result().failure() == null);
             replay.repeat(second);
             RunResult result = replay.result();
-            FailureLog found = new FailureLog(options.known());
-            found.add(0, result);
-            Failure failure = replay.failure();
-            if (failure != null && (result.failure() == null || found.decisive() != null)) {
-                return report(new FailedRun(0, failure, result), result, replay.notes())
-                        .withDetails(found.knownLines());
+            FailureLog found = new FailureLog(options);
+            found.add(0, result.with(replay.failure()));
+            // Each finding is shown with the whole schedule.
+            List<FailedRun> findings = found.findings().stream()
+                    .map(failed -> new FailedRun(0, failed.failure(), result, replay.notes()))
+                    .toList();
+            if (searchesAfterReplay && !findings.isEmpty()) {
+                findings = new Investigation(second, options, eventListener).withSearch(findings, List.of());
             }
-            return new ConformReport(
-                            ConformReport.Verdict.CONFORMS,
-                            0,
-                            "conforms in this schedule of " + result.steps().size() + " steps",
-                            replay.notes(),
-                            result.stepTexts(),
-                            result.checker().events(),
-                            schedule,
-                            result.conversations(),
-                            result.checker().activeNode(),
-                            runTotals.totals(),
-                            header(result))
+            return reports.of(findings, () -> reports.replayed(schedule, result, replay.notes()))
                     .withDetails(found.knownLines());
         }
     }
 
-    private ConformReport shortened(TestCluster cluster, FailedRun failed) throws InterruptedException {
-        Failure failure = failed.failure();
-        if (failure.kind().isUndecided()) {
-            return report(failed, failed.result(), List.of());
-        } else if (failure.step() > 0) {
-            eventListener.accept("run " + failed.run() + " failed at step " + failure.step() + ": " + failure.text()
-                    + "; looking for a shorter schedule");
+    /** @param passed the report if no finding fails the test */
+    private ConformReport investigated(TestCluster cluster, Supplier<ConformReport> passed)
+            throws InterruptedException {
+        List<FailedRun> findings = failures.findings();
+        if (!findings.isEmpty()) {
+            findings = new Investigation(cluster, options, eventListener).of(findings);
         }
-        Shrinker shrinker = new Shrinker(cluster, failed, options.shrinking());
-        return report(failed, shrinker.shrink(), shrinker.notes);
-    }
-
-    /**
-     * @param failed the run that failed; its number is 0 for a replay
-     * @param result the run to show: the same, or a shorter one
-     */
-    private ConformReport report(FailedRun failed, RunResult result, List<String> notes) {
-        Failure shown = result.failure();
-        Failure failure = shown == null ? failed.failure() : shown;
-        ConformReport.Verdict verdict = switch (failure.kind()) {
-            case UNDECIDED, SLOW -> ConformReport.Verdict.UNDECIDED;
-            case NOT_STARTED -> ConformReport.Verdict.NOT_STARTED;
-            default -> ConformReport.Verdict.DOES_NOT_CONFORM;
-        };
-        String prefix = switch (verdict) {
-            case UNDECIDED -> "undecided: ";
-            case NOT_STARTED -> "the port did not start: ";
-            default -> "does not conform: ";
-        };
-        List<String> details = new ArrayList<>(failure.details());
-        details.addAll(notes);
-        if (failure.kind() == Failure.Kind.SLOW) {
-            details.add("The machine may be busy; use --deadline to give each answer more time.");
-        }
-        details.addAll(names(result.setup()));
-        String nodes = Plurals.of(failed.result().setup().nodes(), "nodes");
-        String run =
-                failed.run() == 0 ? "" : "seed " + options.seed() + ", run " + failed.run() + ", with " + nodes + ", ";
-        String at = failure.step() == 0 ? "before the first step" : "step " + failure.step();
-        return new ConformReport(
-                verdict,
-                failed.run(),
-                prefix + run + at + ": " + failure.text(),
-                details,
-                result.stepTexts(),
-                result.checker().events(),
-                result.steps().isEmpty() ? null : result.schedule().schedule(),
-                result.conversations(),
-                result.checker().activeNode(),
-                runTotals.totals(),
-                header(result),
-                failure.kind());
-    }
-
-    /** The header for a trace of a run; null for a port, where the setup determines it. */
-    private static @Nullable TraceHeader header(RunResult result) {
-        return result.counts().protocol == PortCapabilities.PROTOCOL
-                ? result.checker().header()
-                : null;
-    }
-
-    /** Lists the nodes' names where they are not n1, n2 and so on. */
-    private static List<String> names(Setup setup) {
-        List<String> ours = NodeIds.names(setup.nodes());
-        return setup.names().equals(ours)
-                ? List.of()
-                : List.of("In this run, the nodes " + String.join(", ", ours) + " had the names "
-                        + String.join(", ", setup.names()) + ".");
+        return reports.of(findings, passed).withDetails(failures.lines());
     }
 }

@@ -2,72 +2,83 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.rules.Grade;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Collects the failed runs of a test. Thread-safe. */
+/** Collects the findings of all runs of a test, and decides when the test has found enough. Thread-safe. */
 final class FailureLog {
-    private static final String FOLLOWS = ", perhaps because of a known failure";
+    private final ConformOptions options;
 
-    /** The names of failures that do not count; null if the test ends at the first failure. */
-    private final @Nullable Set<String> known;
-
-    /** For each name, its first run and the number of runs that have it. */
+    /** For each name and grade, the first run that has such a finding, and the number of runs. */
     private final Map<String, Found> found = new TreeMap<>();
+    /** The test ends after this run. */
+    private int lastRun = Integer.MAX_VALUE;
 
-    /** The first run that failed in another way; null if there is none. */
-    private @Nullable FailedRun first = null;
+    /**
+     * A finding.
+     *
+     * @param run the number of its run; 0 for a replay
+     * @param result that run, or a shorter one with such a finding
+     * @param notes what the report should say about how that was found
+     */
+    record FailedRun(int run, Failure failure, RunResult result, List<String> notes) {
+        static final Comparator<FailedRun> WORST_FIRST = Comparator.comparing(FailedRun::failure, Failure.WORST_FIRST)
+                .thenComparingInt(FailedRun::run)
+                .thenComparingInt(failed -> failed.failure().step());
 
-    /** The first run without a verdict; null if there is none. */
-    private @Nullable FailedRun undecided = null;
+        FailedRun(int run, Failure failure, RunResult result) {
+            this(run, failure, result, List.of());
+        }
 
-    private int undecidedRuns = 0;
-
-    /** A run that failed. */
-    record FailedRun(int run, Failure failure, RunResult result) {}
-
-    private record Found(int run, int count) {
-        Found plus(Found other) {
-            return new Found(Math.min(run, other.run), count + other.count);
+        FailedRun withNote(String note) {
+            List<String> all = new ArrayList<>(notes);
+            all.add(note);
+            return new FailedRun(run, failure, result, all);
         }
     }
 
-    FailureLog(@Nullable Set<String> known) {
-        this.known = known;
+    private record Found(FailedRun first, int count) {
+        Found plus(Found other) {
+            return new Found(other.first.run < first.run ? other.first : first, count + other.count);
+        }
+    }
+
+    FailureLog(ConformOptions options) {
+        this.options = options;
     }
 
     synchronized void add(int run, RunResult result) {
-        Set<String> knownDivergences = result.checker().knownDivergences();
-        knownDivergences.forEach(name -> found.merge(name, new Found(run, 1), Found::plus));
-        Failure failure = result.failure();
-        if (failure == null) {
-            return;
-        } else if (!knownDivergences.isEmpty() && mayFollow(failure.kind())) {
-            found.merge(failure.name() + FOLLOWS, new Found(run, 1), Found::plus);
-            return;
+        List<Failure> failures = new ArrayList<>(result.findings().all());
+        Failure ofTwoRuns = result.failure();
+        if (ofTwoRuns != null && !failures.contains(ofTwoRuns)) {
+            failures.add(ofTwoRuns);
         }
-        FailedRun failed = new FailedRun(run, failure, result);
-        if (isUndecidedRun(failure)) {
-            undecidedRuns++;
-            undecided = earlier(undecided, failed);
-            return;
-        }
-        found.merge(failure.name(), new Found(run, 1), Found::plus);
-        if (known == null || !known.contains(failure.name())) {
-            first = earlier(first, failed);
+        for (Failure failure : failures) {
+            FailedRun failed = new FailedRun(run, failure, result.upTo(failure));
+            String key = failure.name() + (isUndecidedRun(failure) ? " run" : " " + failure.grade());
+            found.merge(key, new Found(failed, 1), Found::plus);
+            if (endsTest(failure)) {
+                lastRun = Math.min(lastRun, run);
+            }
         }
     }
 
-    /** Whether a failure of this kind may follow from a divergence before it. */
-    private static boolean mayFollow(Failure.Kind kind) {
-        return switch (kind) {
-            case APPLIED, DIED, MISBEHAVED, STUCK, UNDECIDED -> true;
-            default -> false;
-        };
+    private boolean endsTest(Failure failure) {
+        if (isKnown(failure) || isUndecidedRun(failure)) {
+            return false;
+        }
+        boolean cannotGoOn = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
+        return cannotGoOn || (options.known() == null && options.failsAt(failure.grade()));
+    }
+
+    private boolean isKnown(Failure failure) {
+        Set<String> known = options.known();
+        return known != null && failure.isAmong(known);
     }
 
     /** Whether only this run is undecided, so that others may still decide. */
@@ -75,45 +86,51 @@ final class FailureLog {
         return failure.kind() == Failure.Kind.UNDECIDED && failure.step() > 0;
     }
 
-    private static FailedRun earlier(@Nullable FailedRun one, FailedRun other) {
-        return one == null || other.run < one.run ? other : one;
-    }
-
     /** Whether the test need not carry out this run. */
     synchronized boolean endsBefore(int run) {
-        FailedRun failed = first;
-        boolean goesOn =
-                known != null && (failed == null || !failed.failure.kind().isOfTheProcess());
-        return failed != null && failed.run < run && !goesOn;
+        return run > lastRun;
     }
 
-    /** The failed run on which the verdict depends; null if there is none. */
-    synchronized @Nullable FailedRun decisive() {
-        return first == null ? undecided : first;
+    /** Whether the test has ended before its last run. */
+    synchronized boolean hasEnded() {
+        return lastRun < Integer.MAX_VALUE;
     }
 
-    /** Names the failures of a single run that do not count. */
-    synchronized List<String> knownLines() {
-        Set<String> names = known == null ? Set.of() : known;
-        return found.keySet().stream()
-                .filter(name -> names.contains(name) || name.endsWith(FOLLOWS))
-                .map(name -> "found: " + name + (names.contains(name) ? " (known)" : ""))
+    /** The first finding of each name and grade that is not known, the worst first. */
+    synchronized List<FailedRun> findings() {
+        // Which runs after the last one were begun depends on the threads.
+        return found.values().stream()
+                .map(Found::first)
+                .filter(failed -> failed.run <= lastRun && !isKnown(failed.failure))
+                .sorted(FailedRun.WORST_FIRST)
                 .toList();
     }
 
-    /** Describes all failures, if the test goes on after the first, and undecided runs. */
+    /** Names the findings of a single run that are known. */
+    synchronized List<String> knownLines() {
+        return found.values().stream()
+                .map(runs -> runs.first.failure)
+                .filter(this::isKnown)
+                .map(failure -> "found: " + failure.name() + " (known)")
+                .toList();
+    }
+
+    /** Counts the runs of each finding, if the test goes on after the first, and the undecided runs. */
     synchronized List<String> lines() {
         List<String> lines = new ArrayList<>();
-        Set<String> names = known;
-        if (names != null) {
-            found.forEach((name, runs) -> lines.add("found: " + name + ": in " + runs.count
-                    + (runs.count == 1 ? " run, " : " runs, first in ") + "run " + runs.run
-                    + (names.contains(name) ? " (known)" : "")));
+        List<String> undecided = new ArrayList<>();
+        for (Found runs : found.values()) {
+            Failure failure = runs.first.failure;
+            if (isUndecidedRun(failure)) {
+                undecided.add(runs.count + (runs.count == 1 ? " run was" : " runs were")
+                        + " undecided, and not checked to the end; the first was run " + runs.first.run);
+            } else if (options.known() != null || options.failOn() != Grade.DEVIATES) {
+                lines.add("found: " + failure.name() + ": in " + runs.count
+                        + (runs.count == 1 ? " run, " : " runs, first in ") + "run " + runs.first.run
+                        + (isKnown(failure) ? " (known)" : ""));
+            }
         }
-        if (undecidedRuns > 0) {
-            lines.add(undecidedRuns + (undecidedRuns == 1 ? " run was" : " runs were")
-                    + " undecided, and ended early; the first was run " + (undecided == null ? 0 : undecided.run));
-        }
+        lines.addAll(undecided);
         return lines;
     }
 }

@@ -20,6 +20,9 @@ record RandomRun(ConformOptions options, int number) {
     /** The first run that is driven by ticks alone. */
     private static final int FIRST_BY_CLOCK = 2;
 
+    /** A scene has about so many steps. */
+    private static final int STEPS_OF_SCENE = 30;
+
     private static final long HIGH_TERM = (1L << 32) - 2;
     private static final int HIGH_LOG = 5;
     /** The first term for ports that speak version 1. No run has enough elections to reach the limit from here. */
@@ -51,9 +54,14 @@ record RandomRun(ConformOptions options, int number) {
         return is(16, 20);
     }
 
+    /** Whether the run consists of scenes. Those with lower numbers find more deviations. */
+    private boolean hasScenes() {
+        return number > 20 && is(7, 10);
+    }
+
     /** A cluster with the usual names, empty logs, and the requested size or mostly three nodes. */
     Setup setup() {
-        int mixed = new int[] {4, 3, 3, 2, 3, 5, 3, 4, 3, 1}[number % 10];
+        int mixed = hasScenes() ? (is(7, 20) ? 5 : 3) : new int[] {4, 3, 3, 2, 3, 5, 3, 4, 3, 1}[number % 10];
         int maxEntries = new int[] {16, 1, 2, 16}[number % 4];
         return new Setup(options.nodes() > 0 ? options.nodes() : mixed, 10, 20, 3, maxEntries, seed() & 0x7fffffff);
     }
@@ -109,7 +117,12 @@ record RandomRun(ConformOptions options, int number) {
     Scheduler steps(Setup setup, boolean isPort) {
         boolean hasMembers = setup.voters() > 0;
         boolean hasOptions = !Set.of(Extra.MEMBERS).containsAll(options.extras());
-        if (isPort && is(FIRST_BY_CLOCK, 20)) {
+        if (hasScenes()) {
+            return run -> {
+                new SceneSteps(run, seed()).playRandom(Math.max(1, options.steps() / STEPS_OF_SCENE));
+                run.recover();
+            };
+        } else if (isPort && is(FIRST_BY_CLOCK, 20)) {
             return new ClockSteps();
         } else if (isPort ? hasOptions && is(3, 4) : !hasMembers && is(4, 5)) {
             return new PartitionSteps(seed(), !isPort && setup.options().contains(Extra.SNAPSHOTS.label()));

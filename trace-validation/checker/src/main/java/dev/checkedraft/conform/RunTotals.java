@@ -10,6 +10,7 @@ import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.portadapter.TimeoutStatistics;
 import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.tlc.Branch;
 import dev.checkedraft.trace.TraceAction;
@@ -89,7 +90,7 @@ final class RunTotals {
 
     /** Describes a failure that only shows in all runs together; null if there is none. */
     synchronized @Nullable String wrong() {
-        return timeouts.wrong();
+        return options.failsAt(Grade.DEVIATES) ? timeouts.wrong() : null;
     }
 
     double seconds() {
@@ -116,7 +117,8 @@ final class RunTotals {
         String wrong = wrong();
         String never = String.join(", no ", neverOccurred());
         if (wrong != null) {
-            return report(ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: " + wrong + "; in " + tried);
+            return report(
+                    ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: deviates: " + wrong + "; in " + tried);
         }
         return never.isEmpty()
                 ? report(ConformReport.Verdict.CONFORMS, "conforms: " + tried)

@@ -43,6 +43,7 @@ final class ScheduleReplay {
     void repeat(TestCluster cluster) throws InterruptedException {
         boolean isExisting = result.counts().protocol == PortCapabilities.PROTOCOL;
         while (result.failure() == null
+                && !result.findings().isOver()
                 && (replays <= cluster.tries() || (needsAll && isRandom() && replays < MOST_REPLAYS))) {
             RunResult next =
                     isExisting ? cluster.replay(LinkedSchedule.of(schedule), true) : cluster.repeat(result, true);
@@ -67,7 +68,7 @@ final class ScheduleReplay {
     @Nullable
     Failure failure() {
         Failure failure = result.failure();
-        return failure == null && needsAll ? firstMissing(result) : failure;
+        return failure == null && needsAll && !result.findings().isOver() ? firstMissing(result) : failure;
     }
 
     /** What the report should say about the replays. */

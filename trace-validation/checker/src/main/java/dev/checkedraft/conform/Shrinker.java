@@ -3,10 +3,10 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.search.Minimizer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -28,15 +28,15 @@ final class Shrinker {
     private final TestCluster cluster;
     private final RunResult original;
     private final Failure failure;
-    private final Duration budget;
+    private final long budget;
 
-    /** The shortest failing run of the current search, and the time at which that search ends. */
+    /** The shortest failing run of the current search, and the cost at which that search ends. */
     private RunResult best;
 
     private long end = 0;
 
-    /** @param budget the time after which a search returns its best result so far */
-    Shrinker(TestCluster cluster, FailureLog.FailedRun failed, Duration budget) {
+    /** @param budget the {@linkplain TestCluster#cost cost} after which a search returns its best result so far */
+    Shrinker(TestCluster cluster, FailureLog.FailedRun failed, long budget) {
         this.cluster = cluster;
         this.original = failed.result();
         this.failure = failed.failure();
@@ -71,7 +71,7 @@ final class Shrinker {
     private RunResult searchAndConfirm() throws InterruptedException {
         boolean isRandom = false;
         for (int k = 1; k < cluster.tries() && !isRandom; k++) {
-            isRandom = !fails(cluster.replay(original.schedule(), false));
+            isRandom = !fails(replay(original.schedule(), false));
         }
         int tries = isRandom ? cluster.tries() : 1;
         RunResult shortest = search(original, schedule -> replayUntilFailure(schedule, false, tries));
@@ -96,16 +96,29 @@ final class Shrinker {
 
     private RunResult replayUntilFailure(LinkedSchedule schedule, boolean fresh, int tries)
             throws InterruptedException {
-        RunResult result = cluster.replay(schedule, fresh);
+        RunResult result = replay(schedule, fresh);
         for (int k = 1; k < tries && !fails(result); k++) {
-            result = cluster.replay(schedule, fresh);
+            result = replay(schedule, fresh);
         }
         return result;
     }
 
+    /**
+     * Follows a schedule up to a finding like this one, which is then the failure of the result. Steps are checked if the
+     * finding needs that, and in new processes, for the report to show the first deviation.
+     */
+    private RunResult replay(LinkedSchedule schedule, boolean fresh) throws InterruptedException {
+        boolean checksSteps = fresh || !failure.isAtLeast(Grade.UNSAFE);
+        RunResult result = cluster.replayUntil(this::isAlike, schedule, fresh, checksSteps);
+        return result.with(result.findings().all().stream()
+                .filter(this::isAlike)
+                .findFirst()
+                .orElse(null));
+    }
+
     private RunResult search(RunResult failing, Runner runner) throws InterruptedException {
         best = failing;
-        end = System.nanoTime() + budget.toNanos();
+        end = cluster.cost() + budget;
         Minimizer.Trial trial = candidate -> attempt(runner, candidate);
         if (best.counts().protocol == PortCapabilities.PROTOCOL) {
             removeIdleTicks(trial);
@@ -115,8 +128,7 @@ final class Shrinker {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         } else if (isOver()) {
-            notes.add("The search for a shorter schedule stopped after " + budget.toSeconds()
-                    + " s; use --shorten to give it more time.");
+            notes.add("The search for a shorter schedule stopped at its limit; --shorten raises that.");
         }
         return best;
     }
@@ -142,18 +154,20 @@ final class Shrinker {
         }
     }
 
-    /** Whether the time limit was reached, so that there may be a shorter schedule. */
+    /** Whether the limit was reached, so that there may be a shorter schedule. */
     private boolean isOver() {
-        return System.nanoTime() > end;
+        return cluster.cost() >= end;
     }
 
     private boolean fails(RunResult result) {
         Failure found = result.failure();
+        return found != null && isAlike(found);
+    }
+
+    private boolean isAlike(Failure found) {
         // An existing Raft may have several bugs in one action, and --known tells them apart by name.
-        boolean isExisting = original.counts().protocol == PortCapabilities.PROTOCOL;
-        return found != null
-                && found.isLike(failure)
-                && (!isExisting || found.name().equals(failure.name()));
+        boolean needsName = !cluster.isExact() || failure.isAtLeast(Grade.UNSAFE);
+        return found.isLike(failure) && (!needsName || found.name().equals(failure.name()));
     }
 
     /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */

@@ -3,9 +3,11 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
+import dev.checkedraft.drive.RunFindings;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
 import dev.checkedraft.drive.SpecChecker;
+import dev.checkedraft.drive.SpecChecker.Spec;
 import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Failure;
@@ -21,12 +23,21 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The nodes of a test, which are reused for one schedule after another. Not thread-safe, except for {@link #kill}. */
 final class TestCluster implements AutoCloseable {
     /** One crash in this many kills the process. The rest only stop the node within it, which is much faster. */
     private static final int KILL_EVERY = 20;
+
+    private static final BooleanSupplier NEVER = () -> false;
+    private static final Predicate<Failure> NOTHING = failure -> false;
+
+    /** Starting a process takes about as long as this many inputs. */
+    private static final int COST_OF_LAUNCH = 500;
+    /** Waiting in vain for an answer does. */
+    private static final int COST_OF_WAITING = 50_000;
 
     /** The clusters whose processes are killed when this JVM exits. */
     private static final Set<TestCluster> OPEN = ConcurrentHashMap.newKeySet();
@@ -39,6 +50,8 @@ final class TestCluster implements AutoCloseable {
     private final ConformOptions options;
     /** The process that this cluster shares with other runs; null if there is none. */
     private volatile @Nullable Shared shared;
+
+    private long inputs = 0;
 
     /** A process that several runs share, and the servers in it. */
     record Shared(SharedProcess process, Adapter servers) {}
@@ -63,16 +76,15 @@ final class TestCluster implements AutoCloseable {
 
     /** Carries out a random run. The first one begins in new processes, with inputs that must be refused. */
     RunResult run(RandomRun plan) throws InterruptedException {
-        Setup setup = adapter instanceof ExistingAdapter existing
-                ? plan.setup(existing.capabilities())
-                : plan.setup(plan.isHigh() ? protocol() : Answer.PROTOCOL);
+        Setup setup = setup(plan);
         Shared current = plan.isSpecial() ? null : shared;
         if (current != null) {
             current.process.beginRun();
             try {
-                RunResult result = execute(current.servers, setup, plan.steps(setup, false), () -> false, false);
-                Failure failure = result.failure();
-                if (failure == null || !failure.kind().isOfTheProcess()) {
+                RunResult result = execute(
+                        current.servers, setup, plan.steps(setup, false), checker(spec(), NOTHING), NEVER, false);
+                if (result.findings().all().stream()
+                        .noneMatch(failure -> failure.kind().isOfTheProcess())) {
                     return result;
                 }
             } finally {
@@ -94,6 +106,27 @@ final class TestCluster implements AutoCloseable {
         return repeats && result.failure() == null ? repeat(result, isFirst) : result;
     }
 
+    /** The cluster of a random run. */
+    Setup setup(RandomRun plan) throws InterruptedException {
+        return adapter instanceof ExistingAdapter existing
+                ? plan.setup(existing.capabilities())
+                : plan.setup(plan.isHigh() ? protocol() : Answer.PROTOCOL);
+    }
+
+    /** See {@link Adapter#isExact}. */
+    boolean isExact() {
+        return adapter.isExact();
+    }
+
+    /** The work so far, in inputs. It does not depend on the machine. */
+    long cost() {
+        return inputs
+                + COST_OF_LAUNCH
+                        * adapter.processes().stream()
+                                .mapToLong(DrivenProcess::launches)
+                                .sum();
+    }
+
     /** A setup for a path of {@code --cover}, whose slices an existing Raft must be asked to accept. */
     Setup withSlices(Setup setup) {
         return adapter.isExact() ? setup : setup.doing(List.of(PortCapabilities.SLICES));
@@ -106,22 +139,38 @@ final class TestCluster implements AutoCloseable {
      * @param fresh whether to start every node in a new process
      */
     RunResult execute(Setup setup, Scheduler plan, BooleanSupplier kills, boolean fresh) throws InterruptedException {
-        return execute(adapter, setup, plan, kills, fresh);
+        return execute(adapter, setup, plan, checker(spec(), NOTHING), kills, fresh);
     }
 
-    private RunResult execute(Adapter nodes, Setup setup, Scheduler plan, BooleanSupplier kills, boolean fresh)
-            throws InterruptedException {
+    /** Carries out a plan in the running processes, under the rules and the check of applied values alone. */
+    RunResult executeWithoutSteps(Setup setup, Scheduler plan) throws InterruptedException {
+        return execute(adapter, setup, plan, checker(Spec.NONE, NOTHING), NEVER, false);
+    }
+
+    private Spec spec() {
+        return adapter.isExact() || options.strict() ? Spec.RAFT : Spec.ANY_RAFT;
+    }
+
+    private SpecChecker checker(Spec spec, Predicate<Failure> isWanted) {
         Set<String> known = options.known();
-        SpecChecker checker = new SpecChecker(
-                adapter.isExact() || options.strict(), known == null || adapter.isExact() ? Set.of() : known);
-        return new ClusterRun(setup, options.level(), nodes, checker, kills).execute(plan, fresh);
+        return new SpecChecker(spec, new RunFindings(known == null ? Set.of() : known, isWanted));
+    }
+
+    private RunResult execute(
+            Adapter nodes, Setup setup, Scheduler plan, SpecChecker checker, BooleanSupplier kills, boolean fresh)
+            throws InterruptedException {
+        RunResult result = new ClusterRun(setup, options.level(), nodes, checker, kills).execute(plan, fresh);
+        boolean waited = result.findings().all().stream()
+                .anyMatch(failure -> failure.kind() == Failure.Kind.LATE || failure.kind() == Failure.Kind.SLOW);
+        inputs += Math.max(1, result.counts().inputs) + (waited ? COST_OF_WAITING : 0);
+        return result;
     }
 
     /** The version of the protocol that a port speaks; 0 if it does not start. Starts a node if none has run yet. */
     private int protocol() throws InterruptedException {
         PortAdapter port = (PortAdapter) adapter;
         if (port.protocol() == 0) {
-            execute(Setup.of(1, 0), run -> {}, () -> false, false);
+            executeWithoutSteps(Setup.of(1, 0), run -> {});
         }
         return port.protocol();
     }
@@ -133,6 +182,19 @@ final class TestCluster implements AutoCloseable {
      */
     RunResult replay(LinkedSchedule schedule, boolean fresh) throws InterruptedException {
         return execute(schedule.setup(), run -> schedule.items().forEach(run::carryOut), () -> fresh, fresh);
+    }
+
+    /**
+     * Follows a schedule up to a certain finding.
+     *
+     * @param fresh as in {@link #replay}
+     * @param checksSteps whether to check steps, too
+     */
+    RunResult replayUntil(Predicate<Failure> isWanted, LinkedSchedule schedule, boolean fresh, boolean checksSteps)
+            throws InterruptedException {
+        SpecChecker checker = checker(checksSteps ? spec() : Spec.NONE, isWanted);
+        return execute(
+                adapter, schedule.setup(), run -> schedule.items().forEach(run::carryOut), checker, () -> fresh, fresh);
     }
 
     /**

@@ -79,7 +79,15 @@ public abstract class DrivenNode {
     /** The {@code count} entries after an index. */
     protected abstract List<Entry> entries(int after, int count);
 
+    /** The log as the node has described its writes, whatever the spec says. Must not be changed. */
+    protected abstract List<Entry> log();
+
     protected abstract Voters voters();
+
+    /** Whether the node may have voted for a candidate in its term, and say so in a message that the spec lacks. */
+    protected boolean mayHaveVotedFor(String candidate) {
+        return false;
+    }
 
     /** Whether a read that this node has accepted in the current step must still be answered. */
     protected boolean owesRead() {

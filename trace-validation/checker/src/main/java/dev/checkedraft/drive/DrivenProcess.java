@@ -25,6 +25,7 @@ public final class DrivenProcess implements AutoCloseable {
     private final Duration patience;
     private volatile @Nullable Pipe pipe = null;
     private boolean isFresh = true;
+    private long launches = 0;
     private final List<Conversation> conversations = new ArrayList<>();
 
     private DrivenProcess(String node, Pipe.Launcher launcher, Duration patience) {
@@ -70,6 +71,7 @@ public final class DrivenProcess implements AutoCloseable {
         }
         boolean isNew = pipe == null;
         if (isNew) {
+            launches++;
             try {
                 pipe = launcher.launch(node);
             } catch (IOException e) {
@@ -83,6 +85,11 @@ public final class DrivenProcess implements AutoCloseable {
             conversations.add(new Conversation(node, new ArrayList<>(), new ArrayList<>()));
         }
         return isNew;
+    }
+
+    /** The number of processes that were started for this node. */
+    public long launches() {
+        return launches;
     }
 
     /** Sends an input, and returns the answer. */

@@ -12,7 +12,9 @@ import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -27,12 +29,20 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class RecoveryCheck {
     private static final String VALUE = "recovered";
 
+    /** A report shows a few of the last messages that were each sent at least this often. */
+    private static final int OFTEN = 10;
+
+    private static final int MOST_SHOWN = 4;
+
     private final ClusterRun run;
     private final boolean isExact;
     private final StallDiagnosis steps;
 
     /** The highest term when the faults ended. */
     private long firstTerm = 0;
+
+    /** The number of messages that were sent before the faults ended. */
+    private int firstMessage = 0;
 
     private int proposals = 0;
     /** The term of the leader that got the last proposal, and its last index before that. */
@@ -61,6 +71,7 @@ final class RecoveryCheck {
         ProgressCheck progress = new ProgressCheck(run, steps);
         progress.endFaults();
         firstTerm = highestTerm();
+        firstMessage = run.messages().size();
         String missing = isExact ? progress.settle(ticks, "after the last fault") : null;
         missing = missing == null ? commitProposal(progress, ticks) : missing;
         missing = missing == null && isExact ? progress.settle(ticks, "after a proposal") : missing;
@@ -81,7 +92,23 @@ final class RecoveryCheck {
             lines.add(
                     "at the end, " + NodeIds.name(node) + ": " + (run.isUp(node) ? state(run.node(node)) : "stopped"));
         }
+        lines.addAll(repeatedMessages());
         return lines;
+    }
+
+    /** The last messages that the nodes send again and again, those of nodes that lag first. */
+    private List<String> repeatedMessages() {
+        List<NetworkMessage> all = run.messages();
+        Map<String, Integer> counts = new LinkedHashMap<>();
+        List<NetworkMessage> lastHalf = new ArrayList<>(all.subList((firstMessage + all.size()) / 2, all.size()));
+        lastHalf.sort(Comparator.comparingLong(
+                message -> Math.min(run.commitIndex(message.from()), run.commitIndex(message.to()))));
+        lastHalf.forEach(message -> counts.merge(NodeIds.name(message.to()) + " gets " + message, 1, Integer::sum));
+        return counts.entrySet().stream()
+                .filter(message -> message.getValue() >= OFTEN)
+                .limit(MOST_SHOWN)
+                .map(message -> "again and again: " + message.getKey())
+                .toList();
     }
 
     private long highestTerm() {
@@ -140,7 +167,10 @@ final class RecoveryCheck {
         long term = leader.currentTerm();
         int after =
                 term == proposedTerm ? proposedAfter : term > proposedTerm && proposals > 0 ? 0 : leader.lastIndex();
-        int found = leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE));
+        // A faulty leader may be in term 0, or have cut its log.
+        boolean mayHave = term > 0 && after <= leader.lastIndex();
+        int found =
+                mayHave ? leader.entries(after, leader.lastIndex() - after).lastIndexOf(new Entry(term, VALUE)) : -1;
         return found < 0 ? 0 : after + found + 1;
     }
 

@@ -98,10 +98,14 @@ public final class ReportedFields {
 
     /** The index of the last entry that an AppendEntries covers; 0 for other messages. */
     public static long lastIndex(MessageFields message) {
-        Object entries = message.map().get("entries");
+        return lastIndex(message.map());
+    }
+
+    static long lastIndex(Map<String, Object> message) {
+        Object entries = message.get("entries");
         long count =
                 entries instanceof LogSize size ? size.length() : entries instanceof List<?> list ? list.size() : 0;
-        return number(message.map(), "prevLogIndex") + count;
+        return number(message, "prevLogIndex") + count;
     }
 
     /** The term of that entry. */

@@ -8,6 +8,9 @@ import java.util.Map;
 
 /** Counts what happened in one run, or in several. */
 public final class RunCounts {
+    /** The inputs that the nodes got. */
+    public long inputs = 0;
+
     public long crashes = 0;
     /** The crashes that killed the process. */
     public long kills = 0;
@@ -33,6 +36,7 @@ public final class RunCounts {
 
     /** Adds the numbers of another run, but not its timeouts. */
     public void add(RunCounts other) {
+        inputs += other.inputs;
         crashes += other.crashes;
         kills += other.kills;
         recoveries += other.recoveries;

@@ -11,9 +11,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /**
  * The result of a run.
  *
- * @param schedule the steps that applied, the failing one last
+ * @param schedule the steps that applied
  * @param records the record of each step
- * @param failure why the run does not conform; null if it does
+ * @param failure the worst of its findings that are not known; null if there is none
  * @param checker has the events of the run, and what was checked in them
  * @param conversations the input and output of each process
  * @param answers all answers of a deterministic port to steps and starts, in order
@@ -38,6 +38,23 @@ public record RunResult(
     /** Describes each step in one line. */
     public List<String> stepTexts() {
         return records.stream().map(StepRecord::text).toList();
+    }
+
+    public RunFindings findings() {
+        return checker.findings();
+    }
+
+    /** The part of this run up to one of its findings. */
+    public RunResult upTo(Failure finding) {
+        int end = Math.min(finding.step(), records.size());
+        return new RunResult(
+                schedule.with(steps().subList(0, end)),
+                records.subList(0, end),
+                finding,
+                checker,
+                conversations,
+                answers,
+                counts);
     }
 
     /** The same result with another failure. */

@@ -5,7 +5,6 @@ import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.PortMistakes;
-import dev.checkedraft.drive.StateMachineCheck;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
@@ -103,17 +102,18 @@ public final class ExistingAdapter implements Adapter {
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
         run.checker.rewordWith((divergence, lines) -> PortMistakes.explain(lines));
-        StateMachineCheck machines = new StateMachineCheck(setup.nodes());
+        run.checker.goOnAfterDivergences();
         AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();
         for (int number = 1; number <= setup.nodes(); number++) {
-            ExistingNode node = new ExistingNode(run, number, servers, machines, reads);
+            ExistingNode node = new ExistingNode(run, number, servers, reads);
             nodes.add(node);
             run.add(node);
             node.startFirst();
         }
         TraceHeader header = header(nodes, setup);
         run.checker.start(header);
+        run.startRules(nodes.get(0).server().quorums(setup.nodes()));
         nodes.forEach(node -> node.beginTrace(header));
     }
 

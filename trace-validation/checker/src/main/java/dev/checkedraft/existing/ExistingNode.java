@@ -10,7 +10,6 @@ import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
-import dev.checkedraft.drive.StateMachineCheck;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
@@ -20,6 +19,7 @@ import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
@@ -33,10 +33,12 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -46,15 +48,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** A server of an existing Raft implementation in a run. Gives it inputs, and simulates its clock and its disk. */
 final class ExistingNode extends DrivenNode {
     private final IntFunction<RaftServer> servers;
-    private final StateMachineCheck machines;
+
     /** The number of reads so far, on all nodes. */
     private final AtomicInteger reads;
 
     private final SimulatedDisk disk = new SimulatedDisk();
 
+    private final ReceivedMessages received = new ReceivedMessages();
+
     /** Null while it is down. */
     private @Nullable RaftServer server = null;
-    /** Null until all servers have started for the first time. */
+    /** Null until all servers have started for the first time, and if steps are not traced, or no longer can be. */
     private @Nullable StepTracer tracer = null;
     /** Receives the actions of the server. */
     private Deeds actions = new Deeds();
@@ -68,15 +72,11 @@ final class ExistingNode extends DrivenNode {
     /** An AppendEntries with a slice of a leader's log, which the test sends in the leader's name. */
     record Slice(AppendEntries message) {}
 
-    ExistingNode(
-            ClusterRun run,
-            int number,
-            IntFunction<RaftServer> servers,
-            StateMachineCheck machines,
-            AtomicInteger reads) {
+    ExistingNode(ClusterRun run, int number, IntFunction<RaftServer> servers, AtomicInteger reads) {
+
         super(run, number);
         this.servers = servers;
-        this.machines = machines;
+
         this.reads = reads;
     }
 
@@ -92,15 +92,17 @@ final class ExistingNode extends DrivenNode {
     /** Begins the trace, once all servers have started. */
     void beginTrace(TraceHeader header) {
         run.checker.setActiveNode(name);
-        tracer = new StepTracer(name, header, run.checker, disk, call(its -> {}), this::transmit);
+        StateFields first = call(its -> {});
+        tracer =
+                run.checker.isTracing() ? new StepTracer(name, header, run.checker, received, disk.log(), first) : null;
         handleStart();
     }
 
     @Override
     protected void restart() {
         StateFields started = start();
-        tracer().restarted(actions.firstState(started));
-        machines.restarted(number);
+        trace(its -> its.restarted(actions.firstState(started)));
+        run.monitor.machines.restarted(number);
         handleStart();
     }
 
@@ -126,14 +128,21 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected void crash() {
-        tracer().crash();
+        trace(StepTracer::crashBetweenInputs);
+        loseUnsynced();
+    }
+
+    private void loseUnsynced() {
         stop();
+        received.clear();
+        List<Entry> before = List.copyOf(disk.log());
         disk.crash();
+        run.monitor.crashed(this, before, disk.snapshotEnd());
     }
 
     @Override
     protected void finish() {
-        tracer().traceSteps();
+        trace(StepTracer::traceSteps);
     }
 
     @Override
@@ -180,6 +189,7 @@ final class ExistingNode extends DrivenNode {
                 return false;
             }
             String read = "r" + reads.incrementAndGet();
+            run.monitor.machines.readArrives(read);
             give(its -> its.read(read), null, crash);
         } else {
             give(input instanceof Compact ? RaftServer::compact : RaftServer::tick, null, crash);
@@ -188,7 +198,8 @@ final class ExistingNode extends DrivenNode {
     }
 
     private void deliver(Sent sent, @Nullable CrashWithin crash) {
-        tracer().receives(sent);
+        received.add(sent);
+        trace(its -> its.receives(sent));
         isResponding = true;
         give(
                 sent.message instanceof Slice slice
@@ -214,6 +225,8 @@ final class ExistingNode extends DrivenNode {
         boolean isPossible =
                 run.setup().options().contains(PortCapabilities.SLICES) && slice.prevLogIndex() >= disk.snapshotEnd();
         if (isPossible) {
+            // The Raft may be safe with the messages that its own leader sends.
+            run.findings.limitTo(Grade.DEVIATES);
             Sent sent = new Sent(new Slice(slice), slice.to(), MessageFields.of(slice), false);
             handled(List.of(sent), call(its -> {}), null, null);
         }
@@ -240,6 +253,7 @@ final class ExistingNode extends DrivenNode {
     private boolean give(Consumer<RaftServer> input, @Nullable MessageFields is, @Nullable CrashWithin crash) {
         run.checker.setActiveNode(name);
         run.record().gaveInput();
+        run.counts.inputs++;
         StateFields after = call(input);
         List<Deed> deeds = actions.take();
         Map<String, Object> now = after.map();
@@ -278,29 +292,65 @@ final class ExistingNode extends DrivenNode {
 
     private void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields is, @Nullable CrashWithin crash) {
         run.record().add(() -> DeedText.of(deeds, crash == null ? deeds.size() : crash.deeds()));
-        try {
-            tracer().handled(deeds, after, is, crash);
-        } catch (IllegalArgumentException e) {
-            throw RunAborted.misbehaved("reports something that a trace cannot represent: " + e.getMessage());
-        }
-        if (crash == null) {
-            deeds.forEach(this::apply);
-        }
-        if (crash != null || deeds.contains(new Deeds.Ended())) {
+        trace(its -> its.handled(deeds, after, is, crash));
+        List<Deed> completed = crash == null ? deeds : deeds.subList(0, Math.min(crash.deeds(), deeds.size()));
+        carryOut(completed, is);
+        // Applied values are compared with the log after all writes, and reads with all applied values.
+        completed.forEach(this::apply);
+        completed.forEach(this::answerRead);
+        if (crash != null) {
+            disk.syncOldest(crash.kept());
+            trace(StepTracer::crash);
+            loseUnsynced();
+        } else if (deeds.contains(new Deeds.Ended())) {
             crash();
         }
     }
 
+    private void trace(Consumer<StepTracer> step) {
+        StepTracer current = tracer;
+        if (current != null && !run.checker.check(() -> step.accept(current))) {
+            tracer = null;
+        }
+    }
+
+    /** Passes writes to the disk, and messages to the network. */
+    private void carryOut(List<Deed> deeds, @Nullable MessageFields input) {
+        MessageFields handled = input;
+        for (Deed deed : deeds) {
+            if (deed instanceof Sent sent) {
+                transmit(sent, handled == null ? Map.of() : handled.map());
+            } else if (deed instanceof Deeds.Handles earlier) {
+                handled = received.find(earlier);
+            } else if (!disk.fits(deed)) {
+                run.monitor.forgetLogs();
+            }
+            disk.carryOut(deed);
+        }
+    }
+
     private void apply(Deed deed) {
-        if (deed instanceof Written written && written.snapshotIndex > 0 && isResponding) {
-            // The server installed a snapshot from another one. Its own snapshots only have what it has applied.
-            machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
+        if (deed instanceof Written written && written.snapshotIndex > 0) {
+            // A server's own snapshots only have what it has applied, unlike those that it installs from another one.
+            run.monitor.machines.expectSnapshots();
+            if (isResponding) {
+                run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
+            }
         } else if (deed instanceof Applied applied) {
             run.counts.applied++;
-            String wrong = machines.wrong(number, applied.index(), applied.value(), commitIndex());
-            if (wrong != null) {
-                throw new RunAborted(Failure.Kind.APPLIED, wrong);
+            String wrong = run.monitor.applies(this, applied.index(), applied.value());
+            if (wrong != null && run.checker.isTracing()) {
+                run.findings.add(run.checker
+                        .failed(new RunAborted(Failure.Kind.APPLIED, wrong))
+                        .failure());
             }
+        }
+    }
+
+    private void answerRead(Deed deed) {
+        if (deed instanceof Deeds.Told told
+                && (told.event() == TraceAction.ANSWER_READ || told.event() == TraceAction.LEASE_READ)) {
+            run.monitor.answers(this, told.read(), commitIndex());
         }
     }
 
@@ -308,13 +358,14 @@ final class ExistingNode extends DrivenNode {
      * Sends a message. In schedules, one that is not part of the spec counts as a RequestVote, or as a
      * RequestVoteResponse if it was sent while another message was handled, and a heartbeat as an AppendEntries.
      */
-    private void transmit(Sent sent) {
+    private void transmit(Sent sent, Map<String, Object> handled) {
         Map<String, Object> fields = sent.is == null ? Map.of() : sent.is.map();
         MessageKind kind = fields.isEmpty()
                 ? isResponding ? MessageKind.REQUEST_VOTE_RESPONSE : MessageKind.REQUEST_VOTE
                 : MessageKind.named(String.valueOf(fields.get("type")));
         int to = NodeIds.number(sent.to);
         if (to != number && to > 0) {
+            run.monitor.sends(this, sent.to, fields, handled);
             run.send(number, to, kind == null ? MessageKind.APPEND_ENTRIES : kind, fields, sent);
         }
     }
@@ -326,13 +377,6 @@ final class ExistingNode extends DrivenNode {
             throw new IllegalStateException(name + " is down");
         }
         return server;
-    }
-
-    private StepTracer tracer() {
-        if (tracer == null) {
-            throw new IllegalStateException(name + " reported something before all servers had started");
-        }
-        return tracer;
     }
 
     Map<String, Object> state() {
@@ -367,6 +411,17 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected List<Entry> entries(int after, int count) {
         return List.copyOf(disk.log().subList(after, after + count));
+    }
+
+    @Override
+    protected List<Entry> log() {
+        return disk.log();
+    }
+
+    @Override
+    protected boolean mayHaveVotedFor(String candidate) {
+        Optional<String> vote = Optional.of(candidate);
+        return state.getOrDefault("votedFor", vote).equals(vote);
     }
 
     @Override

@@ -26,17 +26,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Writes the trace events of a server's steps, and sends each message once its event is in the trace. */
+/** Writes the trace events of a server's steps. */
 final class StepEvents {
     private final String name;
     private final Emitter emitter;
     private final SpecChecker specChecker;
     private final SimulatedDisk disk;
     private final TracedStates states;
-    private final Consumer<Sent> sender;
 
     /** The state after the last step that was traced. */
     private StateFields lastTraced;
@@ -56,15 +54,13 @@ final class StepEvents {
             SpecChecker specChecker,
             SimulatedDisk disk,
             TracedStates states,
-            StateFields first,
-            Consumer<Sent> sender) {
+            StateFields first) {
         this.name = name;
         this.emitter = new Emitter(name, header, specChecker);
         this.specChecker = specChecker;
         this.disk = disk;
         this.states = states;
         this.lastTraced = first;
-        this.sender = sender;
     }
 
     /** @param lastState the last state that the server reported before its crash */
@@ -145,12 +141,7 @@ final class StepEvents {
             } else if (deed instanceof Synced && (k < end || isStored)) {
                 emitter.flushed();
             } else if (deed instanceof Sent sent && sent.is != null && (k < end || isStored)) {
-                boolean leaves = k < end;
-                traceSend(step, sent.is, () -> {
-                    if (leaves) {
-                        sender.accept(sent);
-                    }
-                });
+                traceSend(step, sent.is);
             }
         }
         if (isStored) {
@@ -253,12 +244,12 @@ final class StepEvents {
      * Traces a message of a step. A response to a request of an earlier step has an event of its own if the server's term
      * has changed since, unless it repeats another response.
      */
-    private void traceSend(Step step, MessageFields message, Runnable transmit) {
+    private void traceSend(Step step, MessageFields message) {
         Map<String, Object> fields = message.map();
         boolean isNew = !isResponse(message) || responses.add(fields);
         if (!isNew && !isOfTerm(message, step.after()) && !specChecker.isStrict()) {
             // It is not the response to this step's input, even if it goes to the same server.
-            transmit.run();
+            return;
         } else if (isResponse(message)
                 && isNew
                 && number(fields, "term") < tracedTerm()
@@ -266,9 +257,9 @@ final class StepEvents {
             TraceAction handler = isVote(message) ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
             Map<String, Object> request = Map.of("from", String.valueOf(fields.get("to")));
             specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));
-            transmit.run();
+
         } else {
-            emitter.send(message, transmit);
+            emitter.send(message, () -> {});
         }
     }
 

@@ -8,9 +8,11 @@ import static dev.checkedraft.drive.ReportedFields.leads;
 import static dev.checkedraft.drive.ReportedFields.maySend;
 import static dev.checkedraft.drive.ReportedFields.number;
 
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.emit.MessageFields;
-import dev.checkedraft.existing.Deeds.Changed;
+import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
 import dev.checkedraft.existing.Deeds.Sent;
@@ -27,23 +29,22 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Divides the actions of an existing Raft's server into steps, up to a crash, and traces each step once others can
- * know of it. Passes the server's writes to its disk.
+ * know of it.
  */
 final class StepTracer {
     private final StepEvents events;
-    private final SimulatedDisk disk;
-    private final Consumer<Sent> sender;
+    /** A copy of the server's disk, which is changed step by step. */
+    private final SimulatedDisk disk = new SimulatedDisk();
 
     private final boolean isStrict;
     private final TracedStates states;
     private final StepSplitter splitter;
-    private final ReceivedMessages received = new ReceivedMessages();
+    private final ReceivedMessages received;
 
     /** The steps that are not traced yet: a crash would lose their writes, and no other server knows of them. */
     private final Deque<Step> untraced = new ArrayDeque<>();
@@ -58,23 +59,24 @@ final class StepTracer {
     private boolean handlesOtherMessage = false;
 
     /**
-     * @param first the server's state after its first start
-     * @param sender sends a message
+     * @param firstLog the server's log after its first start
+     * @param first its state then
      */
     StepTracer(
             String name,
             TraceHeader header,
             SpecChecker specChecker,
-            SimulatedDisk disk,
-            StateFields first,
-            Consumer<Sent> sender) {
+            ReceivedMessages received,
+            List<Entry> firstLog,
+            StateFields first) {
+        disk.setInitialLog(firstLog);
+        this.received = received;
         this.states = new TracedStates(name, header.membership(), disk, specChecker.isStrict());
         this.splitter = new StepSplitter(header.membership(), disk, specChecker.isStrict());
-        this.events = new StepEvents(name, header, specChecker, disk, states, first, sender);
+        this.events = new StepEvents(name, header, specChecker, disk, states, first);
         this.isStrict = specChecker.isStrict();
-        this.disk = disk;
+
         this.lastState = first;
-        this.sender = sender;
     }
 
     void restarted(StateFields after) {
@@ -138,7 +140,7 @@ final class StepTracer {
 
     /** The server receives a message. */
     void receives(Sent message) {
-        received.add(message);
+
         handlesOtherMessage = message.is == null;
     }
 
@@ -246,18 +248,13 @@ final class StepTracer {
                                         && (sent.is == null || events.fitsTracedTermAndVote(sent.is))));
     }
 
-    /** Passes writes and syncs to the disk, and sends the messages that the spec does not have. */
     private void carryOut(List<Deed> deeds) {
         for (Deed deed : deeds) {
-            if (deed instanceof Written written) {
-                disk.write(written);
-            } else if (deed instanceof Changed changed) {
-                disk.changeInMemory(changed.log());
-            } else if (deed instanceof Synced synced) {
-                disk.sync(synced.file());
-            } else if (deed instanceof Sent sent && sent.is == null) {
-                sender.accept(sent);
+            if (!disk.fits(deed)) {
+                throw RunAborted.misbehaved("wrote log entries after a gap: its log has only "
+                        + disk.log().size() + " entries");
             }
+            disk.carryOut(deed);
         }
     }
 
@@ -291,6 +288,7 @@ final class StepTracer {
     private static boolean isVisible(Deed deed) {
         return (deed instanceof Synced synced && synced.file() == null)
                 || deed instanceof Told
+                || deed instanceof Applied
                 || (deed instanceof Sent sent && sent.is != null);
     }
 
@@ -374,13 +372,28 @@ final class StepTracer {
         }
     }
 
+    /** Whether a leader has reported a higher commit index than the trace has, so that a client may have its answer. */
+    private boolean hasUntracedCommit() {
+        return untraced.stream()
+                .anyMatch(step ->
+                        leads(step.after()) && number(step.after().map(), "commitIndex") > events.tracedCommit());
+    }
+
+    /** Traces a crash between two inputs. */
+    void crashBetweenInputs() {
+        while (hasUntracedCommit()) {
+            traceNextStep();
+        }
+        crash();
+    }
+
     /** Traces a crash. The steps that are not traced yet are lost, except for their durable writes. */
     void crash() {
         if (hasUntracedOnDisk()) {
             events.traceDurableWrites(untraced.element());
         }
         events.crash();
-        received.clear();
+        disk.crash();
         handlesOtherMessage = false;
         untraced.clear();
     }

@@ -1,14 +1,18 @@
 package dev.checkedraft.port;
 
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The reason why a run does not conform.
  *
+ * @param grade how bad it is; null if the Raft could not be judged, for example because an answer is malformed
  * @param step the number of the step in the run, starting at 1; 0 before the first
  * @param action the event that is not a step of the spec; null for other failures
  * @param name the name by which known failures are recognized, such as {@code HandleAppendEntries: commitIndex}
@@ -16,14 +20,27 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param details further lines; may be empty
  */
 public record Failure(
-        Kind kind, int step, @Nullable TraceAction action, String name, String text, List<String> details) {
+        Kind kind,
+        @Nullable Grade grade,
+        int step,
+        @Nullable TraceAction action,
+        String name,
+        String text,
+        List<String> details) {
+    /** Orders failures by grade. A port that breaks the protocol comes after "unsafe", and undecided runs come last. */
+    public static final Comparator<Failure> WORST_FIRST = Comparator.comparing(
+                    (Failure failure) -> failure.kind.isUndecided())
+            .thenComparing(failure -> !failure.isAtLeast(Grade.UNSAFE))
+            .thenComparing(failure -> failure.grade != null)
+            .thenComparing(failure -> failure.grade == null ? Grade.DEVIATES : failure.grade);
+
     public Failure {
         details = List.copyOf(details);
     }
 
     /** A failure that is not a divergence from the spec. It is named after its kind. */
     public Failure(Kind kind, int step, String text, List<String> details) {
-        this(kind, step, null, kind.label(), text, details);
+        this(kind, kind.grade(), step, null, kind.label(), text, details);
     }
 
     public enum Kind {
@@ -56,7 +73,21 @@ public record Failure(
         /** The process ended. */
         DIED,
         /** The process ended before its first answer, or could not be started. */
-        NOT_STARTED;
+        NOT_STARTED,
+        /** A message or a disk breaks a rule of RaftMessages.tla. */
+        UNSAFE;
+
+        /** The grade of such a failure, unless it shows a loss of data; null if it has none. */
+        @Nullable
+        Grade grade() {
+            return switch (this) {
+                case UNSAFE -> Grade.UNSAFE;
+                case DIED, LATE -> Grade.DIES;
+                case STUCK -> Grade.STALLS;
+                case DIVERGED, MISBEHAVED, APPLIED, NOT_DETERMINISTIC, CLOCK, PROMISE -> Grade.DEVIATES;
+                case UNDECIDED, MALFORMED, UNASKED, SLOW, NOT_STARTED -> null;
+            };
+        }
 
         /** For example, {@code not deterministic}. */
         public String label() {
@@ -81,7 +112,7 @@ public record Failure(
          */
         public boolean isOfAnAnswer() {
             return switch (this) {
-                case DIVERGED, MISBEHAVED, APPLIED, CLOCK, PROMISE, MALFORMED -> true;
+                case DIVERGED, MISBEHAVED, APPLIED, CLOCK, PROMISE, MALFORMED, UNSAFE -> true;
                 default -> false;
             };
         }
@@ -91,11 +122,38 @@ public record Failure(
     public Failure with(List<String> more) {
         List<String> all = new ArrayList<>(details);
         all.addAll(more);
-        return new Failure(kind, step, action, name, text, all);
+        return new Failure(kind, grade, step, action, name, text, all);
+    }
+
+    public Failure graded(Grade other) {
+        return new Failure(kind, other, step, action, name, text, details);
+    }
+
+    public Failure named(String other) {
+        return new Failure(kind, grade, step, action, other, text, details);
+    }
+
+    public Failure at(int otherStep) {
+        return new Failure(kind, grade, otherStep, action, name, text, details);
+    }
+
+    /** Whether it has this grade, or a worse one. */
+    public boolean isAtLeast(Grade other) {
+        return grade != null && grade.isAtLeast(other);
+    }
+
+    /** Whether it has one of these names. The name {@code stuck} stands for every kind of stall. */
+    public boolean isAmong(Set<String> names) {
+        return names.contains(name) || (kind == Kind.STUCK && names.contains(kind.label()));
+    }
+
+    /** Whether another failure has the same name and grade. */
+    public boolean isSameFinding(Failure other) {
+        return name.equals(other.name) && grade == other.grade;
     }
 
     /** Whether another run's failure was probably caused by the same bug. */
     public boolean isLike(Failure other) {
-        return kind == other.kind && action == other.action;
+        return kind == other.kind && grade == other.grade && action == other.action;
     }
 }

@@ -7,6 +7,7 @@ import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -74,6 +75,7 @@ public final class PortAdapter implements Adapter {
             run.checker.setActiveNode(node.name);
             connections.get(number - 1).ensureProcess(fresh);
         }
+        run.startRules(Quorums.majorities(run.setup().nodes()));
         state.nodes.forEach(PortNode::start);
     }
 

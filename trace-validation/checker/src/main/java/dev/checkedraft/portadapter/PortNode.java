@@ -14,6 +14,7 @@ import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
@@ -23,6 +24,7 @@ import dev.checkedraft.port.NodeNames;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.portadapter.PortAdapter.SharedState;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
@@ -43,11 +45,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A node of a port. Sends it inputs, and turns each answer into an event. Since a port need not report its state, that
- * is taken from the spec.
+ * is taken from the spec as long as the replay lasts.
  */
 final class PortNode extends DrivenNode {
     private final PortConnection connection;
@@ -79,6 +82,7 @@ final class PortNode extends DrivenNode {
     private Answer ask(String input, Map<String, ?> fields) {
         List<String> servers = NodeIds.names(run.setup().nodes());
         run.checker.setActiveNode(name);
+        run.counts.inputs++;
         return connection
                 .ask(PortJson.write(Map.of(input, fields)), names, servers)
                 .withoutOwnMatchIndex(name);
@@ -114,7 +118,9 @@ final class PortNode extends DrivenNode {
     }
 
     private void traceRestart(Answer answer) {
-        shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, state.restart(answer.state())));
+        Map<String, Object> fields = state.restart(answer.state());
+        run.monitor.machines.restarted(number);
+        run.checker.check(() -> shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, fields)));
     }
 
     @Override
@@ -208,7 +214,7 @@ final class PortNode extends DrivenNode {
     private Voters nextVoters(ChangeVoters change) {
         Voters last = voters();
         Voters target = Voters.of(change.names());
-        if (!last.overlap(target)) {
+        if (!last.overlap(target) && run.checker.isReplaying()) {
             mustRefuse(
                     "a direct change of the voters from " + last + " to " + target
                             + " (their quorums need not overlap)",
@@ -221,7 +227,9 @@ final class PortNode extends DrivenNode {
     @Override
     protected boolean sendSlice(AppendEntries slice) {
         run.record().add(() -> List.of("AppendEntries " + PortText.fields(slice.fields())));
-        send(slice.fields(), true);
+        // A port must handle any slice, but its own leader may never send this one.
+        run.findings.limitTo(Grade.UNSAFE);
+        send(slice.fields(), true, Map.of());
         return true;
     }
 
@@ -285,21 +293,14 @@ final class PortNode extends DrivenNode {
         int committedBefore = shared.applied().size();
         if (exchange.isRefused()) {
             checks.checkRefusal(exchange);
+        } else if (exchange.answer().action() == Action.RESTART) {
+            checks.checkAction(exchange);
+            traceRestart(exchange.answer());
         } else {
             accept(exchange, sent);
         }
-        options.reads.checkResults(exchange, committedBefore, state.applied());
-        ServerView now = view();
-        if (now != null && run.level == Level.ALL) {
-            state.checkPersisted(now);
-        }
-        if (before == null || now == null) {
-            options.stopChecking();
-        } else {
-            options.check(exchange, before, now, connection.mustAcceptProposals());
-            if (sent == Integer.MAX_VALUE) {
-                timing.check(exchange, before, now, state.snapshotIndex());
-            }
+        if (run.checker.isReplaying()) {
+            run.checker.check(() -> checkState(exchange, before, committedBefore, sent == Integer.MAX_VALUE));
         }
         if (exchange.answer().action() == Action.RESTART) {
             options = new OptionChecks(run, number);
@@ -311,33 +312,63 @@ final class PortNode extends DrivenNode {
         }
     }
 
-    private void accept(Exchange exchange, int sent) {
-        Answer answer = exchange.answer();
-        Action action = checks.checkAction(exchange);
-        if (action == Action.RESTART) {
-            traceRestart(answer);
+    /** @param survives whether the node is still up after its answer */
+    private void checkState(Exchange exchange, @Nullable ServerView before, int committedBefore, boolean survives) {
+        options.reads.checkResults(exchange, committedBefore, state.applied());
+        ServerView now = view();
+        if (now != null && run.level == Level.ALL) {
+            state.checkPersisted(now);
+        }
+        if (before == null || now == null) {
+            options.stopChecking();
             return;
         }
+        options.check(exchange, before, now, connection.mustAcceptProposals());
+        if (survives) {
+            timing.check(exchange, before, now, state.snapshotIndex());
+        }
+    }
+
+    private void accept(Exchange exchange, int sent) {
+        Answer answer = exchange.answer();
+        if (exchange.input() instanceof Read) {
+            run.monitor.machines.readArrives(String.valueOf(exchange.step()));
+        }
+        Action action = run.checker.checked(() -> checks.checkAction(exchange));
         state.persist(answer.persist());
         state.report(answer.state());
+        run.checker.check(() -> trace(exchange, action));
+        // A snapshot may include entries that were applied in the step that sends it.
+        LogChange apply = answer.apply();
+        if (apply != null) {
+            apply(apply);
+        }
+        int count = 0;
+        for (Map<String, Object> message : answer.messages()) {
+            send(message, count++ < sent, exchange.received());
+        }
+        answer.reads().forEach(read -> run.monitor.answers(this, String.valueOf(read), state.applied()));
+    }
+
+    private void trace(Exchange exchange, @Nullable Action action) {
         Map<String, Object> common = checks.checkSent(exchange, action);
         if (action != null) {
             Map<String, Object> msg =
                     exchange.kind() == null ? null : Messages.inSpec(exchange.received(), shared.applied());
             String value = exchange.input() instanceof Propose propose ? TestValues.text(propose.value()) : null;
-            TraceEvent event = new TraceEvent(action, name, msg, common, value, tracedState(answer));
+            TraceEvent event = new TraceEvent(action, name, msg, common, value, tracedState(exchange.answer()));
             Voters next = exchange.voters();
             shared.trace().feed(next == null ? event : event.withVoters(next));
         }
-        // A snapshot may include entries that were applied in the step that sends it.
-        LogChange apply = answer.apply();
-        if (apply != null) {
-            state.apply(apply, run.level == Level.ALL);
-            run.counts.applied += apply.entries().size();
-        }
-        int count = 0;
-        for (Map<String, Object> message : answer.messages()) {
-            send(message, count++ < sent);
+    }
+
+    private void apply(LogChange apply) {
+        run.checker.check(() -> state.checkApplied(apply, run.level == Level.ALL));
+        long index = apply.from();
+        for (Entry entry : apply.entries()) {
+            run.counts.applied++;
+            state.apply(index, entry);
+            run.monitor.applies(this, index++, entry.value());
         }
     }
 
@@ -352,25 +383,36 @@ final class PortNode extends DrivenNode {
         return fields;
     }
 
-    /** Traces an AppendEntries, which is a step of its own, and sends any message if it {@code leaves} the node. */
-    private void send(Map<String, Object> message, boolean leaves) {
+    /**
+     * Traces an AppendEntries, which is a step of its own, and sends any message if it {@code leaves} the node.
+     *
+     * @param handled the message that the node is handling; empty if there is none
+     */
+    private void send(Map<String, Object> message, boolean leaves, Map<String, Object> handled) {
         MessageKind kind = Messages.kind(message);
         if (kind == MessageKind.APPEND_ENTRIES) {
             if (run.level == Level.ELECTION) {
                 return;
             }
-            Snapshot snapshot = Messages.snapshot(message);
-            if (snapshot != null) {
-                checks.checkSentSnapshot(snapshot);
-            }
-            Map<String, Object> append = Messages.inSpec(message, shared.applied());
-            shared.trace().feed(new TraceEvent(Action.SEND_APPEND_ENTRIES, name, append, null, null, Map.of()));
+            state.sentEntries(ReportedFields.number(message, "term"));
+            run.checker.check(() -> traceAppendEntries(message));
         } else if (leaves) {
             shared.sent().add(message);
         }
-        if (leaves) {
-            run.send(number, NodeIds.number(String.valueOf(message.get("to"))), kind, message, message);
+        String to = String.valueOf(message.get("to"));
+        if (leaves && !to.equals(name)) {
+            run.monitor.sends(this, to, message, handled);
+            run.send(number, NodeIds.number(to), kind, message, message);
         }
+    }
+
+    private void traceAppendEntries(Map<String, Object> message) {
+        Snapshot snapshot = Messages.snapshot(message);
+        if (snapshot != null) {
+            checks.checkSentSnapshot(snapshot);
+        }
+        Map<String, Object> append = Messages.inSpec(message, shared.applied());
+        shared.trace().feed(new TraceEvent(Action.SEND_APPEND_ENTRIES, name, append, null, null, Map.of()));
     }
 
     /** Describes the arrival of an option's message. */
@@ -409,12 +451,16 @@ final class PortNode extends DrivenNode {
 
     // State -----------------------------------------------------------------------------------------------------------
 
-    /** The node's state in the spec; null if it is down, or if several states are possible. */
+    /** The node's state in the spec; null if it is down, if the replay has ended, or if several states are possible. */
     private @Nullable ServerView view() {
-        return isUp ? shared.trace().view(name) : null;
+        return isUp && run.checker.isReplaying() ? shared.trace().view(name) : null;
     }
 
-    private <T> T read(Function<ServerView, T> field, T unknown) {
+    /** @param answered what the node's answers say, for use once the replay has ended */
+    private <T> T read(Function<ServerView, T> field, T unknown, Supplier<T> answered) {
+        if (!run.checker.isReplaying()) {
+            return answered.get();
+        }
         ServerView view = view();
         return view == null ? unknown : field.apply(view);
     }
@@ -426,33 +472,39 @@ final class PortNode extends DrivenNode {
 
     @Override
     protected boolean leads() {
-        return read(ServerView::leads, false);
+        return read(ServerView::leads, false, () -> isUp && state.likelyLeads());
     }
 
     @Override
     protected long currentTerm() {
-        return read(ServerView::currentTerm, 0L);
+        return read(ServerView::currentTerm, 0L, state::likelyTerm);
     }
 
     @Override
     protected long commitIndex() {
-        return read(ServerView::commitIndex, 0);
+        return read(view -> (long) view.commitIndex(), 0L, state::likelyCommitIndex);
     }
 
     @Override
     protected int lastIndex() {
-        return read(ServerView::lastIndex, state.lastIndex());
+        return read(ServerView::lastIndex, state.lastIndex(), state::lastIndex);
     }
 
     @Override
     protected List<Entry> entries(int after, int count) {
-        return read(view -> view.entries(after, count), List.of());
+        return read(
+                view -> view.entries(after, count), List.of(), () -> List.copyOf(log().subList(after, after + count)));
+    }
+
+    @Override
+    protected List<Entry> log() {
+        return state.log();
     }
 
     @Override
     protected Voters voters() {
         Voters first = run.setup().firstVoters();
-        return read(view -> view.voters(first), first);
+        return read(view -> view.voters(first), first, () -> PortState.voters(log(), first));
     }
 
     @Override

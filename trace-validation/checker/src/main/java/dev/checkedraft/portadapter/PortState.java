@@ -38,6 +38,8 @@ final class PortState {
     private final Map<String, Object> reported = new HashMap<>();
     /** Whether it has reported its commit index after its answer to start, which may be out of date. */
     private boolean hasReportedCommitIndex = false;
+    /** The term of the last AppendEntries that it has sent since it started; 0 if none. */
+    private long ledTerm = 0;
     /** The last index applied since the node started, or that of its snapshot. */
     private long applied = 0;
 
@@ -50,6 +52,10 @@ final class PortState {
 
     long currentTerm() {
         return currentTerm;
+    }
+
+    List<Entry> log() {
+        return log;
     }
 
     int lastIndex() {
@@ -95,6 +101,7 @@ final class PortState {
      */
     Map<String, Object> restart(Map<String, Object> state) {
         hasReportedCommitIndex = false;
+        ledTerm = 0;
         applied = snapshotIndex();
         reported.clear();
         reported.putAll(state);
@@ -152,11 +159,7 @@ final class PortState {
         if (its.index() > committed.size()) {
             throw misbehaved(what + "only " + committed.size() + " entries are committed");
         }
-        Voters voters = firstVoters;
-        for (Entry entry : committed.subList(0, (int) its.index())) {
-            Voters next = entry.voters();
-            voters = next == null ? voters : next;
-        }
+        Voters voters = voters(committed.subList(0, (int) its.index()), firstVoters);
         Snapshot right =
                 new Snapshot(its.index(), committed.get((int) its.index() - 1).term(), voters);
         if (!its.equals(right)) {
@@ -196,6 +199,36 @@ final class PortState {
         return both;
     }
 
+    void sentEntries(long term) {
+        ledTerm = term;
+    }
+
+    /** The term that the node has reported, or else persisted. */
+    long likelyTerm() {
+        return reported.get("currentTerm") instanceof Long term ? term : currentTerm;
+    }
+
+    /** Whether the node has reported that it leads, or else has acted as leader in its term. */
+    boolean likelyLeads() {
+        Object role = reported.get("role");
+        return role == null ? ledTerm > 0 && ledTerm >= currentTerm : role.equals("Leader");
+    }
+
+    /** The commit index that the node has reported, or else what it has applied. */
+    long likelyCommitIndex() {
+        return reported.get("commitIndex") instanceof Long index ? Math.max(index, applied) : applied;
+    }
+
+    /** The last configuration in some entries; {@code first} if they have none. */
+    static Voters voters(List<Entry> entries, Voters first) {
+        Voters voters = first;
+        for (Entry entry : entries) {
+            Voters next = entry.voters();
+            voters = next == null ? voters : next;
+        }
+        return voters;
+    }
+
     /** Whether the node has reported a role other than leader. */
     boolean isKnownNotToLead() {
         return !"Leader".equals(reported.getOrDefault("role", "Leader"));
@@ -218,12 +251,11 @@ final class PortState {
     // Applied entries -------------------------------------------------------------------------------------------------
 
     /**
-     * Records applied entries, which must directly follow those applied before, be committed, and be the same on all
-     * nodes.
+     * Checks that applied entries directly follow those applied before, are committed, and are the same on all nodes.
      *
      * @param isLogKnown whether the node must report its log, which they must then match
      */
-    void apply(LogChange apply, boolean isLogKnown) {
+    void checkApplied(LogChange apply, boolean isLogKnown) {
         long last = apply.from() + apply.entries().size() - 1;
         if (apply.from() != applied + 1) {
             throw applied(
@@ -233,17 +265,24 @@ final class PortState {
         } else if (isLogKnown && last > log.size()) {
             throw applied("up to index " + last + ", but its persisted log ends at index " + log.size());
         }
+        int at = (int) applied;
         for (Entry entry : apply.entries()) {
-            int at = (int) applied++;
             if (isLogKnown && !log.get(at).equals(entry)) {
-                throw applied(PortText.value(entry) + " at index " + applied + ", but its persisted log has "
+                throw applied(PortText.value(entry) + " at index " + (at + 1) + ", but its persisted log has "
                         + PortText.value(log.get(at)) + " there");
-            } else if (at == committed.size()) {
-                committed.add(entry);
-            } else if (!committed.get(at).equals(entry)) {
-                throw applied(PortText.value(entry) + " at index " + applied + ", where another node applied "
+            } else if (at < committed.size() && !committed.get(at).equals(entry)) {
+                throw applied(PortText.value(entry) + " at index " + (at + 1) + ", where another node applied "
                         + PortText.value(committed.get(at)));
             }
+            at++;
+        }
+    }
+
+    /** Records an applied entry. */
+    void apply(long index, Entry entry) {
+        applied = index;
+        if (index == committed.size() + 1) {
+            committed.add(entry);
         }
     }
 

@@ -31,7 +31,7 @@ final class ClientHistory {
 
     ClientHistory(List<String> servers) {
         this.servers = servers;
-        machines = new StateMachineCheck(servers.size());
+        machines = new StateMachineCheck(servers.size(), true);
     }
 
     private int number(String server) {
@@ -45,9 +45,9 @@ final class ClientHistory {
 
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
-        String what = machines.wrong(number(server), index, value, Long.MAX_VALUE);
-        if (what != null) {
-            wrong.add(server + " " + what);
+        StateMachineCheck.Fault fault = machines.applies(number(server), index, value, Long.MAX_VALUE);
+        if (fault != null) {
+            wrong.add(server + " " + fault.text());
         }
     }
 

@@ -308,7 +308,7 @@ class MisbehavingPortTest {
         assertTrue(text.length() < 400, text);
         assertTrue(
                 text.matches(
-                        "(?s)does not conform: seed 1, run 1, with 3 nodes, (step \\d+|before the first step): .*"),
+                        "(?s)does not conform: (dies: |deviates: )?seed 1, run 1, with [1-3] nodes?, (step \\d+|before the first step): .*"),
                 text);
         assertFalse(text.contains("Exception"), text);
     }

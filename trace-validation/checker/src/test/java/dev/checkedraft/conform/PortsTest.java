@@ -12,11 +12,11 @@ import dev.checkedraft.plantedbugs.GeneratedSections;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -128,14 +128,13 @@ class PortsTest {
     @Tag("long") // each schedule is made short
     void brokenPortFailsWithShortSchedule(PortingKit.Bug bug) throws IOException, InterruptedException {
         assumeTrue(PortingKit.hasPython(), "no python3 here");
-        // The report must not depend on how far a busy machine gets with shortening it.
-        ConformOptions options =
-                PortingKit.options(0, 500, Level.ALL).withPatience(PortingKit.PATIENCE, Duration.ofHours(1));
+        ConformOptions options = PortingKit.options(0, 500, Level.ALL);
         List<String> command = PortingKit.python(PortingKit.broken(PortingKit.Language.PYTHON, bug, folder));
         ConformReport report = PortingKit.check(command, options);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report.toString());
-        assertTrue(
-                report.schedule().size() <= LONGEST_SCHEDULE, report.schedule().toString());
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        ConformReport.Finding first = report.findings().get(report.findings().size() - 1);
+        assertTrue(first.steps().size() <= LONGEST_SCHEDULE, first.steps()::toString);
         System.out.printf(
                 "%s: caught in run %d after %.1f s, %d steps%n",
                 bug, report.run(), report.totals().seconds(), report.schedule().size());
@@ -158,7 +157,8 @@ class PortsTest {
 
         ConformReport right =
                 PortingKit.replay(PortingKit.python(PortingKit.PYTHON_PORT), options, Schedule.load(file));
-        assertEquals(ConformReport.Verdict.CONFORMS, right.verdict(), right.toString());
+        // The correct port does not send all messages of the schedule, so the result may be undecided.
+        assertEquals(List.of(), right.findings(), right::text);
     }
 
     /** Replays a schedule with an initial term and log, messages sent by the test, and a recovery. */

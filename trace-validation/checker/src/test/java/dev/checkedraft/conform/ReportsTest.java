@@ -53,7 +53,7 @@ class ReportsTest {
     void reportUsesTermsAndIndexesOfPort() throws InterruptedException {
         ConformReport cut = replay(HIGH, answer -> answer.replace("4294967296", "0"));
         assertEquals(
-                "does not conform: step 7: n2 StartElection: currentTerm: spec 4294967296, trace 0;"
+                "does not conform: deviates: step 7: n2 StartElection: currentTerm: spec 4294967296, trace 0;"
                         + " sent.term: spec 4294967296, trace 0",
                 cut.text());
         assertTrue(
@@ -77,7 +77,7 @@ class ReportsTest {
             """);
         ConformReport report = replay(refusing, answer -> answer.replace(",\"votedFor\":null},\"send\"", "},\"send\""));
         assertEquals(
-                "does not conform: step 6: n1 has no vote in term 2 and did not persist this: after a crash, it"
+                "does not conform: deviates: step 6: n1 has no vote in term 2 and did not persist this: after a crash, it"
                         + " would again"
                         + " have voted for n1",
                 report.text());
@@ -99,7 +99,9 @@ class ReportsTest {
         Pipe.Launcher port = changed(answer -> answer.replaceAll("\"persist\":\\{.*\\},(?=\"send\")", "")
                 .replace("\"lastLogIndex\":2", "\"lastLogIndex\":1"));
         ConformReport report = new Conformance(port, PortingKit.options(2, 1, Level.REPLICATION)).replay(overtaken);
-        assertEquals("does not conform: step 7: n2 StartElection: sent.lastLogIndex: spec 2, trace 1", report.text());
+        assertEquals(
+                "does not conform: deviates: step 7: n2 StartElection: sent.lastLogIndex: spec 2, trace 1",
+                report.text());
         assertTrue(
                 report.details().get(0).startsWith("likely: n2 truncated its log in step 6, "),
                 report.details()::toString);
@@ -129,7 +131,8 @@ class ReportsTest {
                 refused,
                 answer -> answer.replace("\"success\":false,\"matchIndex\":1", "\"success\":false,\"matchIndex\":0"));
         assertEquals(
-                "does not conform: step 9: n2 HandleAppendEntries: sent.matchIndex: spec 1, trace 0", index.text());
+                "does not conform: deviates: step 9: n2 HandleAppendEntries: sent.matchIndex: spec 1, trace 0",
+                index.text());
         assertTrue(index.details().get(0).startsWith("likely: matchIndex in a response is"), index.details()::toString);
         ConformReport polite = check(
                 1,
@@ -186,14 +189,14 @@ class ReportsTest {
     }
 
     @Test
-    void reportSaysThatShorteningTimedOut() throws InterruptedException {
+    void reportSaysThatShorteningReachedItsLimit() throws InterruptedException {
         Pipe.Launcher votesTwice = changed(answer -> answer.replace("\"voteGranted\":false", "\"voteGranted\":true"));
         ConformOptions options = PortingKit.options(3, 50, Level.ALL);
         List<String> news = new ArrayList<>();
         Conformance hurried = new Conformance(votesTwice, options.withPatience(PortingKit.PATIENCE, Duration.ZERO));
         hurried.listen(news::add);
         ConformReport report = hurried.check(totals -> {});
-        String note = "The search for a shorter schedule stopped after 0 s; use --shorten to give it more time.";
+        String note = "The search for a shorter schedule stopped at its limit; --shorten raises that.";
         assertTrue(report.details().contains(note), report.details()::toString);
         assertTrue(
                 news.get(0).matches("run \\d+ failed at step \\d+: n. .*; looking for a shorter schedule"),
@@ -201,7 +204,7 @@ class ReportsTest {
 
         ConformReport whole = new Conformance(votesTwice, options).check(totals -> {});
         assertFalse(whole.details().contains(note), whole.details()::toString);
-        assertTrue(whole.schedule().size() < report.schedule().size(), whole::toString);
+        assertTrue(whole.schedule().size() < report.schedule().size(), whole::text);
     }
 
     /** If the first answer is late, the machine may be busy, so this is no failure of the port. */

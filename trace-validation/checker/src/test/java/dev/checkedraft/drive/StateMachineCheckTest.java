@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node has applied the indexes 1 to 4, and then installs a snapshot up to index 2. */
 class StateMachineCheckTest {
-    private final StateMachineCheck check = new StateMachineCheck(1);
+    private final StateMachineCheck check = new StateMachineCheck(1, true);
 
     @BeforeEach
     void installOldSnapshot() {
@@ -20,7 +20,8 @@ class StateMachineCheckTest {
     }
 
     private @Nullable String apply(int index) {
-        return check.wrong(1, index, "v" + index, 9);
+        StateMachineCheck.Fault fault = check.applies(1, index, "v" + index, 9);
+        return fault == null ? null : fault.text();
     }
 
     @Test

@@ -207,7 +207,8 @@ class FollowerStepsTest {
                 .mustConform();
         ConformReport report =
                 run(schedule + "deliver n1 n2 AppendEntries 1\ndeliver n3 n2 RequestVote 1\n", RecordsSender::new);
-        assertTrue(report.text().contains("n2 HandleRequestVote"), report::toString);
+        assertEquals("does not conform: unsafe: step 7: n2 votes for n1 and for n3 in term 1", report.text());
+        assertTrue(report.details().toString().contains("n2 HandleRequestVote"), report::toString);
     }
 
     /** A follower that handles its queued messages at a tick, and then writes once, and responds. */

@@ -12,6 +12,7 @@ import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;
 import java.time.Duration;
@@ -165,13 +166,15 @@ class SlowDiskTest {
     void findsFileThatIsNeverSynced(String file, String failure) {
         ConformReport report = Conformance.drive(() -> withTwoFiles(0, file), OPTIONS);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
-        assertTrue(report.text().contains(failure), report.text());
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertTrue(report.lines().toString().contains(failure), report.lines()::toString);
     }
 
     @Test
     void findsMessagesSentBeforeDiskIsReady() {
         ConformReport report = Conformance.drive(() -> new SlowServer(5, false, true), OPTIONS);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
-        assertTrue(report.text().contains("Restart: "), report.text());
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertTrue(report.lines().toString().contains("Restart: "), report.lines()::toString);
     }
 }

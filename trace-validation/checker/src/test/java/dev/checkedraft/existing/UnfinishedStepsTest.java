@@ -51,7 +51,7 @@ class UnfinishedStepsTest {
     void serverMustWaitForItsLastWrite() {
         ConformReport report = Conformance.drive(() -> new BlockingServer(true), OPTIONS);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report::toString);
-        assertTrue(report.text().contains(" Restart: "), report::toString);
+        assertTrue(report.lines().toString().contains(" Restart: "), report::toString);
     }
 
     /** n1 leads term 1, and is storing term 2 when another thread sends this message. Then it crashes. */
@@ -235,7 +235,7 @@ class UnfinishedStepsTest {
 
     private static void assertVoteIsReported(ConformReport report) {
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report::toString);
-        assertTrue(report.text().contains("sent.voteGranted: spec false, trace true"), report::toString);
+        assertTrue(report.lines().toString().contains("sent.voteGranted: spec false, trace true"), report::toString);
     }
 
     /**

@@ -1,0 +1,119 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.rules.Grade;
+import dev.checkedraft.schedule.LinkedSchedule;
+import dev.checkedraft.text.Plurals;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** What a test does with its findings: shortens their schedules, and searches for a worse one. */
+final class Investigation {
+    /**
+     * The inputs that count as one second of {@link ConformOptions#shrinking}. Limits are in inputs, so that a seed gives
+     * the same report on every machine.
+     */
+    private static final int INPUTS_PER_SECOND = 10_000;
+
+    /** A search makes at most this many inputs for each step that the test was asked for, so a small test stays quick. */
+    private static final int INPUTS_PER_STEP = 20;
+
+    private final TestCluster cluster;
+    private final ConformOptions options;
+    private final Consumer<String> listener;
+    private final long budget;
+
+    Investigation(TestCluster cluster, ConformOptions options, Consumer<String> listener) {
+        this.cluster = cluster;
+        this.options = options;
+        this.listener = listener;
+        this.budget = options.shrinking().toMillis() * INPUTS_PER_SECOND / 1000;
+    }
+
+    /**
+     * Returns the findings to report, the worst first, each with a short schedule.
+     *
+     * @param findings not empty, and the worst first
+     */
+    List<FailedRun> of(List<FailedRun> findings) throws InterruptedException {
+        FailedRun worst = findings.get(0);
+        List<FailedRun> shown = new ArrayList<>(findings);
+        if (options.known() == null && options.failOn() == Grade.DEVIATES) {
+            // The others are of the same run. The first has the shortest schedule, which shows best where to look.
+            FailedRun first = findings.stream()
+                    .min(Comparator.comparingInt(FailedRun::run)
+                            .thenComparingInt(failed -> failed.failure().step())
+                            .thenComparing(FailedRun::failure, Failure.WORST_FIRST.reversed()))
+                    .orElse(worst);
+            shown.removeIf(failed -> !failed.equals(worst) && !failed.equals(first));
+        }
+        List<FailedRun> shortened = new ArrayList<>();
+        for (FailedRun failed : shown) {
+            // All but the worst share one budget.
+            shortened.add(shorten(failed, failed.equals(worst) ? budget : budget / shown.size()));
+        }
+        return withSearch(shortened, findings);
+    }
+
+    /**
+     * Searches for a finding that is worse than the first of some, and returns these with the result.
+     *
+     * @param unshortened further findings, whose schedules the search may continue
+     */
+    List<FailedRun> withSearch(List<FailedRun> findings, List<FailedRun> unshortened) throws InterruptedException {
+        FailedRun worst = findings.get(0);
+        Grade grade = worst.failure().grade();
+        // Runs with a port that hangs take too long, and those with one that is not deterministic cannot be repeated.
+        boolean canSearch =
+                worst.failure().kind() != Failure.Kind.LATE && worst.failure().kind() != Failure.Kind.NOT_DETERMINISTIC;
+        if (grade == null || grade == Grade.LOSES_DATA || !canSearch || budget == 0) {
+            return findings;
+        }
+        listener.accept("looking for a schedule in which this loses data");
+        List<LinkedSchedule> starts = new ArrayList<>();
+        findings.forEach(failed -> starts.add(failed.result().schedule()));
+        unshortened.forEach(failed -> starts.add(failed.result().schedule()));
+        HarmSearch search = new HarmSearch(cluster, options, starts);
+        RunResult result =
+                search.search(grade, Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP));
+        Failure worse = result == null ? null : result.failure();
+
+        List<FailedRun> all = new ArrayList<>(findings);
+        String runs = Plurals.of(search.runs(), "runs");
+        if (result != null && worse != null) {
+            all.add(
+                    0,
+                    shorten(new FailedRun(worst.run(), worse, result), budget)
+                            .withNote("A search of " + runs + " found this, after the "
+                                    + (findings.size() == 1 ? "finding" : "findings") + " below."));
+        }
+        Failure first = all.get(0).failure();
+        if (!first.isAtLeast(Grade.LOSES_DATA)) {
+            String missing = first.isAtLeast(Grade.UNSAFE) ? "lost no data. " : "broke no rule and lost no data. ";
+            all.set(
+                    0,
+                    all.get(0)
+                            .withNote("A search of " + runs + " " + missing
+                                    + "It does not find all harm, so this may still be a serious bug."));
+        }
+        return all;
+    }
+
+    private FailedRun shorten(FailedRun failed, long inputs) throws InterruptedException {
+        Failure failure = failed.failure();
+        if (failure.kind().isUndecided()) {
+            return failed;
+        } else if (failure.step() > 0) {
+            listener.accept("run " + failed.run() + " failed at step " + failure.step() + ": " + failure.text()
+                    + "; looking for a shorter schedule");
+        }
+        Shrinker shrinker = new Shrinker(cluster, failed, inputs);
+        RunResult shortest = shrinker.shrink();
+        Failure shown = shortest.failure();
+        return new FailedRun(failed.run(), shown == null ? failure : shown, shortest, shrinker.notes);
+    }
+}

@@ -1,0 +1,336 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.conform.Scene.Reach;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.Decision.Drop;
+import dev.checkedraft.schedule.Decision.HealAll;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Send;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.search.Rng;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/**
+ * Plays {@linkplain Scene scenes} in a run. Messages that a scene leaves in flight wait, and may arrive in a later one.
+ * This brings about rival leaders with different logs much more often than independent random steps do.
+ */
+final class SceneSteps {
+    private static final BooleanSupplier NEVER = () -> false;
+    private static final int MOST_DELIVERIES = 60;
+    private static final int ELECTION_ATTEMPTS = 4;
+
+    private final ClusterRun run;
+    private final Rng rng;
+    private final int nodes;
+    /** Messages that are older than this wait. */
+    private long firstAge = 0;
+
+    private int deliveries = 0;
+    /** The candidates of all scenes so far. */
+    private final List<Integer> candidates = new ArrayList<>();
+
+    private boolean sendsSlices = false;
+
+    SceneSteps(ClusterRun run, long seed) {
+        this.run = run;
+        this.rng = new Rng(seed);
+        this.nodes = run.setup().nodes();
+    }
+
+    /** Lets the test send messages in the name of each leader, as another correct one might. */
+    SceneSteps withSlices(boolean sends) {
+        sendsSlices = sends;
+        return this;
+    }
+
+    /** Plays random scenes. After each, elects a server that lacks an applied value, if there seems to be one. */
+    void playRandom(int scenes) {
+        run.step(new HealAll());
+        attackAppliedValue();
+        for (int k = 0; k < scenes; k++) {
+            if (scenes - k >= 3 && nodes >= 3 && rng.chance(0.25)) {
+                playReturnOfLeader();
+                k += 2;
+            } else {
+                // A former leader has entries that others lack, and may have kept what it knew of them.
+                boolean isFormer = !candidates.isEmpty() && rng.chance(0.3);
+                play(randomScene(isFormer ? Scene.any(rng, candidates) : 1 + rng.below(nodes)));
+            }
+            attackAppliedValue();
+        }
+    }
+
+    Scene randomScene(int candidate) {
+        return Scene.random(rng, nodes, candidate, run.likelyVoters(candidate));
+    }
+
+    /**
+     * Plays three scenes like figure 8 of the paper. A leader's entries reach only a minority, the others elect a rival,
+     * which may replace them, and the first leader is elected again.
+     */
+    private void playReturnOfLeader() {
+        int first = 1 + rng.below(nodes);
+        SortedSet<Integer> minority = Scene.group(rng, nodes, Set.of(first), (nodes - 1) / 2);
+        play(Scene.of(first, majorityFor(first), minority, 1 + rng.below(5), rng.oneOf(Reach.REQUESTS, Reach.ALL)));
+
+        List<Integer> others = IntStream.rangeClosed(1, nodes)
+                .filter(node -> !minority.contains(node))
+                .boxed()
+                .toList();
+        int rival = Scene.any(rng, others);
+        SortedSet<Integer> voters = Scene.majorityOf(rng, nodes, rival, others);
+        SortedSet<Integer> followers =
+                new TreeSet<>(rng.oneOf(Set.of(rival), Set.of(rival, first), Set.of(rival, first)));
+        if (rng.chance(0.25)) {
+            followers.addAll(voters);
+        }
+        play(Scene.of(rival, voters, followers, rng.oneOf(0, 0, 1), Reach.ALL));
+
+        voters = majorityFor(first);
+        followers = rng.chance(0.5) ? voters : Scene.group(rng, nodes, Set.of(first), rng.oneOf(2, nodes / 2 + 1));
+        play(Scene.of(first, voters, followers, rng.below(3), rng.oneOf(Reach.SOME, Reach.COMMIT, Reach.ALL)));
+    }
+
+    private SortedSet<Integer> majorityFor(int candidate) {
+        return Scene.majorityOf(rng, nodes, candidate, run.likelyVoters(candidate));
+    }
+
+    private void attackAppliedValue() {
+        int candidate = run.candidateWithoutLastValue();
+        if (candidate > 0) {
+            play(Scene.complete(candidate, run.likelyVoters(candidate)));
+        }
+    }
+
+    /** Lets all servers follow one leader, so that they apply what they have. */
+    void playLast() {
+        int leader = run.leaders().stream()
+                .max(Comparator.comparingLong(run::currentTerm))
+                .orElse(1 + rng.below(nodes));
+        play(Scene.complete(leader, IntStream.rangeClosed(1, nodes).boxed().toList()));
+    }
+
+    void play(Scene scene) {
+        int candidate = scene.candidate();
+        candidates.add(candidate);
+        scene.restarts().forEach(node -> run.step(new Crash(node)));
+        scene.voters().forEach(node -> run.step(new Restart(node)));
+        scene.followers().forEach(node -> run.step(new Restart(node)));
+        if (rng.chance(0.15)) {
+            // A sender may wait until it learns what has become of its message.
+            inFlight(message -> message.from() == candidate).forEach(message -> run.step(new Drop(message.ref())));
+        }
+        holdBack();
+        if (scene.reach() == Reach.VOTES) {
+            run.step(new Timeout(candidate));
+            deliverRequests(candidate, scene.voters());
+            return;
+        }
+        elect(candidate, scene.voters());
+        compactSome(scene.voters());
+        if (run.hasOption(Extra.MEMBERS) && run.leads(candidate) && rng.chance(0.5)) {
+            changeVoters(candidate);
+        }
+        propose(candidate, scene.proposals());
+        readFromLeaders();
+        deliverLateTo(candidate, 0.3);
+        sendSlices(candidate);
+        replicate(scene);
+        sendSlices(candidate);
+        compactSome(scene.followers());
+        while (rng.chance(0.25) && !run.messages().isEmpty()) {
+            // Any earlier message arrives, perhaps again.
+            List<NetworkMessage> all = run.messages();
+            int recent = Math.min(all.size(), rng.oneOf(8, 30, all.size()));
+            run.step(new Deliver(all.get(all.size() - 1 - rng.below(recent)).ref()));
+        }
+    }
+
+    /** Stops as soon as the candidate leads, so that its first entries are still in flight. */
+    void elect(int candidate, SortedSet<Integer> voters) {
+        for (int attempt = 0; attempt < (voters.size() == 1 ? 1 : ELECTION_ATTEMPTS); attempt++) {
+            if (run.leads(candidate)
+                    && voters.stream().allMatch(voter -> run.currentTerm(voter) <= run.currentTerm(candidate))) {
+                return;
+            } else if (run.leads(candidate)) {
+                waitFor(candidate, voters, run.setup().maxElectionTimeout() + 1, () -> !run.leads(candidate));
+            }
+            if (attempt == 2) {
+                forgetLeader(voters);
+            }
+            run.step(new Timeout(candidate));
+            deliverLateTo(candidate, 0.15);
+            exchange(voters, MOST_DELIVERIES, () -> run.leads(candidate));
+        }
+    }
+
+    /** Voters may refuse while they believe in a leader, and the candidate may still wait for earlier calls. */
+    private void forgetLeader(SortedSet<Integer> voters) {
+        boolean restarts = rng.chance(0.3);
+        for (int voter : voters) {
+            if (!(restarts && run.step(new Crash(voter)) && run.step(new Restart(voter)))) {
+                IntStream.rangeClosed(0, run.setup().maxElectionTimeout()).forEach(tick -> run.step(new Tick(voter)));
+            }
+        }
+        holdBack();
+    }
+
+    /** Every value is new, since equal values would hide a loss. */
+    void propose(int node, int count) {
+        for (int k = 0; k < count && run.leads(node); k++) {
+            run.step(new Propose(node, "w" + run.checker.step()));
+        }
+    }
+
+    /** Sends short slices that arrive at once, as do the responses. They leave a conflicting end of a log in place. */
+    private void sendSlices(int leader) {
+        while (sendsSlices && nodes > 1 && run.leads(leader) && rng.chance(0.5)) {
+            int to = 1 + (leader + rng.below(nodes - 1)) % nodes;
+            int after = rng.below(run.lastIndex(leader) + 1);
+            if (run.step(new Send(leader, to, after, rng.oneOf(0, 0, 1), run.commitIndex(leader)))) {
+                followUp(2);
+            }
+        }
+    }
+
+    private void readFromLeaders() {
+        if (run.hasOption(Extra.READS) && rng.chance(0.6)) {
+            run.leaders().forEach(leader -> run.step(new Read(leader)));
+        }
+    }
+
+    private void replicate(Scene scene) {
+        int leader = scene.candidate();
+        SortedSet<Integer> group = scene.followers();
+        long committed = run.commitIndex(leader) + rng.oneOf(0, 0, 1, 2);
+        switch (scene.reach()) {
+            case VOTES, ELECTED -> {}
+            case REQUESTS -> deliverRequests(leader, group);
+            case SOME -> exchange(group, 1 + rng.below(8), NEVER);
+            case COMMIT -> replicate(leader, group, () -> run.commitIndex(leader) > committed);
+            case ALL -> replicate(leader, group, NEVER);
+        }
+    }
+
+    /** A Raft that has one call at a time on each link waits for those that were held back, so time must pass. */
+    private void replicate(int leader, SortedSet<Integer> group, BooleanSupplier until) {
+        if (!run.leads(leader)) {
+            return;
+        }
+        int before = deliveries;
+        int heartbeat = run.setup().heartbeatInterval() + 1;
+        waitFor(leader, group, heartbeat, until);
+        if (deliveries == before && group.size() > 1) {
+            waitFor(leader, group, run.setup().maxElectionTimeout(), () -> deliveries > before);
+            waitFor(leader, group, heartbeat, until);
+        }
+    }
+
+    /** Time passes for one node alone, while its group exchanges messages. */
+    private void waitFor(int node, Set<Integer> group, int ticks, BooleanSupplier until) {
+        exchange(group, MOST_DELIVERIES, until);
+        for (int k = 0; k < ticks && !until.getAsBoolean(); k++) {
+            run.step(new Tick(node));
+            exchange(group, MOST_DELIVERIES, until);
+        }
+    }
+
+    /** Delivers the messages within a group, oldest first, and a few of them twice. */
+    void exchange(Set<Integer> group, int most, BooleanSupplier until) {
+        for (int k = 0; k < most && !until.getAsBoolean(); k++) {
+            NetworkMessage next = run.links().inFlight().stream()
+                    .filter(message -> message.age() >= firstAge && isWithin(message, group) && run.isUp(message.to()))
+                    .min(Comparator.comparingLong(NetworkMessage::age))
+                    .orElse(null);
+            if (next == null || !run.step(new Deliver(next.ref()))) {
+                return;
+            }
+            deliveries++;
+            if (rng.chance(0.03)) {
+                run.step(new Deliver(next.ref()));
+            }
+        }
+    }
+
+    private void deliverRequests(int from, Set<Integer> group) {
+        deliver(inFlight(message -> message.age() >= firstAge && message.from() == from && isWithin(message, group)));
+    }
+
+    /** With some chance, the messages of some senders that have waited since earlier scenes reach a node. */
+    private void deliverLateTo(int node, double chance) {
+        if (rng.chance(chance)) {
+            Set<Integer> senders = Scene.group(rng, nodes, Set.of(), 1 + rng.below(nodes));
+            deliver(inFlight(
+                    message -> message.age() < firstAge && message.to() == node && senders.contains(message.from())));
+        }
+    }
+
+    /** Delivers what the last step has sent, then the answers to that, and so on. */
+    void followUp(int rounds) {
+        long since = run.record().id;
+        for (int k = 0; k < rounds; k++) {
+            long first = since;
+            since = run.record().id + 1;
+            deliver(inFlight(message -> message.sentAt() >= first));
+        }
+    }
+
+    private List<NetworkMessage> inFlight(Predicate<NetworkMessage> which) {
+        return run.links().inFlight().stream()
+                .filter(which)
+                .sorted(Comparator.comparingLong(NetworkMessage::age))
+                .toList();
+    }
+
+    private void deliver(List<NetworkMessage> messages) {
+        messages.stream().limit(MOST_DELIVERIES).forEach(message -> run.step(new Deliver(message.ref())));
+    }
+
+    /** Lets all messages that are in flight now wait. */
+    void holdBack() {
+        firstAge = run.messages().size();
+    }
+
+    private static boolean isWithin(NetworkMessage message, Set<Integer> group) {
+        return group.contains(message.from()) && group.contains(message.to());
+    }
+
+    private void compactSome(SortedSet<Integer> group) {
+        if (run.hasOption(Extra.SNAPSHOTS) && rng.chance(0.3)) {
+            (rng.chance(0.5) ? group : Set.of(Scene.any(rng, group))).forEach(node -> run.step(new Compact(node)));
+        }
+    }
+
+    /** Asks to add or remove one voter, or to leave joint consensus. */
+    private void changeVoters(int leader) {
+        List<List<String>> sets = run.voters(leader);
+        SortedSet<Integer> wanted = new TreeSet<>();
+        sets.get(sets.size() - 1).forEach(voter -> wanted.add(NodeIds.number(voter)));
+        int node = 1 + rng.below(nodes);
+        if (sets.size() == 1 && !wanted.remove(node)) {
+            wanted.add(node);
+        }
+        wanted.remove(0); // the name of an unknown server
+        if (!wanted.isEmpty()) {
+            run.step(new ChangeVoters(leader, List.copyOf(wanted)));
+        }
+    }
+}

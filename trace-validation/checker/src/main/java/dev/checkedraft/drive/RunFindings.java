@@ -1,0 +1,93 @@
+package dev.checkedraft.drive;
+
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.rules.Grade;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The findings of one run, in order: the first of each name and grade. A run goes on after most of them. */
+public final class RunFindings {
+    private final Set<String> known;
+    private final Predicate<Failure> isWanted;
+    private final List<Failure> all = new ArrayList<>();
+    /** Whether the run ends after the current step. */
+    private boolean isOver = false;
+    /** The worst grade that the rest of the run can show. */
+    private Grade worstPossible = Grade.LOSES_DATA;
+
+    /**
+     * @param known the names of findings that do not count
+     * @param isWanted the run ends at such a finding. It always ends at a loss of data
+     */
+    public RunFindings(Set<String> known, Predicate<Failure> isWanted) {
+        this.known = known;
+        this.isWanted = isWanted;
+    }
+
+    /** Adds a finding after which the run can go on. */
+    public void add(Failure found) {
+        Failure failure = found;
+        if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != worstPossible && failure.isAtLeast(worstPossible)) {
+            isOver |= failure.isAtLeast(Grade.LOSES_DATA);
+            if (all.stream().anyMatch(earlier -> earlier.isAtLeast(worstPossible))) {
+                return;
+            }
+            failure = failure.graded(worstPossible)
+                    .with(List.of("The test has composed a message of this run, which limits the grade."));
+        }
+        isOver |= failure.isAtLeast(Grade.LOSES_DATA) || isWanted.test(failure);
+        if (all.stream().noneMatch(failure::isSameFinding)) {
+            all.add(failure);
+        }
+    }
+
+    /** Adds a finding after which the run cannot go on. */
+    void end(Failure failure) {
+        add(failure);
+        isOver = true;
+    }
+
+    /** Replaces all findings by their real cause. */
+    void replaceAll(Failure cause) {
+        all.clear();
+        end(cause);
+    }
+
+    /** Limits the grades of later findings, because the test sends a message in a leader's name. */
+    public void limitTo(Grade grade) {
+        worstPossible = grade;
+    }
+
+    /** Makes a step and all later ones a single step. */
+    void mergeSteps(int number) {
+        all.replaceAll(failure -> failure.at(Math.min(failure.step(), number)));
+    }
+
+    /** Whether the run ends early. */
+    public boolean isOver() {
+        return isOver;
+    }
+
+    Set<String> known() {
+        return known;
+    }
+
+    /** All findings, including known ones. */
+    public List<Failure> all() {
+        return all;
+    }
+
+    /** The findings that count. */
+    public List<Failure> unknown() {
+        return all.stream().filter(failure -> !failure.isAmong(known)).toList();
+    }
+
+    /** The first of the worst findings that count; null if there is none. */
+    @Nullable
+    Failure worst() {
+        return unknown().stream().min(Failure.WORST_FIRST).orElse(null);
+    }
+}
