@@ -65,6 +65,10 @@ public final class ProgressCheck {
     public @Nullable String settle(int most, String since) {
         for (int ticks = 0; ticks < most && !isSettled(); ticks++) {
             round();
+            String flood = flood();
+            if (flood != null) {
+                return flood;
+            }
         }
         String missing = missing();
         return missing == null ? null : missing + ", " + most + " ticks " + since;
@@ -139,8 +143,12 @@ public final class ProgressCheck {
         }
     }
 
+    /** Ends early in a {@link #flood}, since each further message may cause many more. */
     private void deliverAll() {
         for (Packet<?> packet : cluster.links().oldestFirst()) {
+            if (flood() != null) {
+                return;
+            }
             steps.accept(cluster.isUp(packet.to()) ? new Deliver(packet.ref()) : new Drop(packet.ref()));
         }
     }

@@ -26,7 +26,7 @@ public final class ScheduleLimits {
     static final int WORD_BYTES = 100_000;
 
     /** The most bytes of all proposed values. */
-    static final int VALUE_BYTES = 4_000_000;
+    static final int VALUE_BYTES = 1_000_000;
 
     /** The most ticks of all recoveries. Each also runs for some election timeouts after the cluster has settled. */
     static final int RECOVERY_TICKS = 500_000;

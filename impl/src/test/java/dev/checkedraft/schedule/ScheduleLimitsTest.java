@@ -31,7 +31,7 @@ class ScheduleLimitsTest {
                 "append n1 x 2000000000                             | at most 200,000",
                 "append n1 x 150000; append n2 x 50001              | at most 200,000",
                 "base-term 1; base-log 200000; propose n1 x crash-after-sending 1 | at most 200,000",
-                "append n1 twenty-one-characters 200000             | at most 4,000,000",
+                "append n1 sixsix 200000                            | at most 1,000,000",
                 "recover 2000000000                                 | at most 500,000",
                 "recover 300000; recover 300000                     | at most 500,000",
                 "election-timeout 5000 10000; recover 400001        | at most 500,000"
@@ -52,7 +52,7 @@ class ScheduleLimitsTest {
     @Test
     void acceptsSchedulesAtTheLimits() {
         String text = "nodes 3\nelection-timeout 10000 10000\nheartbeat-interval 9999\nbase-term 9007194959773696\n"
-                + "base-log 199960\nappend n1 " + "x".repeat(100_000) + " 40\nrecover 400000\n";
+                + "base-log 199990\nappend n1 " + "x".repeat(100_000) + " 10\nrecover 400000\n";
         assertEquals(2, Schedule.parse(text).size());
     }
 }

@@ -19,6 +19,7 @@ final class ProcessServer implements RaftServer {
 
     // Set by the first input.
     private AnswerLine answers = new AnswerLine("", List.of());
+    private AnswerBudget budget = new AnswerBudget(List.of());
     private Deeds actions = new Deeds();
 
     ProcessServer(DrivenProcess process) {
@@ -29,6 +30,7 @@ final class ProcessServer implements RaftServer {
         String answer = process.ask(input);
         try {
             answers.read(answer, actions);
+            budget.spend(input, answer, actions.recorded());
         } catch (ProtocolException e) {
             throw RunAborted.malformed(input, e, answer);
         }
@@ -37,6 +39,7 @@ final class ProcessServer implements RaftServer {
     @Override
     public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
         actions = deeds;
+        budget = new AnswerBudget(disk);
         answers = new AnswerLine(config.id(), config.servers());
         Map<String, Object> start = DrivenProcess.startFields(config);
         start.put("voters", config.voters().sets());

@@ -26,6 +26,11 @@ public final class PortProcess implements Pipe {
     /** The maximum length of an answer, in bytes. */
     static final int LONGEST_LINE = 1 << 20;
 
+    /** An input of at least this length may come back several times in one answer: saved, applied and sent to all. */
+    private static final int LONG_INPUT = 1 << 13;
+
+    private static final int COPIES = 16;
+
     private static final byte[] BYTE_ORDER_MARK = {(byte) 0xEF, (byte) 0xBB, (byte) 0xBF};
 
     private static final int QUEUED_LINES = 16;
@@ -61,6 +66,9 @@ public final class PortProcess implements Pipe {
     private final Stderr stderr;
     private final Watcher watcher;
     private boolean answered = false;
+
+    /** {@link #LONGEST_LINE}, with room for copies of the long inputs so far, up to as many times that. */
+    private volatile int longestLine = LONGEST_LINE;
 
     /** The end of the output; null before it was read. Later inputs get no answer either. */
     private @Nullable Output end = null;
@@ -113,6 +121,7 @@ public final class PortProcess implements Pipe {
         try (stdout) {
             ByteArrayOutputStream line = new ByteArrayOutputStream(1024);
             byte[] buffer = new byte[1 << 16];
+            String beginning = "";
             int count;
             while ((count = stdout.read(buffer)) >= 0) {
                 for (int from = 0; from < count; ) {
@@ -120,8 +129,8 @@ public final class PortProcess implements Pipe {
                     while (to < count && buffer[to] != '\n') {
                         to++;
                     }
-                    if (line.size() + to - from > LONGEST_LINE) {
-                        enqueue(new Output(null, "wrote a line of more than " + LONGEST_LINE + " bytes"));
+                    if (line.size() + to - from > longestLine) {
+                        enqueue(new Output(null, "wrote a line of more than " + longestLine + " bytes"));
                         enqueue(new Output(null, ""));
                         return;
                     }
@@ -134,8 +143,11 @@ public final class PortProcess implements Pipe {
                     from = to + 1;
                 }
                 if (line.size() > 0) {
+                    if (line.size() <= buffer.length) { // as each line is after its first read
+                        beginning = JsonFields.shorten(line.toString(StandardCharsets.UTF_8));
+                    }
                     partialLine = "wrote text without a newline, " + line.size() + " bytes, instead of an answer: "
-                            + JsonFields.shorten(line.toString(StandardCharsets.UTF_8));
+                            + beginning;
                 }
             }
             enqueue(new Output(null, line.size() == 0 ? "" : "ended in the middle of a line"));
@@ -166,6 +178,12 @@ public final class PortProcess implements Pipe {
     @Override
     public List<String> askAll(List<String> inputs, Duration patience) throws PortException, InterruptedException {
         checkQuiet();
+        long echoed = inputs.stream()
+                .mapToLong(String::length)
+                .filter(length -> length >= LONG_INPUT)
+                .sum();
+        int before = longestLine;
+        longestLine = (int) Math.min(COPIES * LONGEST_LINE, before + COPIES * echoed);
         try {
             OutputStream stdin = process.getOutputStream();
             stdin.write((String.join("\n", inputs) + "\n").getBytes(StandardCharsets.UTF_8));

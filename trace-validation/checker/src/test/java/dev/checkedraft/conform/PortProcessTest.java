@@ -50,6 +50,18 @@ class PortProcessTest {
         }
     }
 
+    /** A leader saves a value, and sends it to all others in the same answer. */
+    @Test
+    void acceptsLongAnswerOnlyAfterLongInput() throws Exception {
+        String program = "for line in sys.stdin: print('x' * 1500000, flush=True)";
+        try (PortProcess port = ready(program)) {
+            assertEquals(
+                    1_500_000,
+                    port.ask("v".repeat(100_000), PortingKit.PATIENCE).length());
+        }
+        assertTrue(String.valueOf(fails(program, 60).getMessage()).contains("more than 1048576 bytes"));
+    }
+
     @Test
     void reportsMissingAnswerWithDeadline() throws Exception {
         PortException e = fails("time.sleep(600)", 0.2);

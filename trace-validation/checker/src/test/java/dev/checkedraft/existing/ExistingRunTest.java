@@ -131,6 +131,21 @@ class ExistingRunTest {
         assertTrue(report.text().contains("messages multiply without end"), report.text());
     }
 
+    /** The flood is noticed within a round, which would otherwise end with a million messages. */
+    @Test
+    void stopsDeliveringMessagesThatMultiplyFast() {
+        int[] inputs = {0};
+        ConformReport report = run("recover 600\n", (input, did) -> {
+            inputs[0]++;
+            String other = input.equals("n1") ? "n2" : "n1";
+            for (int k = 0; k < 100; k++) {
+                did.sent(other, other);
+            }
+        });
+        assertTrue(report.text().contains("messages multiply without end"), report.text());
+        assertTrue(inputs[0] < 2_000, inputs[0] + " inputs");
+    }
+
     /** A leader may send the same snapshot again, and then waits for the result of that transfer. */
     @Test
     void notifiesSenderOfEachEqualMessage() {
