@@ -35,6 +35,11 @@ public record Obligation(
         return claim.equals(CONSISTENT);
     }
 
+    /** Whether another is to be refuted, too, for the same claim and path: then most of their assumptions are the same. */
+    boolean isLike(Obligation other) {
+        return !isOfConsistency() && claim.equals(other.claim) && action.equals(other.action) && step == other.step;
+    }
+
     /** A name that is unique in the proof, and valid as a file name. */
     public String id() {
         String at = action.isEmpty() ? "state" : action + (step < 0 ? "" : "-" + step);

@@ -343,7 +343,11 @@ final class Obligations {
 
     /** Adds assumptions on constants. */
     private void assume(Query query, Translator translator, List<String> names) {
-        names.forEach(name -> query.add(spec.assumption(name, translator)));
+        for (String name : names) {
+            query.addAll(
+                    translator.prepared.computeIfAbsent(name, k -> Query.prepared(spec.assumption(name, translator))),
+                    name);
+        }
     }
 
     /** Assumes the guards of a step, and claims about the state before it or, with a prime, after it. */

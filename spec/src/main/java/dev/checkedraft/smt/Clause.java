@@ -3,8 +3,10 @@ package dev.checkedraft.smt;
 import dev.checkedraft.smt.Term.Apply;
 import dev.checkedraft.smt.Term.Quantified;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -19,12 +21,11 @@ final class Clause {
     final Set<String> sorts = new LinkedHashSet<>();
     private final Term term;
     private final List<Trigger> triggers = new ArrayList<>();
-    /** The text with all triggers, which nearly every query uses. */
-    private final String whole;
+    /** The text for each selection of triggers so far. */
+    private final Map<List<List<Term>>, String> texts = new HashMap<>();
 
     Clause(Term term) {
         this.term = term;
-        this.whole = term.toString();
         mention(term);
         if (term instanceof Quantified quantified) {
             for (List<Term> trigger : quantified.triggers()) {
@@ -57,17 +58,23 @@ final class Clause {
 
     /** Whether any trigger can match terms built from these functions. */
     boolean isCalledForBy(Set<String> mentioned) {
-        return triggers.stream().anyMatch(trigger -> mentioned.containsAll(trigger.functions));
+        return !matched(mentioned).isEmpty();
     }
 
     /** The text without triggers that cannot match terms built from these functions. */
     String text(Set<String> mentioned) {
-        List<List<Term>> matched = triggers.stream()
-                .filter(trigger -> mentioned.containsAll(trigger.functions))
-                .map(Trigger::terms)
-                .toList();
-        return matched.size() == triggers.size()
-                ? whole
-                : ((Quantified) term).with(matched).toString();
+        return texts.computeIfAbsent(
+                matched(mentioned),
+                matched -> (term instanceof Quantified quantified ? quantified.with(matched) : term).toString());
+    }
+
+    private List<List<Term>> matched(Set<String> mentioned) {
+        List<List<Term>> matched = new ArrayList<>();
+        for (Trigger trigger : triggers) {
+            if (mentioned.containsAll(trigger.functions)) {
+                matched.add(trigger.terms);
+            }
+        }
+        return matched;
     }
 }

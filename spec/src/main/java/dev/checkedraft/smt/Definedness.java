@@ -25,6 +25,8 @@ public final class Definedness {
     private final Map<String, List<String>> fields = new HashMap<>();
     /** The partial functions. The domain of {@code termLog}, for example, is {@code termLog.domain}. */
     private final Set<String> partial = new HashSet<>();
+    /** The condition for each symbol with a definition so far, in terms of its parameters. */
+    private final Map<String, Term> ofNamed = new HashMap<>();
 
     /**
      * Creates a generator for formulas about these variables.
@@ -96,7 +98,12 @@ public final class Definedness {
         }
         Named named = symbols.named(function);
         if (named != null) {
-            return Term.substitute(meaning(function, named), named.variables(), apply.arguments());
+            Term condition = ofNamed.get(function);
+            if (condition == null) {
+                condition = meaning(function, named);
+                ofNamed.put(function, condition);
+            }
+            return Term.substitute(condition, named.variables(), apply.arguments());
         }
         if (function.startsWith("at.")) {
             return Term.between(Term.number(1), apply.argument(1), length(apply, "at."));

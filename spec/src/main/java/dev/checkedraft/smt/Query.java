@@ -167,7 +167,7 @@ public final class Query {
     public String text(Kinds kinds) {
         List.copyOf(clauses).forEach(this::mention);
         addAxioms();
-        StringBuilder text = new StringBuilder("(set-logic ALL)\n");
+        StringBuilder text = new StringBuilder(256 * clauses.size()).append("(set-logic ALL)\n");
         Map<String, Kind.Rec> records = new TreeMap<>();
         kinds.records().forEach(record -> records.put(record.name(), record));
         text.append(serverSort()).append("(declare-datatypes ((Vote 0)) (((nil) (for (for.server Server)))))\n");

@@ -11,9 +11,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The functions and constants introduced by a translation, with their definitions. */
@@ -30,7 +30,8 @@ public final class Symbols {
     public record Declaration(String name, List<String> arguments, String sort) {
         @Override
         public String toString() {
-            String sorts = arguments.stream().map(Term::symbol).collect(Collectors.joining(" "));
+            StringJoiner sorts = new StringJoiner(" ");
+            arguments.forEach(argument -> sorts.add(Term.symbol(argument)));
             return "(declare-fun " + Term.symbol(name) + " (" + sorts + ") " + Term.symbol(sort) + ")";
         }
     }
@@ -41,6 +42,9 @@ public final class Symbols {
     private final Map<Term, Clause> clauses = new HashMap<>();
     private final Map<String, Declaration> declarations = new LinkedHashMap<>();
     private final Map<String, List<Term>> definitions = new HashMap<>();
+    /** The results of {@link #definition}, which every query asks for again. */
+    private final Map<String, List<Term>> triggered = new HashMap<>();
+
     /** Symbols by their meaning, so that equal meanings share a symbol. */
     private final Map<String, String> known = new HashMap<>();
 
@@ -72,6 +76,10 @@ public final class Symbols {
 
     /** The clauses that define a symbol. */
     public List<Term> definition(String name) {
+        return triggered.computeIfAbsent(name, this::withTriggersOfSiblings);
+    }
+
+    private List<Term> withTriggersOfSiblings(String name) {
         List<Term> clauses = definitions.getOrDefault(name, List.of());
         for (String sibling : siblings.getOrDefault(name, Set.of())) {
             clauses = clauses.stream()
@@ -101,6 +109,7 @@ public final class Symbols {
     /** Makes the definition of a symbol trigger on another symbol too. */
     public void alsoBy(String name, String other) {
         siblings.computeIfAbsent(name, k -> new LinkedHashSet<>()).add(other);
+        triggered.remove(name);
     }
 
     /** Creates a bound variable. No symbol has the same name, since there is no "!" in a name of TLA+. */
@@ -172,6 +181,7 @@ public final class Symbols {
 
     /** Adds a definition of a symbol, whose triggers contain these functions. */
     public void define(String name, Term formula, Set<String> functions) {
+        triggered.remove(name);
         List<Term> own = definitions.computeIfAbsent(name, k -> new ArrayList<>());
         for (Term clause : NormalForm.clauses(formula)) {
             own.add(Triggers.chosen(

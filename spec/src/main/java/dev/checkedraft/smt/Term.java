@@ -134,9 +134,17 @@ public sealed interface Term {
 
     /** Whether a term, or any term within it, passes a test. */
     static boolean contains(Term term, Predicate<Term> test) {
-        return test.test(term)
-                || (term instanceof Apply apply && apply.arguments.stream().anyMatch(part -> contains(part, test)))
-                || (term instanceof Quantified quantified && contains(quantified.body, test));
+        if (test.test(term)) {
+            return true;
+        }
+        if (term instanceof Apply apply) {
+            for (Term part : apply.arguments) {
+                if (contains(part, test)) {
+                    return true;
+                }
+            }
+        }
+        return term instanceof Quantified quantified && contains(quantified.body, test);
     }
 
     static boolean hasQuantifier(Term term) {
@@ -380,7 +388,10 @@ public sealed interface Term {
         if (!(term instanceof Apply apply)) {
             return term;
         }
-        List<Term> parts = apply.arguments.stream().map(f).toList();
+        List<Term> parts = new ArrayList<>(apply.arguments.size());
+        for (Term part : apply.arguments) {
+            parts.add(f.apply(part));
+        }
         return switch (apply.function) {
             case "and" -> and(parts);
             case "or" -> or(parts);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.Subst;
@@ -74,6 +75,16 @@ public record Environment(
             }
         }
         return null;
+    }
+
+    /** Whether some constant or variable is replaced, as in an instance of a module. */
+    boolean isInInstance() {
+        for (Environment env = this; env != null; env = env.outer) {
+            if (env.name instanceof OpDeclNode) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The environment inside a LET. */

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import tla2sany.semantic.APSubstInNode;
 import tla2sany.semantic.ASTConstants;
@@ -47,13 +48,16 @@ public class Translator {
 
     public final Symbols symbols = new Symbols();
     public final TypedValues values;
-    /** The prepared clauses of claims used in proofs, by name. */
+    /** The prepared clauses of the claims and assumptions used in proofs, by name. */
     public final Map<String, List<Term>> prepared = new HashMap<>();
     /** The meanings of the names that became constants during the walk through a step. */
     final Map<String, Translation> constantNames = new HashMap<>();
 
     /** Operators that get a symbol of their own, instead of being expanded where they are used. */
     private final Set<String> named;
+
+    /** The named operators so far. A proof uses each of them hundreds of times. */
+    private final Map<Use, Operator> operators = new HashMap<>();
 
     private final Map<String, Translation> before = new HashMap<>();
     private final Map<String, Translation> after = new HashMap<>();
@@ -73,6 +77,7 @@ public class Translator {
     /** Defines a variable in the state before or after the step. */
     public void variable(Moment moment, String name, Translation value) {
         of(moment).put(name, value);
+        operators.clear();
     }
 
     /** The variables whose values after the step were read since the last call. */
@@ -245,9 +250,8 @@ public class Translator {
      * possible element.
      */
     private Translation named(String name, OpDefNode definition, Environment env) {
-        List<Variable> parameters = new ArrayList<>();
+        List<Kind> kinds = new ArrayList<>();
         List<Term> arguments = new ArrayList<>();
-        Environment inner = env;
         for (SymbolNode parameter : definition.getParams()) {
             Object argument = env.find(parameter);
             Translation meaning = argument instanceof Lazy lazy ? force(lazy, env.moment()) : null;
@@ -257,25 +261,62 @@ public class Translator {
             if (!(meaning instanceof Scalar scalar)) {
                 throw new UntranslatableException("a function or record as an argument of " + name);
             }
-            Variable variable = symbols.variable(parameter.getName().toString(), scalar.kind());
-            parameters.add(variable);
+            kinds.add(scalar.kind());
             arguments.add(scalar.term());
-            inner = inner.with(parameter, new Scalar(variable, scalar.kind()));
+        }
+        // Within an instance of a module, the meaning of an operator also depends on the substitutions.
+        Use use = env.isInInstance() ? null : new Use(definition.getUid(), kinds, env.moment(), isAssumption);
+        Operator operator = use == null ? null : operators.get(use);
+        if (operator == null) {
+            Set<String> earlier = takeRead();
+            operator = operator(name, definition, kinds, env);
+            read = earlier;
+            if (use != null) {
+                operators.put(use, operator);
+            }
+        }
+        read.addAll(operator.read);
+        return operator.applied.apply(arguments);
+    }
+
+    /** Everything on which the symbol for a named operator depends. */
+    private record Use(int definition, List<Kind> parameters, Moment moment, boolean isAssumption) {}
+
+    /**
+     * A named operator that has been translated.
+     *
+     * @param applied its value for some arguments
+     * @param read the variables whose value after the step it depends on
+     */
+    private record Operator(Function<List<Term>, Translation> applied, Set<String> read) {}
+
+    private Operator operator(String name, OpDefNode definition, List<Kind> kinds, Environment env) {
+        List<Variable> parameters = new ArrayList<>();
+        Environment inner = env;
+        for (SymbolNode parameter : definition.getParams()) {
+            Kind kind = kinds.get(parameters.size());
+            Variable variable = symbols.variable(parameter.getName().toString(), kind);
+            parameters.add(variable);
+            inner = inner.with(parameter, new Scalar(variable, kind));
         }
         Translation body = eval(definition.getBody(), inner);
         if (body instanceof Scalar scalar) {
             Term symbol = symbols.operator(name, parameters, scalar.kind().sort(), scalar.term());
-            return new Scalar(Term.substitute(symbol, parameters, arguments), scalar.kind());
+            return new Operator(
+                    arguments -> new Scalar(Term.substitute(symbol, parameters, arguments), scalar.kind()), takeRead());
         }
         if (body instanceof Translation.Set set && set.element() != null) {
             Kind element = set.element();
-            return new Translation.Set(element, set.finite(), value -> {
-                Term symbol = values.of(value, element, variables -> {
-                    Term inside = set.has(TypedValues.unflat(element, variables.iterator()));
-                    return symbols.operator(name, Lists.join(parameters, variables), Term.BOOL, inside);
-                });
-                return Term.substitute(symbol, parameters, arguments);
-            });
+            List<Variable> variables = values.variables("e", element);
+            List<Variable> all = Lists.join(parameters, variables);
+            Term inside = set.has(TypedValues.unflat(element, variables.iterator()));
+            Term symbol = symbols.operator(name, all, Term.BOOL, inside);
+            return new Operator(
+                    arguments -> new Translation.Set(
+                            element,
+                            set.finite(),
+                            value -> Term.substitute(symbol, all, Lists.join(arguments, values.flat(value, element)))),
+                    takeRead());
         }
         throw new UntranslatableException("a function or record as the value of " + name);
     }

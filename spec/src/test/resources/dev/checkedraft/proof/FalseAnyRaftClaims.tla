@@ -7,3 +7,7 @@ AllServersVote == Initial = {Server}
 MembershipIsFixed == Configurations = {}
 OneSetOfVoters == \A a, b \in Initial : a = b
 ValuesAreConfigurations == \A value \in Value : value \in Configurations
+
+\* An operator with a symbol of its own, here Acked, means something else in each instance of its module.
+  Unanswered == INSTANCE RaftInduction WITH Value <- Value \cup Configurations, messages <- {m \in messages : m.type = "Heartbeat"}
+ChosenWithoutAnswers == \A t \in Led, k \in Nat : Ind!Chosen(t, k) => Unanswered!Chosen(t, k)
