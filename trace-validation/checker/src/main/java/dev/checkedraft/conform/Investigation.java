@@ -42,7 +42,8 @@ final class Investigation {
     List<FailedRun> of(List<FailedRun> findings) throws InterruptedException {
         FailedRun worst = findings.get(0);
         List<FailedRun> shown = new ArrayList<>(findings);
-        if (options.known() == null && options.failOn() == Grade.DEVIATES) {
+        boolean showsAll = options.known() != null || options.failOn() != Grade.DEVIATES;
+        if (!showsAll) {
             // The others are of the same run. The first has the shortest schedule, which shows best where to look.
             FailedRun first = findings.stream()
                     .min(Comparator.comparingInt(FailedRun::run)
@@ -56,7 +57,8 @@ final class Investigation {
             // All but the worst share one budget.
             shortened.add(shorten(failed, failed.equals(worst) ? budget : budget / shown.size()));
         }
-        return withSearch(shortened, findings);
+        List<FailedRun> all = withSearch(shortened, findings);
+        return showsAll || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
     }
 
     /**
@@ -88,8 +90,7 @@ final class Investigation {
             all.add(
                     0,
                     shorten(new FailedRun(worst.run(), worse, result), budget)
-                            .withNote("A search of " + runs + " found this, after the "
-                                    + (findings.size() == 1 ? "finding" : "findings") + " below."));
+                            .withNote("A search of " + runs + " found this, after a milder finding."));
         }
         Failure first = all.get(0).failure();
         if (!first.isAtLeast(Grade.LOSES_DATA)) {

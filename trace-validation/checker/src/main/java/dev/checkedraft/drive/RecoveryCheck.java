@@ -29,8 +29,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class RecoveryCheck {
     private static final String VALUE = "recovered";
 
-    /** A report shows a few of the last messages that were each sent at least this often. */
-    private static final int OFTEN = 10;
+    /** A report shows a few kinds of messages that were sent at least this often on a link. */
+    private static final int OFTEN = 5;
 
     private static final int MOST_SHOWN = 4;
 
@@ -96,18 +96,21 @@ final class RecoveryCheck {
         return lines;
     }
 
-    /** The last messages that the nodes send again and again, those of nodes that lag first. */
+    /** The last message of each kind that is sent again and again on a link, those of nodes that lag first. */
     private List<String> repeatedMessages() {
         List<NetworkMessage> all = run.messages();
-        Map<String, Integer> counts = new LinkedHashMap<>();
-        List<NetworkMessage> lastHalf = new ArrayList<>(all.subList((firstMessage + all.size()) / 2, all.size()));
-        lastHalf.sort(Comparator.comparingLong(
-                message -> Math.min(run.commitIndex(message.from()), run.commitIndex(message.to()))));
-        lastHalf.forEach(message -> counts.merge(NodeIds.name(message.to()) + " gets " + message, 1, Integer::sum));
-        return counts.entrySet().stream()
-                .filter(message -> message.getValue() >= OFTEN)
+        Map<List<Object>, List<NetworkMessage>> alike = new LinkedHashMap<>();
+        for (NetworkMessage message : all.subList((firstMessage + all.size()) / 2, all.size())) {
+            alike.computeIfAbsent(List.of(message.from(), message.to(), message.kind()), first -> new ArrayList<>())
+                    .add(message);
+        }
+        return alike.values().stream()
+                .filter(messages -> messages.size() >= OFTEN)
+                .map(messages -> messages.get(messages.size() - 1))
+                .sorted(Comparator.comparingLong(
+                        last -> Math.min(run.commitIndex(last.from()), run.commitIndex(last.to()))))
                 .limit(MOST_SHOWN)
-                .map(message -> "again and again: " + message.getKey())
+                .map(last -> "again and again: " + NodeIds.name(last.to()) + " gets " + last)
                 .toList();
     }
 
