@@ -72,7 +72,7 @@ public final class Detectors {
     }
 
     /** A run of one part of {@code raft verify}, and its number among the runs of all parts. */
-    private record Run(int number, RunPart part, int seed) {
+    record Run(int number, RunPart part, int seed) {
         Plan plan() {
             return part.plan(seed);
         }
@@ -84,7 +84,7 @@ public final class Detectors {
      * @param most the maximum number of runs of each part
      * @param first the number of a run to put before all others; 0 for none
      */
-    private static List<Run> runs(int most, int first) {
+    static List<Run> runs(int most, int first) {
         List<Run> runs = new ArrayList<>();
         for (RunPart part : RunPart.values()) {
             for (int seed = 1; seed <= Math.min(most, part.isHere() ? part.runs() : 0); seed++) {
@@ -172,13 +172,21 @@ public final class Detectors {
         long start = System.nanoTime();
         for (int k = first > 0 ? 0 : 1; k <= most; k++) {
             int run = k == 0 ? first : k;
-            Plan plan = Plan.ofMembers(run, STEPS);
-            CheckedRun checked = CheckedRun.of(run % 10 == 0 ? plan.recovering(MEMBER_TICKS) : plan);
+            CheckedRun checked = CheckedRun.of(membersPlan(run));
             if (checked.failure() != null) {
                 return result(true, run, start, 0, checked.failure().kind());
             }
         }
         return result(false, most, start, 0, "");
+    }
+
+    static Plan membersPlan(int run) {
+        Plan plan = Plan.ofMembers(run, STEPS);
+        return run % 10 == 0 ? plan.recovering(MEMBER_TICKS) : plan;
+    }
+
+    static Run optionsRun(int number) {
+        return new Run(number, number % 2 == 1 ? RunPart.OPTIONS : RunPart.SNAPSHOTS, (number + 1) / 2);
     }
 
     /**
@@ -189,16 +197,11 @@ public final class Detectors {
     public static List<Object> options(int most, int first) {
         long start = System.nanoTime();
         for (int k = first > 0 ? 0 : 1; k <= 2 * most; k++) {
-            int run = k == 0 ? first : k;
-            RunPart part = run % 2 == 1 ? RunPart.OPTIONS : RunPart.SNAPSHOTS;
-            CheckedRun checked = CheckedRun.of(part.plan((run + 1) / 2));
+            Run run = optionsRun(k == 0 ? first : k);
+            CheckedRun checked = CheckedRun.of(run.plan());
             if (checked.failure() != null) {
-                return result(
-                        true,
-                        run,
-                        start,
-                        0,
-                        part.label() + ": " + checked.failure().kind());
+                String how = run.part().label() + ": " + checked.failure().kind();
+                return result(true, run.number(), start, 0, how);
             }
         }
         return result(false, 2L * most, start, 0, "");

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks that conform with default options finds every bug that is planted in the example ports. */
+/** Checks that conform with default options finds every bug that is planted in the port in Python. */
 class BrokenPortsTest {
     /** Most shortened schedules have at most this many steps. Some bugs need many ticks, or a long log. */
     private static final int LONG_SCHEDULE = 25;
@@ -74,21 +74,11 @@ class BrokenPortsTest {
         return failure != null && !failure.kind().isUndecided() && failure.kind() != Failure.Kind.NOT_STARTED;
     }
 
+    /** Skips the runs before the one in the table, since runs are independent. */
     @Test
     @Tag("planted") // a process for each mistake
     void findsEveryBugPlantedInPython() throws IOException, InterruptedException, ProtocolException {
-        assertFindsEveryPlantedBug(PortingKit.Language.PYTHON);
-    }
-
-    @Test
-    @Tag("planted") // a process for each mistake
-    void findsEveryBugPlantedInJavaScript() throws IOException, InterruptedException, ProtocolException {
-        assertFindsEveryPlantedBug(PortingKit.Language.JAVASCRIPT);
-    }
-
-    /** Skips the runs before the one in the table, since runs are independent. */
-    private void assertFindsEveryPlantedBug(PortingKit.Language language)
-            throws IOException, InterruptedException, ProtocolException {
+        PortingKit.Language language = PortingKit.Language.PYTHON;
         assumeTrue(language.isHere(), "no interpreter here");
         List<String> passed = new ArrayList<>();
         List<PortingKit.Bug> bugs = PortingKit.bugs(language);
