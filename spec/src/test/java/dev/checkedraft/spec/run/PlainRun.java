@@ -43,7 +43,8 @@ final class PlainRun {
     private static final Pattern CONFIGURATIONS = Pattern.compile("\\b(Initial|Configurations) = [^=]*}");
 
     /** The steps of Reads.tla, which leave the variables of Raft.tla as they are. */
-    private static final Set<String> READS = Set.of("StartRead", "ConfirmRead", "KeepRead");
+    private static final Set<String> READS =
+            Set.of("StartRead", "ConfirmRead", "KeepRead", "Promise", "EndLease", "EndPromise", "Transfer");
 
     private PlainRun() {}
 
