@@ -36,11 +36,15 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
      * @param directory where a copy has space for a moment
      */
     public static Backup read(Path file, Path directory) throws StoreException, IOException {
-        Path copy = Files.createTempDirectory(Files.createDirectories(directory), "backup");
+        // Without siblings, which a store of the first version would take for the other nodes.
+        Path parent = Files.createTempDirectory(Files.createDirectories(directory), "backup");
+        Path copy = Files.createDirectory(parent.resolve("copy"));
         try {
             DatabaseFiles.copy(file, copy);
             NodeIdentity owner = SqliteStore.owner(copy);
-            try (Store store = SqliteStore.open(copy, owner, false)) {
+            List<String> members = owner.members().isEmpty() ? List.of(owner.node()) : owner.members();
+            NodeIdentity opened = new NodeIdentity(owner.cluster(), owner.node(), members);
+            try (Store store = SqliteStore.open(copy, opened, false)) {
                 return of(owner, store);
             }
         } catch (StoreException e) {
@@ -49,6 +53,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
             throw new StoreException(problem.startsWith(file + ": ") ? problem : file + ": " + problem);
         } finally {
             DiskFiles.delete(copy);
+            Files.delete(parent);
         }
     }
 

@@ -14,6 +14,7 @@ import dev.checkedraft.disk.StoreException;
 import dev.checkedraft.disk.TraceOptions;
 import dev.checkedraft.kv.KvStore;
 import dev.checkedraft.options.ReadRounds;
+import dev.checkedraft.replica.Backup;
 import dev.checkedraft.replica.Replica;
 import dev.checkedraft.snapshot.MemoryLimits;
 import dev.checkedraft.snapshot.SnapshotMessage;
@@ -75,6 +76,15 @@ class OldDataTest {
             for (Node node : nodes) {
                 node.close();
             }
+        }
+    }
+
+    @Test
+    void readsKilledNodesAsBackups() throws IOException, StoreException {
+        for (String node : List.of("n1", "n3")) {
+            Backup backup = Backup.read(directory.resolve(node).resolve(SqliteStore.FILE), directory);
+            assertEquals("4", backup.rows().get("key dog"));
+            assertEquals(List.of(), backup.owner().members());
         }
     }
 

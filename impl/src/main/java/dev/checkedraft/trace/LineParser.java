@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
-import dev.checkedraft.text.JacksonVersion;
 import dev.checkedraft.text.LineDiagnosis;
 import dev.checkedraft.text.LineReader;
 import dev.checkedraft.text.PrintableText;
@@ -67,7 +66,6 @@ abstract class LineParser {
     LineParser(LineReader lines, String name, TraceLimits limits) {
         this.lines = lines;
         this.name = name;
-        JacksonVersion.check();
         json = JsonFactory.builder()
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(MAX_DEPTH)

@@ -1,5 +1,6 @@
 package dev.checkedraft.trace;
 
+import dev.checkedraft.text.JacksonVersion;
 import dev.checkedraft.text.LineReader;
 import dev.checkedraft.text.TextException;
 import dev.checkedraft.text.TextInput;
@@ -21,6 +22,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * its line is complete. Not thread-safe.
  */
 public final class TraceReader implements Closeable {
+    static {
+        JacksonVersion.check(); // before the parsers, which cannot even be loaded with an old one
+    }
+
     private final InputStream in;
     private final String name;
     private final LineReader lines;
