@@ -13,9 +13,11 @@ import dev.checkedraft.transcript.RunTranscript;
 import dev.checkedraft.transcript.TranscriptText;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.GZIPOutputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The servers of {@code raft conform}: the program's processes, which may be recorded, or a transcript's answers. */
@@ -102,7 +104,11 @@ sealed interface ConformServers {
                 throw new IllegalArgumentException(
                         file + " was not written: the servers' answers alone lead to another verdict, " + again.text());
             }
-            AtomicFile.writeString(file, text);
+            AtomicFile.write(file, out -> {
+                try (OutputStream into = file.toString().endsWith(".gz") ? new GZIPOutputStream(out) : out) {
+                    into.write(text.getBytes(StandardCharsets.UTF_8));
+                }
+            });
         }
     }
 }

@@ -102,6 +102,19 @@ class RecordCommandTest {
     }
 
     @Test
+    @Tag("long") // starts a dozen processes
+    void compressesTranscriptByItsName() throws IOException {
+        Path transcript = dir.resolve("run.transcript.gz");
+        record(
+                "nodes 1\ntick n1\n",
+                transcript,
+                Files.writeString(dir.resolve("pings.py"), PROGRAM.replace("n2", "n1")));
+        assertEquals(0x1f, Files.readAllBytes(transcript)[0]);
+        assertEquals(
+                ExitCode.OK, raft("conform", "--replay", transcript.toString()).exit());
+    }
+
+    @Test
     void verdictComesFromRecordedAnswers() throws IOException {
         assertEquals(ExitCode.OK, replay(TRANSCRIPT).exit());
         assertEquals(ExitCode.OK, replay(TRANSCRIPT.replace("\n", "\r\n")).exit());
