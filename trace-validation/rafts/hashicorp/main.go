@@ -188,6 +188,28 @@ func (s *server) apply(r record) {
 	}
 }
 
+// LastIndex is that of an entry which exists. After a snapshot, the log may have a gap, which InmemStore does not expect: once the entries
+// on one side of it are deleted, it reports an index within the gap.
+func (s *server) LastIndex() (uint64, error) {
+	index, err := s.InmemStore.LastIndex()
+	for index > 0 && !s.has(index) {
+		index--
+	}
+	return index, err
+}
+
+// FirstIndex skips a gap, too.
+func (s *server) FirstIndex() (uint64, error) {
+	last, err := s.LastIndex()
+	index, _ := s.InmemStore.FirstIndex()
+	for index < last && !s.has(index) {
+		index++
+	}
+	return min(index, last), err
+}
+
+func (s *server) has(index uint64) bool { return s.GetLog(index, new(raft.Log)) == nil }
+
 func (s *server) number(key string) uint64 {
 	n, _ := s.GetUint64([]byte(key))
 	return n
