@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** MicroRaft 0.7 under the schedules of {@code raft conform}. README.md explains each bug. */
+/** MicroRaft 0.9 under the schedules of {@code raft conform}. README.md explains each bug. */
 class DrivenMicroRaftTest {
     static List<Path> schedules() throws IOException {
         return ExampleSchedules.in("microraft");

@@ -118,7 +118,10 @@ final class MicroRaftDisk implements RaftStore {
 
     @Override
     public void truncateLogEntriesFrom(long index) {
-        wrote(disk -> disk.log.tailMap(index, true).clear()).log(index, List.of());
+        // A follower stores a snapshot first, and then removes entries, also some that the snapshot has replaced.
+        SnapshotEntry snapshot = snapshot();
+        long from = snapshot == null ? index : Math.max(index, snapshot.getIndex() + 1);
+        wrote(disk -> disk.log.tailMap(index, true).clear()).log(from, List.of());
     }
 
     @Override

@@ -1,6 +1,6 @@
 %% Connects Ra 3.1, https://github.com/rabbitmq/ra, to `raft conform`: its unmodified ra_server, and a log in memory.
 -module(port).
--export([main/0, input/2, names/1, disk/0, write/1, did/1, send/4, log/4, init/1, apply/3]).
+-export([main/0, disk/0, write/1, did/1, send/4, log/4, init/1, apply/3]).
 -include("ra.hrl").
 
 main() ->
@@ -175,8 +175,9 @@ flush(S0) ->
         _ -> S
     end.
 
+%% One event for each term, with the indexes from the highest down. Only ra_log looks at them.
 written([], Done) -> lists:reverse(Done);
-written([{I, T} | Rest], [{written, T, Seq} | Done]) -> written(Rest, [{written, T, ra_seq:append(I, ra_seq:limit(I - 1, Seq))} | Done]);
+written([{I, T} | Rest], [{written, T, Indexes} | Done]) -> written(Rest, [{written, T, [I | [J || J <- Indexes, J < I]]} | Done]);
 written([{I, T} | Rest], Done) -> written(Rest, [{written, T, [I]} | Done]).
 
 %% What Ra's process does around ra_server: events, effects, and changes of its state

@@ -42,11 +42,10 @@ set_last_index(I, #l{last = Last} = L) when I =:= Last -> {ok, L};
 set_last_index(I, #l{last = Last} = L) when I < Last -> {ok, (back(I, L))#l{last = I}}; % in memory only, as Ra does it
 set_last_index(_, L) -> {not_found, L}.
 
-handle_event({written, T, [_ | _] = Seq}, L) ->
-    I = ra_seq:last(Seq),
+handle_event({written, T, [I | Lower]}, L) ->
     case fetch_term(I, L) of
         {T, _} -> {L#l{lw = {I, T}}, []};
-        _ -> handle_event({written, T, ra_seq:limit(I - 1, Seq)}, L)
+        _ -> handle_event({written, T, Lower}, L)
     end;
 handle_event(snapshot_written, #l{snapshots = Snapshots, lw = {W, _}} = L0) ->
     L = compact(L0#l{snapshots = ra_snapshot:complete_snapshot(Snapshots)}),
@@ -54,6 +53,7 @@ handle_event(snapshot_written, #l{snapshots = Snapshots, lw = {W, _}} = L0) ->
 handle_event(_, L) -> {L, []}.
 
 fold(F, From, To, A, L) -> fold(F, From, To, A, L, error).
+fold(From, To, F, A, L, Missing) when is_function(F) -> fold(F, From, To, A, L, Missing); % the order of Ra 2
 fold(F, From, To, A, #l{e = E, last = Last} = L, _) ->
     First = max(From, covered(L) + 1),
     {lists:foldl(fun (I, B) -> {T, C} = maps:get(I, E), F({I, T, C}, B) end, A, lists:seq(First, max(First - 1, min(To, Last)))), L}.

@@ -11,11 +11,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes the bugs of Ratis 3.2.2 that README.md describes, by what the trace shows of their causes. Another
+ * Recognizes the bugs of Ratis 3.3.0 that README.md describes, by what the trace shows of their causes. Another
  * divergence of the same name is a failure.
  */
 final class RatisBugs {
-    private static final Pattern MATCH_INDEX = Pattern.compile("matchIndex\\.(\\w+): spec (\\d+), trace (\\d+)");
     private static final Pattern LOG = Pattern.compile(
             "log: spec (\\d+) entries, the last of term (\\d+), trace (\\d+) entries, the last of term (\\d+)");
 
@@ -45,20 +44,11 @@ final class RatisBugs {
         int at = (int) TraceLocation.parse(finding.first()).line() - 2; // the first line is the header
         TraceEvent event = events.get(at);
         return switch (finding.name()) {
-            case "HandleAppendEntriesResponse: matchIndex" -> takesLogLengthAsMatch(event, finding.headline());
             case "HandleAppendEntries: commitIndex" -> commitsFirstEntry(event, finding.headline());
             case "HandleAppendEntries: log" -> keepsConflictAfterSnapshot(finding.headline());
             case "HandleAppendEntries: sent.term" -> racesWithOwnElection(at);
             default -> event.action() == TraceAction.HANDLE_REQUEST_VOTE && racesWithOwnElection(at);
         };
-    }
-
-    /** After a response, the leader counts more entries for its sender than were acknowledged. */
-    private static boolean takesLogLengthAsMatch(TraceEvent event, String headline) {
-        Matcher match = MATCH_INDEX.matcher(headline);
-        Map<String, Object> response = event.msg();
-        boolean isOfSender = match.find() && match.group(1).equals(response.get("from"));
-        return isOfSender && number(match, 3) > number(match, 2);
     }
 
     /** A message that covers no entry makes the follower commit exactly its first one. */

@@ -30,10 +30,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks unmodified Apache Ratis 3.2.2, with its own threads and clock, against AnyRaft.tla. */
+/** Checks unmodified Apache Ratis 3.3.0, with its own threads and clock, against AnyRaft.tla. */
 @Tag("real-time") // threads with election timeouts
 class RatisTest {
-    /** The number of runs for each kind of faults. The results in examples/README.md are of 25. */
+    /** The number of runs for each kind of faults. */
     private static final int RUNS = Integer.getInteger("raft.ratis-runs", 1);
 
     /** The shortest election timeout, in milliseconds. */

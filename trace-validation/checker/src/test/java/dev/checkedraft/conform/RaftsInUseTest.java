@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortException;
 import dev.checkedraft.port.PortProcess;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -21,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests conform with unmodified Raft implementations from Debian's packages: etcd, libraft and hashicorp/raft. */
+/** Tests conform with unmodified Raft implementations from packages: Debian's etcd, libraft and hashicorp/raft, and conda-forge's Ra. */
 @Tag("rafts") // compiles Go and C, and drives processes
 class RaftsInUseTest {
     private static final Path RAFTS = PortingKit.MODULE.resolve("rafts");
@@ -62,7 +65,6 @@ class RaftsInUseTest {
     void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
         Path port = etcd("full");
         String stuck = "ticks after the last fault";
-        diverges(port, RAFTS.resolve("etcd/outgoing.schedule"), "n2 has 0 entries and commitIndex 0, 600 " + stuck);
         ConformReport report = new Conformance(
                         () -> PortProcess.start(List.of(port.toString())), OPTIONS.withRuns(21, 1))
                 .check(totals -> {});
@@ -110,41 +112,77 @@ class RaftsInUseTest {
                 .mustConform();
     }
 
-    /** A follower responds with the length of its log, even if the message covered less. */
     @Test
     @Tag("saved")
-    void libraftReportsLogLengthAsMatchIndex() throws IOException, InterruptedException {
-        diverges("length.schedule", "HandleAppendEntries: sent.matchIndex");
+    void etcdSchedulesHaveExpectedVerdicts() throws IOException, InterruptedException {
+        assertVerdicts("etcd", etcd("full"));
     }
 
     @Test
     @Tag("saved")
-    void libraftCommitsEntriesOfOldTermsByCounting() throws IOException, InterruptedException {
-        diverges("counting.schedule", "HandleAppendEntriesResponse: commitIndex");
+    void libraftSchedulesHaveExpectedVerdicts() throws IOException, InterruptedException {
+        needs(Path.of("/usr/include/raft.h"), "libraft-dev");
+        Path port = folder.resolve("port");
+        build(RAFTS.resolve("libraft"), Map.of(), "gcc", "-o", port.toString(), "port.c", "-lraft");
+        assertVerdicts("libraft", port);
     }
 
+    /** The schedules are of a later version, whose transcripts {@code TranscriptsTest} checks. */
     @Test
     @Tag("saved")
-    void hashicorpHasKnownBugs() throws IOException, InterruptedException {
-        Path port = hashicorp();
-        Path schedules = RAFTS.resolve("hashicorp");
-        diverges(port, schedules.resolve("uncommitted.schedule"), "HandleAppendEntries: commitIndex: spec 1, trace 2");
-        diverges(port, schedules.resolve("old-vote.schedule"), "HandleRequestVote: votedFor: spec n3, trace n2");
-        diverges(port, schedules.resolve("deposed.schedule"), "log: spec 2 entries, the last no-op@2, trace 3 entries");
-        diverges(port, schedules.resolve("two-leaders.schedule"), "role: spec Follower, trace Leader");
-        diverges(port, schedules.resolve("successor.schedule"), "n3 SendAppendEntries: requires role[i] = Leader");
-        diverges(
-                port,
-                schedules.resolve("conflict-kept.schedule"),
-                35,
-                "log: spec 5 entries, the last of term 4, trace 6");
-        diverges(port, schedules.resolve("snapshot-loop.schedule"), 36, "but n1 has 5 entries and commitIndex 3");
-        diverges(port, schedules.resolve("stale-read.schedule"), "the answer to the read r1 is out of date");
-        diverges(port, schedules.resolve("removed-read.schedule"), "the answer to the read r1 is out of date");
-        List<String> slow = List.of(port.toString(), "-slow-disk", "4");
-        ConformReport report = new Conformance(() -> PortProcess.start(slow), OPTIONS)
-                .replay(Schedule.load(schedules.resolve("term-back.schedule")));
-        assertTrue(report.text().contains("n2 HandleHeartbeat: currentTerm: spec 3, trace 2"), report::toString);
+    void oldHashicorpHasSameBugs() throws IOException, InterruptedException {
+        String port = hashicorp().toString();
+        for (Path schedule : ExampleSchedules.in("hashicorp")) {
+            if (!Schedule.load(schedule).setup().options().contains("prevote")) {
+                boolean isSlow = schedule.endsWith("term-back.schedule");
+                ExampleSchedules.assertVerdict(schedule, replay(schedule, port, "-slow-disk", isSlow ? "4" : "0"));
+            }
+        }
+    }
+
+    /** The log has the entries 1 and 2, and a snapshot up to 10. Entry 11 was deleted. */
+    @Test
+    @Tag("saved")
+    void hashicorpStartsWithGapInItsLog() throws IOException, InterruptedException, PortException {
+        String start = """
+                {"start":{"id":"n1","servers":["n1"],"voters":[["n1"]],"minElectionTimeout":10,"maxEntries":16,"disk":[\
+                {"Key":"CurrentTerm","Number":3},{"Logs":[{"Index":2,"Term":1}]},\
+                {"Snapshot":{"Version":1,"ID":"2-10","Index":10,"Term":2}},\
+                {"Logs":[{"Index":11,"Term":2}]},{"From":11,"To":11}]}}""";
+        try (PortProcess port = PortProcess.start(List.of(hashicorp().toString()))) {
+            String answer = port.ask(start, PortingKit.PATIENCE);
+            assertTrue(answer.contains("\"commitIndex\":10"), answer);
+        }
+    }
+
+    /**
+     * RabbitMQ 4.2 has Ra 2.17, with which the adapter supports neither snapshots nor reads. The schedules are of a later
+     * version, whose transcripts {@code TranscriptsTest} checks.
+     */
+    @Test
+    void raOfRabbitMqHasSameBugs() throws IOException, InterruptedException {
+        String prefix = System.getenv("RAFT_RABBITMQ");
+        assumeTrue(prefix != null, "set RAFT_RABBITMQ to a folder with conda-forge's rabbitmq-server 4.2.5");
+        String erl = prefix + "/bin/erl";
+        String ra = prefix + "/lib/rabbitmq/plugins/ra-2.17.2/ebin";
+        // The package has no header files, but the compiled modules have their records.
+        build(folder, Map.of(), erl, "-noshell", "-pa", ra, "-eval", """
+                {ok, {_, [{_, {_, Forms}}]}} = beam_lib:chunks(code:which(ra_server), [abstract_code]),
+                Untyped = fun ({typed_record_field, Field, _}) -> Field; (Field) -> Field end,
+                ok = file:write_file("ra.hrl", [erl_pp:form({attribute, At, record, {Name, lists:map(Untyped, Fields)}})
+                                                || {attribute, At, record, {Name, Fields}} <- Forms]),
+                halt().""");
+        for (String module : List.of("port", "sender", "ra_log", "ra_log_meta", "ra_snapshot")) {
+            String into = folder.toString();
+            build(RAFTS.resolve("ra"), Map.of(), prefix + "/bin/erlc", "-I", into, "-o", into, module + ".erl");
+        }
+        for (String name : List.of("voters", "removed", "unwritten", "late-written", "transfer", "loop")) {
+            Path schedule = RAFTS.resolve("ra/" + name + ".schedule");
+            ConformReport report = replay(
+                    schedule, erl, "-noshell", "-noinput", "-pz", ra, "-pa", folder.toString(), "-s", "port", "main");
+            assertEquals(Grade.named(ExampleSchedules.grade(schedule)), report.grade(), report::text);
+            assertTrue(report.text().contains("step " + Schedule.load(schedule).size() + ":"), report::text);
+        }
     }
 
     /** Random runs, which need the corrections of two of these bugs. */
@@ -209,25 +247,14 @@ class RaftsInUseTest {
         return port;
     }
 
-    private void diverges(String schedule, String how) throws IOException, InterruptedException {
-        needs(Path.of("/usr/include/raft.h"), "libraft-dev");
-        Path port = folder.resolve("port");
-        build(RAFTS.resolve("libraft"), Map.of(), "gcc", "-o", port.toString(), "port.c", "-lraft");
-        diverges(port, RAFTS.resolve("libraft").resolve(schedule), how);
+    private static void assertVerdicts(String raft, Path port) throws IOException, InterruptedException {
+        for (Path schedule : ExampleSchedules.in(raft)) {
+            ExampleSchedules.assertVerdict(schedule, replay(schedule, port.toString()));
+        }
     }
 
-    private static void diverges(Path port, Path schedule, String how) throws IOException, InterruptedException {
-        diverges(port, schedule, 29, how);
-    }
-
-    private static void diverges(Path port, Path schedule, int mostSteps, String how)
-            throws IOException, InterruptedException {
-        Schedule saved = Schedule.load(schedule);
-        assertTrue(saved.size() <= mostSteps, saved::text);
-        ConformReport report =
-                new Conformance(() -> PortProcess.start(List.of(port.toString())), OPTIONS).replay(saved);
-        assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
-        assertTrue(report.text().contains(how), report::text);
+    private static ConformReport replay(Path schedule, String... command) throws IOException, InterruptedException {
+        return new Conformance(() -> PortProcess.start(List.of(command)), OPTIONS).replay(Schedule.load(schedule));
     }
 
     private Path etcd(String which) throws IOException, InterruptedException {
