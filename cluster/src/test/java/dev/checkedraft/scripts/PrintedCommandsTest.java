@@ -206,7 +206,8 @@ class PrintedCommandsTest {
                 shell.raft + " conform --save 'it fails' --transcript 'its input' -- python3 'my port.py'");
         assertTrue(shell.run(ExitCode.FAILED, shell.commands(report).get(0)).contains("does not conform"));
         String alone = shell.run(0, Shell.find("(?m)^  (python3 .* < .*)", report));
-        assertTrue(alone.contains("voteGranted"), alone);
+        Path answers = shell.directory.resolve(Shell.find("< '(.*)\\.in'", report) + ".out");
+        assertTrue(alone.endsWith("\n" + Files.readString(answers)), alone);
     }
 
     /** A planted fault of the disk stands in for a bug of the core. */
