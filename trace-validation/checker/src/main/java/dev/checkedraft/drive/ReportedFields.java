@@ -117,15 +117,6 @@ public final class ReportedFields {
         return entries instanceof LogSize size ? size.lastTerm() : number(message.map(), "prevLogTerm");
     }
 
-    /** Whether the log of a RequestVote's candidate is at least as up to date as a voter's. */
-    public static boolean isUpToDate(MessageFields request, List<Entry> log) {
-        long lastTerm = log.isEmpty() ? 0 : log.get(log.size() - 1).term();
-        long candidateTerm = number(request.map(), "lastLogTerm");
-        return candidateTerm == lastTerm
-                ? number(request.map(), "lastLogIndex") >= log.size()
-                : candidateTerm > lastTerm;
-    }
-
     public static boolean leads(StateFields state) {
         return "Leader".equals(state.map().get("role"));
     }

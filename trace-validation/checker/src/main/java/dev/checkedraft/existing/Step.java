@@ -34,8 +34,6 @@ record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, 
          * that the message asks for.
          */
         UNFINISHED,
-        /** Like {@link #UNFINISHED}, while the server waits for its disk to vote for a candidate that is up to date. */
-        MAY_VOTE,
         /** A server that does not lead learned the commit index from a message that the spec does not have. */
         LEARNS_COMMIT_INDEX,
         /** The step changed nothing. The server may only have queued the message. */
@@ -93,7 +91,6 @@ record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, 
         }
         return input != null
                 && effect != Effect.UNFINISHED
-                && effect != Effect.MAY_VOTE
                 && effect != Effect.LACKS_ENTRIES
                 && number(input.map(), "term") == number(fields, "term")
                 && number(fields, "matchIndex") <= ReportedFields.lastIndex(input);

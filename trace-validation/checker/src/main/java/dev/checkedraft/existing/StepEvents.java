@@ -42,9 +42,6 @@ final class StepEvents {
     /** The message of a step of which a crash has left only some writes; null if there is none. */
     private @Nullable MessageFields interrupted = null;
 
-    /** The first RequestVote of the traced term that the server has begun to handle and may grant; null if none. */
-    private @Nullable MessageFields pendingVote = null;
-
     /** The fields of all responses that were traced. */
     private final Set<Map<String, Object>> responses = new HashSet<>();
 
@@ -83,7 +80,6 @@ final class StepEvents {
             emitter.restarted(traced);
         }
         interrupted = null;
-        pendingVote = null;
         lastTraced = traced;
     }
 
@@ -128,7 +124,6 @@ final class StepEvents {
      * @param isStored whether all its writes are durable, although the server may not know that yet
      */
     void trace(Step step, int end, boolean isStored) {
-        tracePendingVote(step);
         traceSkippedTerms(step);
         boolean onlyRaisesTerm = onlyRaisesTerm(step);
         begin(onlyRaisesTerm ? null : step.input());
@@ -151,40 +146,6 @@ final class StepEvents {
         emitter.state(step.after());
         emitter.end(onlyRaisesTerm || step.effect() == Step.Effect.LEARNS_COMMIT_INDEX ? TraceAction.IGNORE : null);
         lastTraced = step.after();
-        updatePendingVote(step);
-    }
-
-    private void updatePendingVote(Step step) {
-        MessageFields input = step.input();
-        boolean answers = pendingVote != null && pendingVote.equals(input) && step.hasResponse();
-        if (answers || step.deeds().stream().anyMatch(Step::changesLog)) {
-            pendingVote = null;
-        } else if (pendingVote == null && step.effect() == Step.Effect.MAY_VOTE && !step.hasResponse()) {
-            pendingVote = input != null && isOfTerm(input, step.after()) ? input : null;
-        }
-    }
-
-    /**
-     * Traces the pending vote as granted, if this step raises the term. One thread may finish a vote after another has
-     * raised the term, but the spec only votes in the current term. The response is not delivered unless the server
-     * sends it, so to the others it is a message that was delayed or lost.
-     */
-    private void tracePendingVote(Step step) {
-        MessageFields request = pendingVote;
-        if (request == null || number(step.after().map(), "currentTerm") <= tracedTerm()) {
-            return;
-        }
-        pendingVote = null;
-        if (Optional.empty().equals(lastTraced.map().get("votedFor"))) {
-            String candidate = String.valueOf(request.map().get("from"));
-            MessageFields response = MessageFields.requestVoteResponse(tracedTerm(), name, candidate, true);
-            responses.add(response.map());
-            lastTraced = lastTraced.without("votedFor").votedFor(candidate);
-            emitter.begin(request);
-            emitter.send(response, () -> {});
-            emitter.state(lastTraced);
-            emitter.end();
-        }
     }
 
     /** Traces a step that only sends messages, in the state after the last traced step. */
@@ -209,7 +170,6 @@ final class StepEvents {
         if (term > tracedTerm()
                 && "Follower".equals(step.after().map().get("role"))
                 && step.writes().stream().anyMatch(written -> term.equals(written.term) && disk.isDurable(written))) {
-            tracePendingVote(step);
             traceRaiseTerm(term);
         }
     }

@@ -2,7 +2,6 @@ package dev.checkedraft.existing;
 
 import static dev.checkedraft.drive.ReportedFields.isResponse;
 import static dev.checkedraft.drive.ReportedFields.isResponseTo;
-import static dev.checkedraft.drive.ReportedFields.isUpToDate;
 import static dev.checkedraft.drive.ReportedFields.isVote;
 import static dev.checkedraft.drive.ReportedFields.leads;
 import static dev.checkedraft.drive.ReportedFields.maySend;
@@ -207,12 +206,8 @@ final class StepTracer {
                 && isVote(input)
                 && Optional.empty().equals(after.map().get("votedFor"));
         List<Deed> rest = deeds.stream().filter(deed -> !Step.isRemoval(deed)).toList();
-        if (!(lacksEntries || lacksVote) || !StepSplitter.isBeforeHandling(lastState, rest, after)) {
-            return Step.Effect.SOME;
-        }
-        boolean waitsToVote = lacksVote && !isResponse(input) && !disk.isSynced() && !isStrict;
-        boolean mayVote = waitsToVote && input != null && isUpToDate(input, disk.log());
-        return mayVote ? Step.Effect.MAY_VOTE : Step.Effect.UNFINISHED;
+        boolean isUnfinished = (lacksEntries || lacksVote) && StepSplitter.isBeforeHandling(lastState, rest, after);
+        return isUnfinished ? Step.Effect.UNFINISHED : Step.Effect.SOME;
     }
 
     /**

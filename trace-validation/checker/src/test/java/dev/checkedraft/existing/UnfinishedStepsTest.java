@@ -16,6 +16,7 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.rules.Grade;
 import dev.checkedraft.trace.StateFields;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -149,9 +150,9 @@ class UnfinishedStepsTest {
         """;
 
     @Test
-    void voteMayBeGrantedAfterAnotherThreadRaisedTheTerm() {
-        respondInOldTerm(OVERTAKEN + "deliver n1 n2 RequestVoteResponse 2\n", true)
-                .mustConform();
+    void voteAfterAnotherThreadRaisedTheTermOnlyDeviates() {
+        ConformReport report = respondInOldTerm(OVERTAKEN + "deliver n1 n2 RequestVoteResponse 2\n", true);
+        assertEquals(Grade.DEVIATES, report.grade(), report::text);
     }
 
     @Test
@@ -171,8 +172,8 @@ class UnfinishedStepsTest {
             deliver n2 n1 RequestVote 2
             tick n1
             """;
-        respondInOldTerm(once, true).mustConform();
-        assertVoteIsReported(respondInOldTerm(once + "tick n1\n", true));
+        assertEquals(Grade.DEVIATES, respondInOldTerm(once, true).grade());
+        assertEquals(Grade.UNSAFE, respondInOldTerm(once + "tick n1\n", true).grade());
     }
 
     @Test
@@ -192,45 +193,6 @@ class UnfinishedStepsTest {
             """;
         respondInOldTerm(schedule, false).mustConform();
         assertVoteIsReported(respondInOldTerm(schedule, true));
-    }
-
-    /** n1 begins to handle the RequestVote of n2, votes for n3 instead, and then enters term 2. */
-    @Test
-    void unfinishedVoteMayBeAbandonedForAnotherCandidate() {
-        String schedule = """
-            nodes 3
-            timeout n2
-            timeout n3
-            deliver n2 n1 RequestVote 1
-            deliver n3 n1 RequestVote 1
-            timeout n3
-            deliver n3 n1 RequestVote 2
-            """;
-        run(schedule, () -> new ScriptedServer() {
-                    private String vote;
-
-                    @Override
-                    void enterTerm(long next, String nextVote) {
-                        vote = nextVote;
-                        super.enterTerm(next, nextVote);
-                    }
-
-                    @Override
-                    public void receive(Object message) {
-                        if (term == 0) {
-                            term = 1;
-                            did.wrote("term").term(term, null);
-                        } else {
-                            super.receive(message);
-                        }
-                    }
-
-                    @Override
-                    public StateFields state() {
-                        return super.state().votedFor(vote);
-                    }
-                })
-                .mustConform();
     }
 
     private static void assertVoteIsReported(ConformReport report) {
