@@ -149,13 +149,14 @@ public record ConformReport(
         findings = List.copyOf(findings);
     }
 
-    /** The grade of the worst finding; null if there is none. */
+    /** The grade of the worst finding; null if there is none, or if the test has failed for a reason without a grade. */
     public @Nullable Grade grade() {
-        if (findings.isEmpty()) {
-            // Wrong timeouts may only show in all runs together.
-            return verdict == Verdict.DOES_NOT_CONFORM && kind == null ? Grade.DEVIATES : null;
+        if (verdict == Verdict.DOES_NOT_CONFORM && kind == null) {
+            return Grade.DEVIATES; // wrong timeouts may only show in all runs together
         }
-        return findings.get(0).grade();
+        boolean hasGrade = !findings.isEmpty()
+                && (verdict == Verdict.CONFORMS || text.endsWith(findings.get(0).text()));
+        return hasGrade ? findings.get(0).grade() : null;
     }
 
     /** The findings other than the one in {@link #text}. */

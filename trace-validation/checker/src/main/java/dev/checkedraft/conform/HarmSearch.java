@@ -113,7 +113,7 @@ final class HarmSearch {
         }
         RandomRun plan = new RandomRun(options.withSeed(rng.below(Integer.MAX_VALUE)), 1 + rng.below(1000));
         Setup setup = cluster.setup(plan);
-if (setup.nodes() > 1 && rng.chance(0.1)) {
+        if (setup.nodes() > 1 && rng.chance(0.1)) {
             return cluster.executeWithoutSteps(setup, plan.steps(setup, cluster.isExact()));
         }
         // A finding may need the options of its run, and harm may need others.

@@ -137,14 +137,19 @@ class BrokenPortsTest {
             ConformReport result = conformance(
                             () -> PortProcess.start(command), bug.with(), ConformOptions.DEFAULT.shrinking())
                     .check(totals -> {});
-            String report = result.text().replaceFirst("does not conform: (seed .* nodes?, )?", "");
+            // The table has the first finding, not what a search has found after it.
+            List<ConformReport.Finding> findings = result.findings();
+            ConformReport.Finding first = findings.isEmpty() ? null : findings.get(findings.size() - 1);
+            String report = (first == null ? result.text() : first.text())
+                    .replaceFirst("^(does not conform: )?([a-z ]+: )?(seed .*? nodes?, )?", "");
+            int steps = (first == null ? result.schedule() : first.steps()).size();
             boolean isOneRun = result.run() > 0;
             table.append(String.format(
                     "| %s | %s | %s | %s | %s |%n",
                     bug,
                     bug.about(),
                     isOneRun ? result.run() : "all",
-                    isOneRun ? result.schedule().size() : "",
+                    isOneRun ? steps : "",
                     report.replace("|", "\\|")));
             System.out.printf(
                     "%s: run %d, %.1f s, %d steps%n",
