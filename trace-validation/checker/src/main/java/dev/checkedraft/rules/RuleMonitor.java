@@ -285,10 +285,11 @@ public final class RuleMonitor {
         for (long term : logs.terms().tailSet(position.term(), true)) {
             Position own = new Position(
                     term, Math.max(position.index(), logs.base(term).index() + 1));
-            Set<String> holders = holders(own);
             if (!logs.has(term, position)) {
                 continue;
-            } else if (holders.size() >= quorum) {
+            }
+            Set<String> holders = holders(own);
+            if (holders.size() >= quorum) {
                 return;
             } else if (holders.size() + 1 == quorum && leaderMayCountItself(own, holders)) {
                 chosenWithLeader.add(own);
