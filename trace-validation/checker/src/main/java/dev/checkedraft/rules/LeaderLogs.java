@@ -1,9 +1,9 @@
 package dev.checkedraft.rules;
 
 import dev.checkedraft.core.Entry;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.TreeMap;
 
 /**
@@ -18,9 +18,9 @@ final class LeaderLogs {
         return bases.containsKey(term);
     }
 
-    /** The terms that have a leader, in ascending order. */
-    NavigableSet<Long> terms() {
-        return bases.navigableKeySet();
+    /** The terms from this one on that have a leader, in ascending order. */
+    List<Long> termsFrom(long first) {
+        return new ArrayList<Long>(bases.tailMap(first, true).keySet());
     }
 
     Position base(long term) {

@@ -266,7 +266,7 @@ public final class RuleMonitor {
     public void announce(long term, Position position) {
         if (position.index() > announced.getOrDefault(term, Position.EMPTY).index()) {
             announced.put(term, position);
-            logs.terms().tailSet(term, false).forEach(later -> checkHas(later, term, position));
+            logs.termsFrom(term + 1).forEach(later -> checkHas(later, term, position));
         }
     }
 
@@ -282,7 +282,7 @@ public final class RuleMonitor {
     /** Checks that a quorum has acknowledged a position, or a later one of the same log, in that position's term. */
     private void checkChosen(String server, Position position, int quorum) {
         List<Position> chosenWithLeader = new ArrayList<>();
-        for (long term : logs.terms().tailSet(position.term(), true)) {
+        for (long term : logs.termsFrom(position.term())) {
             Position own = new Position(
                     term, Math.max(position.index(), logs.base(term).index() + 1));
             if (!logs.has(term, position)) {
