@@ -37,15 +37,15 @@ final class Investigation {
     /**
      * Returns the findings to report, the worst first, each with a short schedule.
      *
-     * @param findings not empty, and the worst first
+     * @param unshortened not empty, and the worst first
      */
-    List<FailedRun> of(List<FailedRun> findings) throws InterruptedException {
-        FailedRun worst = findings.get(0);
-        List<FailedRun> shown = new ArrayList<>(findings);
+    List<FailedRun> of(List<FailedRun> unshortened) throws InterruptedException {
+        FailedRun worst = unshortened.get(0);
+        List<FailedRun> shown = new ArrayList<>(unshortened);
         boolean showsAll = options.known() != null || options.failOn() != Grade.DEVIATES;
         if (!showsAll) {
             // The others are of the same run. The first has the shortest schedule, which shows best where to look.
-            FailedRun first = findings.stream()
+            FailedRun first = unshortened.stream()
                     .min(Comparator.comparingInt(FailedRun::run)
                             .thenComparingInt(failed -> failed.failure().step())
                             .thenComparing(FailedRun::failure, Failure.WORST_FIRST.reversed()))
@@ -57,7 +57,7 @@ final class Investigation {
             // All but the worst share one budget.
             shortened.add(shorten(failed, failed.equals(worst) ? budget : budget / shown.size()));
         }
-        List<FailedRun> all = withSearch(shortened, findings);
+        List<FailedRun> all = withSearch(shortened, unshortened);
         return showsAll || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
     }
 

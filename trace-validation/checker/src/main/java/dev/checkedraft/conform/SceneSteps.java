@@ -33,7 +33,7 @@ import java.util.stream.IntStream;
  * This brings about rival leaders with different logs much more often than independent random steps do.
  */
 final class SceneSteps {
-    private static final BooleanSupplier NEVER = () -> false;
+
     private static final int MOST_DELIVERIES = 60;
     private static final int ELECTION_ATTEMPTS = 4;
 
@@ -224,9 +224,9 @@ final class SceneSteps {
         switch (scene.reach()) {
             case VOTES, ELECTED -> {}
             case REQUESTS -> deliverRequests(leader, group);
-            case SOME -> exchange(group, 1 + rng.below(8), NEVER);
+            case SOME -> exchange(group, 1 + rng.below(8), SceneSteps::never);
             case COMMIT -> replicate(leader, group, () -> run.commitIndex(leader) > committed);
-            case ALL -> replicate(leader, group, NEVER);
+            case ALL -> replicate(leader, group, SceneSteps::never);
         }
     }
 
@@ -288,7 +288,7 @@ final class SceneSteps {
         long since = run.record().id;
         for (int k = 0; k < rounds; k++) {
             long first = since;
-            since = run.record().id + 1;
+            since = run.record().id + 1L;
             deliver(inFlight(message -> message.sentAt() >= first));
         }
     }
@@ -307,6 +307,10 @@ final class SceneSteps {
     /** Lets all messages that are in flight now wait. */
     void holdBack() {
         firstAge = run.messages().size();
+    }
+
+    private static boolean never() {
+        return false;
     }
 
     private static boolean isWithin(NetworkMessage message, Set<Integer> group) {

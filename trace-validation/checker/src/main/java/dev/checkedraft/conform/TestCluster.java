@@ -31,9 +31,6 @@ final class TestCluster implements AutoCloseable {
     /** One crash in this many kills the process. The rest only stop the node within it, which is much faster. */
     private static final int KILL_EVERY = 20;
 
-    private static final BooleanSupplier NEVER = () -> false;
-    private static final Predicate<Failure> NOTHING = failure -> false;
-
     /** Starting a process takes about as long as this many inputs. */
     private static final int COST_OF_LAUNCH = 500;
     /** Waiting in vain for an answer does. */
@@ -82,7 +79,12 @@ final class TestCluster implements AutoCloseable {
             current.process.beginRun();
             try {
                 RunResult result = execute(
-                        current.servers, setup, plan.steps(setup, false), checker(spec(), NOTHING), NEVER, false);
+                        current.servers,
+                        setup,
+                        plan.steps(setup, false),
+                        checker(spec(), failure -> false),
+                        TestCluster::killsNone,
+                        false);
                 if (result.findings().all().stream()
                         .noneMatch(failure -> failure.kind().isOfTheProcess())) {
                     return result;
@@ -139,12 +141,16 @@ final class TestCluster implements AutoCloseable {
      * @param fresh whether to start every node in a new process
      */
     RunResult execute(Setup setup, Scheduler plan, BooleanSupplier kills, boolean fresh) throws InterruptedException {
-        return execute(adapter, setup, plan, checker(spec(), NOTHING), kills, fresh);
+        return execute(adapter, setup, plan, checker(spec(), failure -> false), kills, fresh);
     }
 
     /** Carries out a plan in the running processes, under the rules and the check of applied values alone. */
     RunResult executeWithoutSteps(Setup setup, Scheduler plan) throws InterruptedException {
-        return execute(adapter, setup, plan, checker(Spec.NONE, NOTHING), NEVER, false);
+        return execute(adapter, setup, plan, checker(Spec.NONE, failure -> false), TestCluster::killsNone, false);
+    }
+
+    private static boolean killsNone() {
+        return false;
     }
 
     private Spec spec() {
