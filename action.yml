@@ -5,7 +5,7 @@ branding:
   color: green
 inputs:
   conform:
-    description: The command that starts a node of your port, as in "python3 raft.py". It is driven by the protocol of PORTING.md.
+    description: The command that starts a node of your port, as in "python3 raft.py". It is driven by the protocol of TEST-A-RAFT.md.
   validate:
     description: Traces of your Raft, or folders of them, in the format of FORMAT.md. One line or several; * stands for any text in a name.
   options:

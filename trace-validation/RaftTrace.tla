@@ -47,7 +47,7 @@ ElectionQuorum == <<1, 2, 2>>
 CommitQuorum   == <<1, 2, 2>>
 
 \* The spec by which other implementations are judged. Raft.tla is a special case of it.
-\* dev.checkedraft.judge finds the arguments of its actions.
+\* dev.checkedraft.replay.anyraft finds the arguments of its actions.
 AnyRaft == INSTANCE AnyRaft
 
 i == event.node

@@ -7,7 +7,7 @@
 // Class Raft is the algorithm. Inputs are method calls, and their results are events: "store" and "log" (to be made
 // durable first), "send", "commit", and "calm" (the election timer must be reset). It has no I/O and no clock.
 // Class Node listens to these events, resets its timer and collects the answer. The protocol of JSON lines on stdin and
-// stdout (trace-validation/WRITING.md) is at the end:
+// stdout (docs/WRITE-A-PORT.md) is at the end:
 //
 //     ./raft conform -- node trace-validation/ports/javascript/raft.mjs
 //

@@ -1,6 +1,6 @@
 package dev.checkedraft.cluster;
 
-import dev.checkedraft.server.Member;
+import dev.checkedraft.cluster.server.Member;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

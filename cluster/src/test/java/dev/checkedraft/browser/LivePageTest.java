@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.disk.StoreException;
-import dev.checkedraft.server.Member;
-import dev.checkedraft.server.Node;
-import dev.checkedraft.server.TestNodes;
+import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.cluster.server.Member;
+import dev.checkedraft.cluster.server.Node;
+import dev.checkedraft.cluster.server.TestNodes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;

@@ -6,15 +6,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import dev.checkedraft.picture.Picture;
-import dev.checkedraft.picture.PlayPage;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.report.picture.Picture;
+import dev.checkedraft.report.picture.PlayPage;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.search.FaultProfile;
-import dev.checkedraft.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.FaultProfile;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.trace.TraceWriter;
 import dev.checkedraft.validate.TraceValidator;
@@ -312,7 +312,7 @@ class PicturePageTest {
 
     /** Takes the screenshots for the README. */
     private static void takeScreenshots() throws IOException {
-        Path docs = Files.createDirectories(Path.of("../trace-validation/docs"));
+        Path docs = Files.createDirectories(Path.of("../docs/images"));
         List<ObjectNode> lines = new ArrayList<>(run);
         lines.set(195, lines.get(195).deepCopy());
         lines.get(195).withObject("/state").put("commitIndex", 12);

@@ -2,11 +2,11 @@ package dev.checkedraft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.checkedraft.disk.StoreException;
+import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.cluster.server.Member;
+import dev.checkedraft.cluster.server.Node;
+import dev.checkedraft.cluster.server.TestNodes;
 import dev.checkedraft.report.ExitCode;
-import dev.checkedraft.server.Member;
-import dev.checkedraft.server.Node;
-import dev.checkedraft.server.TestNodes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

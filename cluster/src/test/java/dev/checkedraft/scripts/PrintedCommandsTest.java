@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.disk.DiskFiles;
+import dev.checkedraft.cluster.disk.DiskFiles;
+import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.verify.CheckedRun;
+import dev.checkedraft.report.verify.FailingRun;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.scripts.Shell.Job;
-import dev.checkedraft.server.Member;
-import dev.checkedraft.verify.CheckedRun;
-import dev.checkedraft.verify.FailingRun;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

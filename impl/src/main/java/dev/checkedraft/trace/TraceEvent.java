@@ -12,7 +12,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * One line of a trace: one action of one server. A field that is absent from a map was not observed or, if the header
- * lists it under {@code observes}, did not change. See {@code trace-validation/FORMAT.md}.
+ * lists it under {@code observes}, did not change. See {@code docs/FORMAT.md}.
  *
  * <p>Values in the maps: terms, indexes and counts are {@link Long}; names and roles {@link String}; flags {@link
  * Boolean}; {@code voters} a {@link Voters}; {@code entries} a {@code List<Entry>} or a {@link LogSize}; {@code

@@ -3,7 +3,7 @@ package dev.checkedraft.trace;
 import java.io.IOException;
 
 /**
- * Thrown if a trace violates the format of {@code trace-validation/FORMAT.md}. The message is one line: the location,
+ * Thrown if a trace violates the format of {@code docs/FORMAT.md}. The message is one line: the location,
  * and what was expected.
  */
 public final class TraceFormatException extends IOException {

@@ -14,7 +14,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Reads a trace line by line, holding only one line in memory. Anything that violates the format (see {@code
- * trace-validation/FORMAT.md}) throws a {@link TraceFormatException}; input is never repaired or guessed. Lines may end
+ * docs/FORMAT.md}) throws a {@link TraceFormatException}; input is never repaired or guessed. Lines may end
  * in LF or CRLF, the last may lack its terminator, and blank lines are skipped. {@link TextInput} describes the
  * supported encodings.
  *

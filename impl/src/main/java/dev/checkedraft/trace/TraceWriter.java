@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Writes a trace as NDJSON in UTF-8: the header, then one event per line (see {@code trace-validation/FORMAT.md}). The
+ * Writes a trace as NDJSON in UTF-8: the header, then one event per line (see {@code docs/FORMAT.md}). The
  * same events always give the same bytes. Throws {@link UncheckedIOException} if writing fails.
  */
 public final class TraceWriter implements TraceSink, AutoCloseable {

@@ -11,7 +11,7 @@ import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Partition;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Tick;
-import dev.checkedraft.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.trace.TraceSink;
 import java.io.IOException;
 import java.nio.charset.Charset;

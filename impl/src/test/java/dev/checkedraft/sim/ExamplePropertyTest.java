@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.RaftNode;
-import dev.checkedraft.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import java.util.HashMap;
 import java.util.Map;
 import net.jqwik.api.ForAll;

@@ -9,7 +9,7 @@ import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceSink;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.picture.FoundRun;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.CounterexampleTrace;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.ShellCommand;
+import dev.checkedraft.report.picture.FoundRun;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Model.Expectation;
 import dev.checkedraft.spec.manifest.SpecFiles;

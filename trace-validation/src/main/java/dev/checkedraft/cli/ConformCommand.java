@@ -3,16 +3,16 @@ package dev.checkedraft.cli;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.conform.explore.Bounds;
+import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Level;
-import dev.checkedraft.explore.Bounds;
-import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.report.ProgressLine;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.CrashDuring;
 import dev.checkedraft.schedule.Decision.ForPorts;
@@ -40,7 +40,7 @@ import picocli.CommandLine.Parameters;
             "Test an implementation of Raft in any language against the spec.",
             "Start a process for each node, simulate the network, clocks and crashes, and check each step of the nodes"
                     + " against the spec. Print \"conforms\", or the worst finding with its grade and a short schedule. The nodes are an"
-                    + " existing Raft, unmodified, or a new port. trace-validation/PORTING.md describes the protocol.",
+                    + " existing Raft, unmodified, or a new port. docs/TEST-A-RAFT.md describes the protocol.",
             ""
         },
         footer = {
@@ -89,7 +89,7 @@ final class ConformCommand implements Callable<Integer> {
 
     @Option(
             names = "--members",
-            description = "test membership changes in all runs; see --with, and \"Members\" in WRITING.md")
+            description = "test membership changes in all runs; see --with, and \"Members\" in WRITE-A-PORT.md")
     private boolean members;
 
     @Option(
@@ -99,7 +99,7 @@ final class ConformCommand implements Callable<Integer> {
             converter = StrippedText.class,
             description =
                     "test these options in all runs, and no others: prevote, checkquorum, transfer, reads, snapshots;"
-                            + " see \"Options\" in WRITING.md. By default, runs of an existing Raft vary all options that"
+                            + " see \"Options\" in WRITE-A-PORT.md. By default, runs of an existing Raft vary all options that"
                             + " it lists, including members")
     private List<String> with = new ArrayList<>();
 

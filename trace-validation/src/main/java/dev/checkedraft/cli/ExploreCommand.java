@@ -1,8 +1,8 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.explore.Bounds;
-import dev.checkedraft.explore.Exploration;
-import dev.checkedraft.explore.Explorer;
+import dev.checkedraft.conform.explore.Bounds;
+import dev.checkedraft.conform.explore.Exploration;
+import dev.checkedraft.conform.explore.Explorer;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import java.util.Locale;

@@ -1,13 +1,13 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.picture.SequenceDiagram;
-import dev.checkedraft.picture.SequenceDiagram.Syntax;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
-import dev.checkedraft.tlaexport.Behavior;
-import dev.checkedraft.tlaexport.Itf;
-import dev.checkedraft.tlaexport.TlcVerdict;
-import dev.checkedraft.tlaexport.TraceModule;
+import dev.checkedraft.report.picture.SequenceDiagram;
+import dev.checkedraft.report.picture.SequenceDiagram.Syntax;
+import dev.checkedraft.report.tlaexport.Behavior;
+import dev.checkedraft.report.tlaexport.Itf;
+import dev.checkedraft.report.tlaexport.TlcVerdict;
+import dev.checkedraft.report.tlaexport.TraceModule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,8 +1,8 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.picture.PlayPage;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.picture.PlayPage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

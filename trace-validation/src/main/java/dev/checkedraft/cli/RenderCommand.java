@@ -1,6 +1,5 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.picture.Picture;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
@@ -8,6 +7,7 @@ import dev.checkedraft.report.ErrorText;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.TraceValidator;

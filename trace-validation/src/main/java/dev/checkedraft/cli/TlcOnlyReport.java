@@ -1,9 +1,9 @@
 package dev.checkedraft.cli;
 
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.tlaexport.TlcVerdict;
+import dev.checkedraft.report.tlaexport.TraceModule;
 import dev.checkedraft.text.Plurals;
-import dev.checkedraft.tlaexport.TlcVerdict;
-import dev.checkedraft.tlaexport.TraceModule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.picture.Picture;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -13,8 +12,9 @@ import dev.checkedraft.report.JUnitXml;
 import dev.checkedraft.report.LimitReached;
 import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.report.picture.Picture;
+import dev.checkedraft.report.tlaexport.TraceModule;
 import dev.checkedraft.text.PrintableText;
-import dev.checkedraft.tlaexport.TraceModule;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
             "Replay traces against the spec.",
             "Print a verdict for each, and explain the first event that matches no step of the spec. A trace that"
                     + " differs from Raft.tla in a safe way is accepted with a note, unless you add --strict. The"
-                    + " format is described in trace-validation/FORMAT.md."
+                    + " format is described in docs/FORMAT.md."
         },
         mixinStandardHelpOptions = true,
         footer = {

@@ -1,7 +1,7 @@
 package dev.checkedraft.report;
 
 import dev.checkedraft.replay.Evidence;
-import dev.checkedraft.tlc.Branch;
+import dev.checkedraft.replay.tlc.Branch;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package dev.checkedraft.report;
 
-import dev.checkedraft.messages.MemoryEstimates;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;

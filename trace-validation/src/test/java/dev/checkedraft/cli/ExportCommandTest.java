@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.checkedraft.tlaexport.TraceModule;
+import dev.checkedraft.report.tlaexport.TraceModule;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

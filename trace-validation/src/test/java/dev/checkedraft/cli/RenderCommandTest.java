@@ -34,8 +34,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RenderCommandTest {
     private static final String PLANTED = "</script><script>alert(1)</script><img src=x onerror='alert(2)'>\"&<!--";
 
-    private static final Path MODEL =
-            Path.of("src/main/resources/dev/checkedraft/picture/model.js").toAbsolutePath();
+    private static final Path MODEL = Path.of("src/main/resources/dev/checkedraft/report/picture/model.js")
+            .toAbsolutePath();
 
     private static final Path RUNNER =
             Path.of("src/test/resources/picture/model-test.js").toAbsolutePath();

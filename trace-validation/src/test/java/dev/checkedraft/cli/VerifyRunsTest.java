@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.report.verify.CheckedRun;
+import dev.checkedraft.report.verify.FailingRun;
 import dev.checkedraft.schedule.Schedule;
-import dev.checkedraft.search.RunPart;
-import dev.checkedraft.verify.CheckedRun;
-import dev.checkedraft.verify.FailingRun;
+import dev.checkedraft.sim.search.RunPart;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,10 @@
 package dev.checkedraft.plantedbugs;
 
+import dev.checkedraft.report.verify.CheckedRun;
 import dev.checkedraft.schedule.Schedule;
-import dev.checkedraft.search.Minimizer;
-import dev.checkedraft.search.RandomSchedules.Plan;
-import dev.checkedraft.search.RunPart;
-import dev.checkedraft.verify.CheckedRun;
+import dev.checkedraft.sim.search.Minimizer;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.RunPart;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 

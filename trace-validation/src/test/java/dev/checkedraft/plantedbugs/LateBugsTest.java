@@ -81,8 +81,8 @@ class LateBugsTest {
                 .filter(each -> each.id().equals(id))
                 .findFirst()
                 .orElseThrow();
-        Class<?> explorer =
-                PlantedCore.loader(PlantedCore.compile(bug)).loadClass("dev.checkedraft.explore.ExplorerComparison");
+        Class<?> explorer = PlantedCore.loader(PlantedCore.compile(bug))
+                .loadClass("dev.checkedraft.conform.explore.ExplorerComparison");
         assertEquals(property, explorer.getMethod("violationWithoutSpec").invoke(null));
     }
 
@@ -95,7 +95,7 @@ class LateBugsTest {
 
     private static List<?> compare(Bug bug) throws IOException, ReflectiveOperationException {
         return (List<?>) PlantedCore.loader(PlantedCore.compile(bug))
-                .loadClass("dev.checkedraft.explore.ExplorerComparison")
+                .loadClass("dev.checkedraft.conform.explore.ExplorerComparison")
                 .getMethod("compare", List.class)
                 .invoke(null, List.of(2, 2, 1, 0));
     }

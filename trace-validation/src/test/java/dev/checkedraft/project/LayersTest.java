@@ -28,61 +28,62 @@ class LayersTest {
     private static final String LAYER_TEXT = """
         Models:
         spec.result
-        spec.manifest    spec.result
-        spec.run         spec.result spec.manifest
+        spec.manifest          spec.result
+        spec.run               spec.result spec.manifest
         Proof:
-        smt
-        syntax           smt
-        translation      smt syntax
-        proof            smt syntax translation spec.manifest
+        spec.proof.smt
+        spec.proof.syntax      spec.proof.smt
+        spec.proof.translation spec.proof.smt spec.proof.syntax
+        spec.proof             spec.proof.smt spec.proof.syntax spec.proof.translation spec.manifest
         Core:
         core
-        text             core
-        trace            text core
-        emit             core trace
-        options          core
+        text                   core
+        trace                  text core
+        emit                   core trace
+        options                core
         Simulator:
-        schedule         text core trace
-        safety           text core schedule
-        sim              text options core trace schedule safety
-        search           core trace schedule safety sim
+        schedule               text core trace
+        safety                 text core schedule
+        sim                    text options core trace schedule safety
+        sim.search             core trace schedule safety sim
         Replay:
-        eval
-        tlc              eval core trace
-        messages         tlc core trace
-        judge            tlc core trace
-        tracesafety      tlc core trace safety
-        replay           tracesafety judge messages tlc core trace safety
-        validate         judge messages replay tlc core trace
-        explain          text judge validate replay tlc core trace
+        judge                  trace
+        replay.eval
+        replay.tlc             replay.eval core trace
+        replay.messages        replay.tlc core trace
+        replay.anyraft         replay.tlc core trace
+        replay.safety          replay.tlc core trace safety
+        replay                 replay.safety replay.anyraft replay.messages replay.tlc core trace safety judge
+        validate               replay.anyraft replay.messages replay replay.tlc core trace
+        explain                text replay.anyraft validate replay replay.tlc core trace
         Ports:
-        explore          tlc core trace schedule safety text
-        rules            core trace
-        port             rules text options core trace schedule
-        drive            rules port emit explain validate replay safety schedule core trace text tracesafety
-        portadapter      rules drive core explain port replay schedule text trace validate
-        existing         rules drive port schedule emit core trace
-        transcript       drive port
-        threads          drive explain replay emit trace
-        conform          rules existing drive port explore replay tlc safety search schedule core trace portadapter text
-        testkit          schedule core
+        conform.explore        replay.tlc core trace schedule safety text
+        safety.rules           core trace
+        port                   safety.rules text options core trace schedule
+        drive                  safety.rules port emit explain validate replay safety schedule core trace text replay.safety
+        drive.port             safety.rules drive core explain port replay schedule text trace validate
+        existing               safety.rules drive port schedule emit core trace
+        drive.transcript       drive port
+        threads                drive explain replay emit trace
+        conform                safety.rules existing drive port conform.explore replay replay.tlc safety sim.search schedule core trace drive.port text
+        testkit                schedule core
         Reports:
-        tlaexport        tlc core trace spec.run spec.manifest spec.result text
-        report           text explain replay tlc core trace spec.result messages validate
-        picture          text report explain judge validate replay core trace
-        verify           picture report explain explore proof replay tlc search sim schedule trace spec.manifest spec.result safety validate
+        report.tlaexport       replay.tlc core trace spec.run spec.manifest spec.result text
+        report                 text explain replay replay.tlc core trace spec.result replay.messages validate
+        report.picture         text report explain validate replay core trace judge
+        report.verify          report.picture report explain conform.explore spec.proof replay replay.tlc sim.search sim schedule trace spec.manifest spec.result safety validate
         Commands:
-        cli              rules transcript tlaexport proof conform drive port explore picture report validate replay tlc search sim schedule trace text spec.run spec.manifest spec.result verify
+        cli                    safety.rules drive.transcript report.tlaexport spec.proof conform drive port conform.explore report.picture report validate replay replay.tlc sim.search sim schedule trace text spec.run spec.manifest spec.result report.verify
         Node:
-        kv               port text core
-        disk             core trace
-        snapshot         port text disk kv core
-        replica          disk kv core snapshot options trace
-        server           report port text replica disk kv core snapshot options
+        cluster.kv             port text core
+        cluster.disk           core trace
+        cluster.snapshot       port text cluster.disk cluster.kv core
+        cluster.replica        cluster.disk cluster.kv core cluster.snapshot options trace
+        cluster.server         report port text cluster.replica cluster.disk cluster.kv core cluster.snapshot options
         Cluster:
-        nodesim          replica snapshot disk kv options sim schedule safety trace core
-        cluster          server replica disk kv cli report replay trace text core
-        torture          cluster server replica disk kv cli report options core
+        cluster.sim            cluster.replica cluster.snapshot cluster.disk cluster.kv options sim schedule safety trace core
+        cluster                cluster.server cluster.replica cluster.disk cluster.kv cli report replay trace text core
+        cluster.torture        cluster cluster.server cluster.replica cluster.disk cluster.kv cli report options core
         """;
 
     private static final Pattern LAYER = Pattern.compile("([A-Z]\\w+):");
@@ -91,7 +92,7 @@ class LayersTest {
 
     /** A package, or one of its types, in an import. */
     private static final Pattern IMPORT =
-            Pattern.compile("^import (?:static )?dev\\.checkedraft\\.((?:spec\\.)?[a-z]+)\\.[A-Z]", Pattern.MULTILINE);
+            Pattern.compile("^import (?:static )?dev\\.checkedraft\\.([a-z.]+)\\.[A-Z]", Pattern.MULTILINE);
 
     private static final Pattern PACKAGE =
             Pattern.compile("^package dev\\.checkedraft\\.([a-z.]+);", Pattern.MULTILINE);

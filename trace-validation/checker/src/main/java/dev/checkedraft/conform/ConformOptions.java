@@ -3,7 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.time.Duration;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Conversation;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;

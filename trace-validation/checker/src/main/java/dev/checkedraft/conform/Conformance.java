@@ -1,11 +1,11 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.existing.RaftServer;
-import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.Port;

@@ -20,8 +20,8 @@ import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.search.RandomSchedules.Plan;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.Rng;
 import dev.checkedraft.trace.LogSize;
 
 /**

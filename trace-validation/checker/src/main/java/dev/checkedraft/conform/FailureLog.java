@@ -2,7 +2,7 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

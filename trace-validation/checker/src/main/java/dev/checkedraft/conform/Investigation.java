@@ -3,7 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.Rng;
 import java.util.List;
 import java.util.stream.IntStream;
 

@@ -13,7 +13,7 @@ import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.Rng;
 import java.util.List;
 
 /**

@@ -1,11 +1,11 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.explore.PathCover;
+import dev.checkedraft.conform.explore.PathCover.Move;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.Scheduler;
-import dev.checkedraft.explore.PathCover;
-import dev.checkedraft.explore.PathCover.Move;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.LinkedSchedule.Item;

@@ -2,8 +2,8 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.drive.port.TestValues;
 import dev.checkedraft.port.Extra;
-import dev.checkedraft.portadapter.TestValues;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.CrashDuring;
@@ -12,8 +12,8 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.search.RandomSchedules.Plan;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.Rng;
 
 /**
  * Random steps for ports. Uses the same {@linkplain Plan plans} as tests of the core, with inputs for options, and

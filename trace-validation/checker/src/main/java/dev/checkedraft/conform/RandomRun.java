@@ -6,7 +6,7 @@ import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Setup;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

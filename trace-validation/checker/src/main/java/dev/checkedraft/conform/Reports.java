@@ -6,7 +6,7 @@ import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;

@@ -1,18 +1,18 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.drive.RunResult;
-import dev.checkedraft.explore.PathCover;
+import dev.checkedraft.drive.port.TimeoutStatistics;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortCapabilities;
-import dev.checkedraft.portadapter.TimeoutStatistics;
 import dev.checkedraft.replay.Evidence;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.Plurals;
-import dev.checkedraft.tlc.Branch;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;

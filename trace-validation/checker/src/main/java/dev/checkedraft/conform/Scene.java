@@ -1,6 +1,6 @@
 package dev.checkedraft.conform;
 
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -17,7 +17,7 @@ import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -20,7 +20,7 @@ public interface Adapter {
     void start(ClusterRun run, boolean fresh);
 
     /**
-     * Whether the nodes must behave exactly as WRITING.md says: they are deterministic, follow Raft.tla, and persist all
+     * Whether the nodes must behave exactly as WRITE-A-PORT.md says: they are deterministic, follow Raft.tla, and persist all
      * changes of a step at once. An existing Raft need not.
      */
     boolean isExact();

@@ -1,7 +1,7 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -19,7 +19,7 @@ import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Append;
 import dev.checkedraft.schedule.Decision.ChangeVoters;

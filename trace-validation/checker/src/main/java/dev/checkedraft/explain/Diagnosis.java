@@ -1,17 +1,17 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.judge.AnySteps;
-import dev.checkedraft.judge.AnySteps.AnyAction;
-import dev.checkedraft.judge.StepQuery;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.SpecState;
-import dev.checkedraft.tlc.Agreement;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.anyraft.AnySteps;
+import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
+import dev.checkedraft.replay.anyraft.StepQuery;
+import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;

@@ -1,9 +1,9 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.explain.Diagnosis.TriedStep;
-import dev.checkedraft.judge.AnySteps.AnyAction;
+import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.text.PrintableText;
-import dev.checkedraft.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
 import java.util.Arrays;

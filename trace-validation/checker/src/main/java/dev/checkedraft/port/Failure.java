@@ -1,6 +1,6 @@
 package dev.checkedraft.port;
 
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
 import java.util.Comparator;

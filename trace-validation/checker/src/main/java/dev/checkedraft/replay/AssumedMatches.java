@@ -1,12 +1,12 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.judge.ForgottenMatches;
-import dev.checkedraft.tlc.Agreement;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.anyraft.ForgottenMatches;
+import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

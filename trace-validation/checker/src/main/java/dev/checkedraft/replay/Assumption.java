@@ -1,6 +1,6 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.tlc.EventValues;
+import dev.checkedraft.replay.tlc.EventValues;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.List;

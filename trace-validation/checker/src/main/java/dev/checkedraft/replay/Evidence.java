@@ -7,7 +7,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.judge.Choice;
-import dev.checkedraft.tlc.Branch;
+import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceLocation;
 import java.io.IOException;

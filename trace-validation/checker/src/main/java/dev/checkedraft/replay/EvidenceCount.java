@@ -1,8 +1,8 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.judge.Choice;
-import dev.checkedraft.tlc.Branch;
-import dev.checkedraft.tlc.EventValues;
+import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;

@@ -1,10 +1,10 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.messages.MemoryEstimates;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.messages.MemoryEstimates;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.TraceAction;
 import java.util.EnumSet;
 import java.util.List;

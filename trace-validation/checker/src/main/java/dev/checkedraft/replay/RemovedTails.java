@@ -1,8 +1,8 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.Variables;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

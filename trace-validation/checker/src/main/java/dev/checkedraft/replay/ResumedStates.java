@@ -1,14 +1,14 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.judge.AssumedState;
-import dev.checkedraft.judge.DiskVariables;
-import dev.checkedraft.messages.UnloggedSends;
-import dev.checkedraft.tlc.Agreement;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.anyraft.AssumedState;
+import dev.checkedraft.replay.anyraft.DiskVariables;
+import dev.checkedraft.replay.messages.UnloggedSends;
+import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;

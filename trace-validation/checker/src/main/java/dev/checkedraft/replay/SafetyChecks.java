@@ -1,16 +1,16 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.messages.MemoryEstimates;
+import dev.checkedraft.replay.messages.MemoryEstimates;
+import dev.checkedraft.replay.safety.InitialStateCheck;
+import dev.checkedraft.replay.safety.ReadSafety;
+import dev.checkedraft.replay.safety.TraceSafety;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.Variables;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
-import dev.checkedraft.tracesafety.InitialStateCheck;
-import dev.checkedraft.tracesafety.ReadSafety;
-import dev.checkedraft.tracesafety.TraceSafety;
 import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;

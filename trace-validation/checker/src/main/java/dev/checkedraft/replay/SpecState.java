@@ -1,8 +1,8 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.messages.UnloggedSends;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.messages.UnloggedSends;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.Variables;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,11 +1,11 @@
 package dev.checkedraft.replay;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.judge.InitialState;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.anyraft.InitialState;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.messages.MemoryEstimates;
-import dev.checkedraft.messages.MessageStore;
-import dev.checkedraft.messages.UnloggedSends;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.messages.MemoryEstimates;
+import dev.checkedraft.replay.messages.MessageStore;
+import dev.checkedraft.replay.messages.UnloggedSends;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package dev.checkedraft.validate;
 
-import dev.checkedraft.messages.MemoryEstimates;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.Replay.Readiness;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;

@@ -2,8 +2,8 @@ package dev.checkedraft.validate;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.tlc.Entries;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.Variables;
 import java.util.ArrayList;
 import java.util.List;
 import tlc2.tool.TLCState;

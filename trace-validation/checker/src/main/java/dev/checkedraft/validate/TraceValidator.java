@@ -1,12 +1,12 @@
 package dev.checkedraft.validate;
 
-import dev.checkedraft.judge.UnknownValues;
 import dev.checkedraft.replay.Replay;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.TlcValues;
+import dev.checkedraft.replay.anyraft.UnknownValues;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.conform.explore.Bounds;
+import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Level;
-import dev.checkedraft.explore.Bounds;
-import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;

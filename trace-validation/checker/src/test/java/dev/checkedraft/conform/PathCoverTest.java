@@ -3,6 +3,8 @@ package dev.checkedraft.conform;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.conform.explore.Bounds;
+import dev.checkedraft.conform.explore.PathCover;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
@@ -10,8 +12,6 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.drive.Level;
-import dev.checkedraft.explore.Bounds;
-import dev.checkedraft.explore.PathCover;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.Port;

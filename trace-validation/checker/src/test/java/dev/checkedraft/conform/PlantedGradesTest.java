@@ -9,7 +9,7 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

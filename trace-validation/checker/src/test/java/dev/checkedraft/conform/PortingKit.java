@@ -41,7 +41,7 @@ public final class PortingKit {
     static final Path RUN_VECTORS = MODULE.resolve("ports/python/run_vectors.py");
     static final Path ADAPTER = MODULE.resolve("ports/python/adapter.py");
     static final Path VECTORS = MODULE.resolve("vectors");
-    static final Path WRITING = MODULE.resolve("WRITING.md");
+    static final Path WRITING = MODULE.resolveSibling("docs/WRITE-A-PORT.md");
     static final Path TRANSCRIPT = MODULE.resolve("ports/transcript.in");
     static final Path SCHEMA = MODULE.resolve("port.schema.json");
 

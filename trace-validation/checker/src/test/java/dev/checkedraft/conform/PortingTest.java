@@ -25,7 +25,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks the transcript in WRITING.md and the example adapter in PORTING.md. */
+/** Checks the transcript in WRITE-A-PORT.md and the example adapter in TEST-A-RAFT.md. */
 class PortingTest {
     @TempDir
     Path folder;

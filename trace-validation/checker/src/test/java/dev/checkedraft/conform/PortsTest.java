@@ -12,7 +12,7 @@ import dev.checkedraft.plantedbugs.GeneratedSections;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.ProtocolException;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;

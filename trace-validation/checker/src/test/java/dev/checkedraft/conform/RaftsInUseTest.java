@@ -10,7 +10,7 @@ import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortException;
 import dev.checkedraft.port.PortProcess;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +103,7 @@ class RaftsInUseTest {
         assertTrue(report.text().contains("AnswerRead: ReadsAreCurrent does not hold"), report::text);
     }
 
-    /** The port at the beginning of PORTING.md. */
+    /** The port at the beginning of TEST-A-RAFT.md. */
     @Test
     void basicEtcdPortConforms() throws IOException, InterruptedException {
         Path port = etcd("basic");

@@ -224,7 +224,7 @@ class VectorsTest {
         }
     }
 
-    /** WRITING.md lists the bugs that the vectors cannot find. */
+    /** WRITE-A-PORT.md lists the bugs that the vectors cannot find. */
     @Test
     void pageListsBugsThatOnlyConformFinds() throws IOException, ProtocolException {
         TreeSet<String> named = new TreeSet<>();

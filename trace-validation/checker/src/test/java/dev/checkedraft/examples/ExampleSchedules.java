@@ -6,7 +6,7 @@ import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.existing.RaftServer;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,7 +3,7 @@ package dev.checkedraft.examples;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,13 +57,13 @@ class FoundPagesTest {
             grades.add(ExampleSchedules.grade(schedule));
         }
         StringBuilder heading = new StringBuilder("|");
-        StringBuilder row = new StringBuilder("(rafts/" + folder + "/README.md) |");
+        StringBuilder row = new StringBuilder("(../trace-validation/rafts/" + folder + "/README.md) |");
         for (Grade grade : Grade.values()) {
             long count = grades.stream().filter(grade.label()::equals).count();
             heading.append(" ").append(grade.label()).append(" |");
             row.append(count == 0 ? " |" : " " + count + " |");
         }
-        String table = Files.readString(ExampleSchedules.RAFTS.resolveSibling("FOUND.md"));
+        String table = Files.readString(ExampleSchedules.RAFTS.resolve("../../docs/FOUND.md"));
         assertTrue(table.contains(heading), heading::toString);
         assertTrue(table.contains(row), row::toString);
     }

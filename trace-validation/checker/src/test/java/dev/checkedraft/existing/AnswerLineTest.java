@@ -15,7 +15,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
- * Reads answers of version 3 of the protocol as PORTING.md describes them, and rejects others with the location of the
+ * Reads answers of version 3 of the protocol as TEST-A-RAFT.md describes them, and rejects others with the location of the
  * error.
  */
 class AnswerLineTest {

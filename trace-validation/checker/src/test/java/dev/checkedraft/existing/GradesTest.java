@@ -18,7 +18,7 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import dev.checkedraft.existing.HabitServer.Habit;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import java.time.Duration;
 import java.util.List;

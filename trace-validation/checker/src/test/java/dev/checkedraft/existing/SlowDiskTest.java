@@ -12,7 +12,7 @@ import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceEvent;
 import java.time.Duration;

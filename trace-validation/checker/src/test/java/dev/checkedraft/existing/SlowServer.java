@@ -9,7 +9,7 @@ import dev.checkedraft.core.Message;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
 import dev.checkedraft.emit.MessageFields;
-import dev.checkedraft.search.Rng;
+import dev.checkedraft.sim.search.Rng;
 import dev.checkedraft.trace.StateFields;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

@@ -16,7 +16,7 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.rules.Grade;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.StateFields;
 import java.time.Duration;
 import java.util.ArrayDeque;

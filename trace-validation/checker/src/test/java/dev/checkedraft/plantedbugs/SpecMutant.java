@@ -2,7 +2,7 @@ package dev.checkedraft.plantedbugs;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import dev.checkedraft.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;

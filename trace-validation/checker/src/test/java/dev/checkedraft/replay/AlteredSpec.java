@@ -1,6 +1,6 @@
 package dev.checkedraft.replay;
 
-import dev.checkedraft.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.validate.TraceValidator;
 import java.util.HashMap;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.eval.CompiledAction;
 import dev.checkedraft.plantedbugs.SpecMutant;
-import dev.checkedraft.tlc.Branches;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.replay.tlc.Branches;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.checkedraft.replay;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;

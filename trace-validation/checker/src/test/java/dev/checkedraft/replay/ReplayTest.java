@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.Replay.Readiness;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;

@@ -2,7 +2,7 @@ package dev.checkedraft.sim;
 
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Schedule;
-import dev.checkedraft.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.trace.TraceSink;
 
 /** Runs schedules without safety checks, so that only the validation of their traces can find a bug. */

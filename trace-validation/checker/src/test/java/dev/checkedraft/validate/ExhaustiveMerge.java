@@ -1,13 +1,13 @@
 package dev.checkedraft.validate;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.tlc.Agreement;
-import dev.checkedraft.tlc.EventValues;
-import dev.checkedraft.tlc.PackedMessage;
-import dev.checkedraft.tlc.ServerState;
-import dev.checkedraft.tlc.SpecEvaluator;
-import dev.checkedraft.tlc.TlcValues;
-import dev.checkedraft.tlc.Variables;
+import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.ServerState;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.explain.Explanation;
-import dev.checkedraft.judge.AnyRaftRuns;
 import dev.checkedraft.replay.Corruptions;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.anyraft.AnyRaftRuns;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceFormatException;

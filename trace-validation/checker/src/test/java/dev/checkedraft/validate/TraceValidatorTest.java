@@ -15,7 +15,7 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;

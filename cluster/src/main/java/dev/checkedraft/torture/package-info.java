@@ -1,7 +1,0 @@
-/**
- * Tests a cluster of processes under faults: checks the clients' history for linearizability, and the nodes' traces and
- * state.
- *
- * <p>Internal: see API.md.
- */
-package dev.checkedraft.torture;

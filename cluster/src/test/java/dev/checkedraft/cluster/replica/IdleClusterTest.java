@@ -1,0 +1,125 @@
+package dev.checkedraft.cluster.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.cluster.disk.NodeIdentity;
+import dev.checkedraft.cluster.disk.NodeTrace;
+import dev.checkedraft.cluster.disk.SqliteStore;
+import dev.checkedraft.cluster.disk.Store;
+import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.cluster.disk.TraceOptions;
+import dev.checkedraft.core.Config;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that the part of a trace that a restarted node has to check does not grow while no client writes. */
+class IdleClusterTest {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+    private static final long PART_BYTES = 700_000;
+
+    /** The end of the trace is saved after 1 MB; the turn that does so adds a few lines. */
+    private static final long MAX_UNSAVED_BYTES = (1 << 20) + 10_000;
+
+    @TempDir
+    Path directory;
+
+    private final Queue<Input.PeerMessage> network = new ArrayDeque<>();
+
+    private NodeIdentity identity(String id) {
+        return new NodeIdentity("idle", id, IDS);
+    }
+
+    private Replica start(Path data, String id, boolean isShort) throws StoreException {
+        Config config = new Config(id, IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, 7);
+        Store store = SqliteStore.open(data, identity(id));
+        NodeTrace trace =
+                NodeTrace.open(data, config, false, store, new TraceOptions(PART_BYTES, Long.MAX_VALUE, isShort));
+        return new Replica(config, store, trace, Replica.Parts.defaults(), network::add, new Metrics());
+    }
+
+    private void run(List<Replica> nodes, int ticks) throws StoreException {
+        for (int tick = 0; tick < ticks; tick++) {
+            for (Replica node : nodes) {
+                node.turn(List.of(new Input.Tick()));
+            }
+            for (Input.PeerMessage sent = network.poll(); sent != null; sent = network.poll()) {
+                nodes.get(IDS.indexOf(sent.to())).turn(List.of(sent));
+            }
+        }
+    }
+
+    /** The number of bytes in a node's trace, and how many of them follow the last save. */
+    private static long[] traceBytes(Path data, NodeIdentity identity) throws IOException, StoreException {
+        try (Store store = SqliteStore.open(data, identity)) {
+            Store.TraceTail saved = store.traceTail();
+            assertTrue(saved != null);
+            long all = 0;
+            long before = saved.position() + saved.length();
+            for (int part = 1; Files.exists(data.resolve(NodeTrace.file(part))); part++) {
+                long size = Files.size(data.resolve(NodeTrace.file(part)));
+                all += size;
+                before += part < saved.part() ? size : 0;
+            }
+            return new long[] {all, all - before};
+        }
+    }
+
+    @Test
+    void savesEndOfTraceWhileIdle() throws IOException, StoreException {
+        List<Replica> nodes = new ArrayList<>();
+        for (String id : IDS) {
+            nodes.add(start(directory.resolve(id), id, false));
+        }
+        run(nodes, 60_000);
+        long longest = 0;
+        for (String id : IDS) {
+            Path killed = Files.createDirectory(directory.resolve("killed " + id));
+            try (var files = Files.list(directory.resolve(id))) {
+                for (Path file : files.toList()) {
+                    Files.copy(file, killed.resolve(file.getFileName()));
+                }
+            }
+            long[] bytes = traceBytes(killed, identity(id));
+            assertTrue(bytes[1] < MAX_UNSAVED_BYTES, id + ": " + bytes[1] + " bytes are not saved");
+            longest = Math.max(longest, bytes[0]);
+            try (Replica restarted = start(killed, id, false)) {
+                assertEquals(1, restarted.status().lastIndex());
+            }
+        }
+        assertTrue(longest > 5 * MAX_UNSAVED_BYTES, longest + " bytes");
+        for (Replica node : nodes) {
+            node.close();
+        }
+    }
+
+    private List<Long> traceSizes() throws IOException {
+        List<Long> sizes = new ArrayList<>();
+        for (String id : IDS) {
+            sizes.add(Files.size(directory.resolve(id).resolve(NodeTrace.file(1))));
+        }
+        return sizes;
+    }
+
+    @Test
+    void shortTraceDoesNotGrowWhileIdle() throws IOException, StoreException {
+        List<Replica> nodes = new ArrayList<>();
+        for (String id : IDS) {
+            nodes.add(start(directory.resolve(id), id, true));
+        }
+        run(nodes, 100);
+        List<Long> before = traceSizes();
+        run(nodes, 1_000);
+        assertEquals(before, traceSizes());
+        for (Replica node : nodes) {
+            node.close();
+        }
+    }
+}

@@ -1,0 +1,195 @@
+package dev.checkedraft.cluster.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.cluster.disk.MemoryStore;
+import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.cluster.kv.Command;
+import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.cluster.kv.CommandResult;
+import dev.checkedraft.core.Config;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/**
+ * Tests leases with nodes in one thread, which are suspended for up to two seconds, isolated, restarted, and asked to
+ * transfer leadership to a node whose clock is slower. Clients write increasing numbers, and others read them.
+ */
+class LeasesTest {
+    private static final List<String> IDS = List.of("n1", "n2", "n3");
+
+    /** In milliseconds, as in {@code Node}. */
+    private static final int TICK = 50;
+
+    private record InTransit(Input.PeerMessage message, long arrives) {}
+
+    private static final class Simulation {
+        final Random random;
+        final double drift;
+        final List<Node> nodes = new ArrayList<>();
+        final List<InTransit> network = new ArrayList<>();
+        long now = 0;
+        int isolated = -1;
+        int isolatedNext = -1;
+        long isolationStart = -1;
+
+        /** The last number that was written, and the last one whose write was acknowledged. */
+        long written = 0;
+
+        long acknowledged = 0;
+        int reads = 0;
+        int readsByLease = 0;
+        int transfers = 0;
+        final List<String> stale = new ArrayList<>();
+
+        Simulation(long seed, double drift) throws StoreException {
+            random = new Random(seed);
+            this.drift = drift;
+            for (String id : IDS) {
+                nodes.add(new Node(id));
+            }
+        }
+
+        private final class Node {
+            final String id;
+            final MemoryStore disk = new MemoryStore();
+            final double speed;
+            Replica replica;
+            List<Input> inbox = new ArrayList<>();
+            long suspendedUntil = 0;
+            double nextTick = 0;
+
+            Node(String id) throws StoreException {
+                this.id = id;
+                speed = id.equals("n1") ? 1 - drift : 1 + drift;
+                replica = started();
+            }
+
+            Replica started() throws StoreException {
+                Config config = new Config(id, IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, random.nextLong());
+                Replica.Parts parts = Replica.Parts.defaults();
+                return new Replica(config, disk, null, parts, Simulation.this::send, new Metrics());
+            }
+
+            void turn() throws StoreException {
+                double clock = now * speed;
+                List<Input> inputs = inbox;
+                inbox = new ArrayList<>();
+                if (clock >= nextTick) {
+                    inputs.add(new Input.Tick());
+                    nextTick = clock + TICK;
+                }
+                if (!inputs.isEmpty()) {
+                    inputs.add(0, new Input.Time((long) (clock / TICK)));
+                    replica.turn(inputs);
+                }
+            }
+        }
+
+        private void send(Input.PeerMessage message) {
+            int from = IDS.indexOf(message.from());
+            int to = IDS.indexOf(message.to());
+            if (from != isolated && to != isolated) {
+                network.add(new InTransit(message, now + 1 + random.nextInt(random.nextInt(20) == 0 ? 300 : 5)));
+            }
+        }
+
+        /** Runs for so many milliseconds. */
+        void run(long millis) throws StoreException {
+            for (; now < millis; now++) {
+                network.removeIf(sent -> sent.arrives <= now
+                        && nodes.get(IDS.indexOf(sent.message.to())).inbox.add(sent.message));
+                faults();
+                Node asked = nodes.get(random.nextInt(IDS.size()));
+                if (random.nextInt(10) == 0) {
+                    long value = ++written;
+                    Command put = new Command(Op.PUT, 0, 0, "k", null, String.valueOf(value));
+                    asked.inbox.add(new Input.Write(put, outcome -> {
+                        if (outcome.status() == 200) {
+                            acknowledged = Math.max(acknowledged, value);
+                        }
+                    }));
+                }
+                if (random.nextInt(5) == 0) {
+                    read(asked);
+                }
+                for (Node node : nodes) {
+                    if (node.suspendedUntil <= now) {
+                        node.turn();
+                    }
+                }
+            }
+        }
+
+        private void read(Node node) {
+            long least = acknowledged;
+            long came = now;
+            node.inbox.add(new Input.Read("k", outcome -> {
+                if (outcome.status() == 200 || outcome.status() == 404) {
+                    reads++;
+                    readsByLease += now == came ? 1 : 0;
+                    long value = outcome.status() == 404 ? 0 : value(outcome);
+                    if (value < least) {
+                        stale.add(now + " ms: " + node.id + " answers " + value + ", after " + least);
+                    }
+                }
+            }));
+        }
+
+        private static long value(CommandResult outcome) {
+            return Long.parseLong(outcome.json().replaceFirst("^.*\"value\":\"(\\d+)\".*$", "$1"));
+        }
+
+        private void faults() throws StoreException {
+            Node node = nodes.get(random.nextInt(IDS.size()));
+            int drawn = random.nextInt(10_000);
+            isolated = now == isolationStart ? isolatedNext : isolated;
+            if (drawn < 8) {
+                // A leader may learn of its successor only some time after it resumes.
+                node.suspendedUntil = now + random.nextInt(drawn < 4 ? 2_000 : 1);
+                isolated = drawn % 2 == 0 ? IDS.indexOf(node.id) : -1;
+            } else if (drawn < 9) {
+                node.inbox.clear();
+                node.replica = node.started();
+            } else if (drawn < 13) {
+                // The leader may be isolated after it has notified its successor.
+                isolatedNext = IDS.indexOf(node.id);
+                isolationStart = now + random.nextInt(150);
+                node.inbox.add(
+                        new Input.TransferLeadership("n1", outcome -> transfers += outcome.status() == 200 ? 1 : 0));
+            }
+        }
+    }
+
+    @Test
+    void readsAreCurrentIfClocksDifferByTenPercent() throws StoreException {
+        int reads = 0;
+        int readsByLease = 0;
+        int transfers = 0;
+        for (int seed = 1; seed <= 10; seed++) {
+            Simulation run = new Simulation(seed, 0.05);
+            run.run(60_000);
+            assertEquals(List.of(), run.stale, "seed " + seed);
+            reads += run.reads;
+            readsByLease += run.readsByLease;
+            transfers += run.transfers;
+        }
+        String seen = reads + " reads, " + readsByLease + " by lease, " + transfers + " transfers";
+        assertTrue(reads > 10_000 && readsByLease > reads / 2 && transfers > 10, seen);
+    }
+
+    /** Shows that leases need the limit on clock drift, and that these runs detect a violation. */
+    @Test
+    void readsAreStaleIfClocksDifferMuch() throws StoreException {
+        int stale = 0;
+        for (int seed = 1; seed <= 30 && stale == 0; seed++) {
+            Simulation run = new Simulation(seed, 0.6);
+            run.run(60_000);
+            stale += run.stale.size();
+        }
+        assertTrue(stale > 0);
+    }
+}

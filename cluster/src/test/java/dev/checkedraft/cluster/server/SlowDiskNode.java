@@ -1,0 +1,64 @@
+package dev.checkedraft.cluster.server;
+
+import dev.checkedraft.cluster.NodeCommand;
+import dev.checkedraft.cluster.disk.Store;
+import dev.checkedraft.cluster.disk.Store.Changes;
+import dev.checkedraft.cluster.disk.Store.TraceTail;
+import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.core.DurableState;
+import dev.checkedraft.threads.Machine;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+
+/** {@code raft node} with a disk that takes some milliseconds longer to sync, like a hard disk or a network disk. */
+@Command(name = "slow-disk-node")
+final class SlowDiskNode extends NodeCommand {
+    static final int MILLIS = 5;
+
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new SlowDiskNode()).execute(args));
+    }
+
+    @Override
+    public Store openStore(Node.Options options) throws StoreException {
+        return new SlowStore(super.openStore(options));
+    }
+
+    /** Waits as long as the slower disk would, without using the processor. */
+    static void pause() {
+        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(MILLIS);
+        for (long left = end - System.nanoTime(); left > 0; left = end - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
+    private record SlowStore(Store disk) implements Store {
+        @Override
+        public DurableState state() {
+            return disk.state();
+        }
+
+        @Override
+        public Machine machine() throws StoreException {
+            return disk.machine();
+        }
+
+        @Override
+        public TraceTail traceTail() {
+            return disk.traceTail();
+        }
+
+        @Override
+        public void save(Changes changes) throws StoreException {
+            disk.save(changes);
+            pause();
+        }
+
+        @Override
+        public void close() throws StoreException {
+            disk.close();
+        }
+    }
+}

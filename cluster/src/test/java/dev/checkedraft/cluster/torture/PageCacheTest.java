@@ -1,0 +1,97 @@
+package dev.checkedraft.cluster.torture;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.checkedraft.cluster.disk.NodeIdentity;
+import dev.checkedraft.cluster.disk.SqliteStore;
+import dev.checkedraft.cluster.disk.Store.Changes;
+import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.core.DurableState;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.LogChange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a simulated power failure keeps synced data, and nothing else. */
+class PageCacheTest {
+    private static final NodeIdentity OWNER = new NodeIdentity("c", "n1", List.of("n1"));
+
+    @TempDir
+    Path directory;
+
+    private final List<Entry> log = new ArrayList<>();
+
+    private FaultyStore open(String at, boolean syncs) throws StoreException {
+        Path data = directory.resolve(at);
+        return new FaultyStore(SqliteStore.open(data, OWNER, syncs), data, null);
+    }
+
+    /** Saves entries of 40 KB. */
+    private void save(FaultyStore store, int entries) throws StoreException {
+        for (int k = 0; k < entries; k++) {
+            log.add(new Entry(1, "entry".repeat(8_000) + log.size()));
+            List<Entry> last = log.subList(log.size() - 1, log.size());
+            store.save(new Changes(new HardState(1, null), List.of(new LogChange(log.size(), last)), null));
+        }
+    }
+
+    /** Copies the files while the store is open, as a killed process leaves them. */
+    private Path copyAsKilled(String at, String copy) throws IOException {
+        Path left = Files.createDirectory(directory.resolve(copy));
+        try (var files = Files.list(directory.resolve(at))) {
+            for (Path file : files.toList()) {
+                Files.copy(file, left.resolve(file.getFileName()));
+            }
+        }
+        return left;
+    }
+
+    private static DurableState state(Path of) throws StoreException {
+        try (SqliteStore store = SqliteStore.open(of, OWNER)) {
+            return store.state();
+        }
+    }
+
+    @Test
+    void keepsSyncedData() throws StoreException, IOException {
+        // In the second run, SQLite restarts its write-ahead log, which it does after 1,000 pages.
+        for (int life = 0; life < 3; life++) {
+            try (FaultyStore store = open("life " + life, true)) {
+                save(store, life == 1 ? 110 : 5);
+                PageCache.lose(copyAsKilled("life " + life, "life " + (life + 1)));
+            }
+            assertEquals(new DurableState(new HardState(1, null), log), state(directory.resolve("life " + (life + 1))));
+        }
+    }
+
+    @Test
+    void losesUnsyncedData() throws StoreException, IOException {
+        try (FaultyStore store = open("a", false)) {
+            save(store, 5);
+            PageCache.lose(copyAsKilled("a", "b"));
+        }
+        assertEquals(DurableState.INITIAL, state(directory.resolve("b")));
+    }
+
+    /** Data of a killed process is in the system's cache. The next run relies on it, so it must sync it. */
+    @Test
+    void restartSyncsExistingData() throws StoreException, IOException {
+        try (FaultyStore store = open("a", true)) {
+            Files.createFile(directory.resolve("a").resolve(FaultyStore.FAIL_SYNC));
+            assertThrows(StoreException.class, () -> save(store, 1));
+            copyAsKilled("a", "b");
+        }
+        try (FaultyStore store = open("b", true)) {
+            assertEquals(log, store.state().log());
+            PageCache.lose(copyAsKilled("b", "c"));
+        }
+        assertEquals(log, state(directory.resolve("c")).log());
+    }
+}

@@ -1,6 +1,0 @@
-/**
- * Random and bug-seeking schedules, and the minimization of failing ones.
- *
- * <p>Internal: see API.md.
- */
-package dev.checkedraft.search;

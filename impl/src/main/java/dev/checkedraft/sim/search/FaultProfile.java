@@ -1,0 +1,160 @@
+package dev.checkedraft.sim.search;
+
+import dev.checkedraft.schedule.NodeIds;
+
+/**
+ * The frequency of each kind of fault in a random run. All parameters except {@code fastClock} are probabilities.
+ *
+ * @param drop that a message is lost when it is due to arrive
+ * @param duplicate that a copy of a message remains in flight when it arrives
+ * @param crash at each step: that a node crashes, between inputs or at any point while handling one
+ * @param restart at each step: that a node that is down restarts
+ * @param partition at each step: that links are cut, either between two sides of the cluster or one way between two
+ *     nodes
+ * @param heal at each step: that all links are restored
+ * @param propose at each step: that a client proposes a value to a leader
+ * @param reorder that the next message to arrive is any of those in flight, not one of the oldest
+ * @param replay at each step: that a message arrives that had already been delivered or lost
+ * @param seekBugs at each step: that a {@linkplain BugSeekingMoves move} likely to expose a bug is made
+ * @param fastClock the node whose clock runs ten times as fast as the others; 0 if none
+ * @param slice at each step: that a leader sends an arbitrary slice of its log, as one with different flow control
+ *     might
+ */
+public record FaultProfile(
+        double drop,
+        double duplicate,
+        double crash,
+        double restart,
+        double partition,
+        double heal,
+        double propose,
+        double reorder,
+        double replay,
+        double seekBugs,
+        int fastClock,
+        double slice) {
+    public FaultProfile {
+        check("drop", drop);
+        check("duplicate", duplicate);
+        check("crash", crash);
+        check("restart", restart);
+        check("partition", partition);
+        check("heal", heal);
+        check("propose", propose);
+        check("reorder", reorder);
+        check("replay", replay);
+        check("seekBugs", seekBugs);
+        check("slice", slice);
+        if (fastClock < 0 || fastClock > NodeIds.MOST) {
+            throw new IllegalArgumentException(
+                    "the node with the fast clock is 1 to " + NodeIds.MOST + ", or 0 for none, not " + fastClock);
+        }
+    }
+
+    private static void check(String name, double probability) {
+        if (!(probability >= 0 && probability <= 1)) {
+            throw new IllegalArgumentException("the probability \"" + name + "\" is from 0 to 1, not " + probability);
+        }
+    }
+
+    /**
+     * A cluster in normal operation, with the given faults: a proposal about every 40 steps, and messages mostly in
+     * order. Crashed nodes stay down, and links stay cut, for about as long as an election takes.
+     */
+    public static FaultProfile steady(double drop, double duplicate, double crash, double partition) {
+        double restart = Math.min(1, Math.max(0.002, 2 * crash));
+        double heal = Math.min(1, Math.max(0.002, 2 * partition));
+        return new FaultProfile(drop, duplicate, crash, restart, partition, heal, 0.025, 0.1, 0, 0, 0, 0);
+    }
+
+    /** A cluster with a random mix of faults: some frequent, others absent. */
+    static FaultProfile manyFaults(Rng rng, int nodes) {
+        return new FaultProfile(
+                rng.oneOf(0.0, 0.05, 0.3),
+                rng.oneOf(0.0, 0.05, 0.3),
+                rng.oneOf(0.0, 0.005, 0.03),
+                rng.oneOf(0.01, 0.05, 0.2),
+                rng.oneOf(0.0, 0.01, 0.05),
+                rng.oneOf(0.01, 0.05),
+                rng.oneOf(0.02, 0.1, 0.3),
+                rng.oneOf(0.0, 0.3, 1.0),
+                rng.oneOf(0.0, 0.01, 0.1),
+                0,
+                rng.oneOf(0, 0, 1 + rng.below(nodes)),
+                0);
+    }
+
+    /** A run that makes moves towards known kinds of bug, starting from the empty state. */
+    static FaultProfile seekingBugs(Rng rng) {
+        return new FaultProfile(
+                rng.oneOf(0.0, 0.1),
+                rng.oneOf(0.0, 0.1),
+                rng.oneOf(0.0, 0.02),
+                0.02,
+                rng.oneOf(0.0, 0.01),
+                0.05,
+                0.03,
+                rng.oneOf(0.3, 1.0),
+                rng.oneOf(0.0, 0.1),
+                rng.oneOf(0.5, 0.9, 1.0),
+                0,
+                0);
+    }
+
+    /** Faults to test a port: one of the other profiles, or many proposals and few faults, which makes long logs. */
+    static FaultProfile ofPort(Rng rng, int nodes) {
+        return switch (rng.below(25)) {
+            case 0, 1 -> new FaultProfile(0.05, 0.05, 0, 0, 0, 0, 0.8, 0.1, 0.05, 0.2, 0, 0);
+            case 2, 3, 4, 5 -> manyFaults(rng, nodes);
+            case 6, 7, 8, 9 -> seekingBugs(rng);
+            default -> sendingSlices(rng);
+        };
+    }
+
+    /** Only timers drive the cluster, with occasional message loss, delays, cuts and crashes. */
+    static FaultProfile ticking(Rng rng, int nodes) {
+        return new FaultProfile(
+                rng.oneOf(0.0, 0.05, 0.2),
+                rng.oneOf(0.0, 0.05),
+                rng.oneOf(0.0, 0.005),
+                0.02,
+                rng.oneOf(0.0, 0.01, 0.02),
+                rng.oneOf(0.02, 0.05),
+                rng.oneOf(0.02, 0.1),
+                rng.oneOf(0.0, 0.3),
+                rng.oneOf(0.02, 0.05),
+                0,
+                rng.oneOf(0, 0, 1 + rng.below(nodes)),
+                0);
+    }
+
+    /** No messages arrive; only time passes. */
+    static FaultProfile isolated() {
+        return new FaultProfile(1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0);
+    }
+
+    /** No crashes, so that nodes run for a long time. Depending on the seed, the run seeks bugs or has few faults. */
+    static FaultProfile longRunning(Rng rng) {
+        return rng.chance(0.5)
+                ? new FaultProfile(0.05, 0.05, 0, 0, 0.002, 0.05, 0.1, 0.3, 0.02, 0, 0, 0.02)
+                : new FaultProfile(0.05, 0.05, 0, 0, 0, 0.05, 0.1, 0.5, 0.05, rng.oneOf(0.5, 0.9), 0, 0.02);
+    }
+
+    /** A run that seeks bugs, with arbitrary slices from leaders and with old messages. */
+    static FaultProfile sendingSlices(Rng rng) {
+        FaultProfile seekingBugs = seekingBugs(rng);
+        return new FaultProfile(
+                seekingBugs.drop,
+                seekingBugs.duplicate,
+                seekingBugs.crash,
+                seekingBugs.restart,
+                seekingBugs.partition,
+                seekingBugs.heal,
+                0.1,
+                seekingBugs.reorder,
+                rng.oneOf(0.05, 0.2),
+                rng.oneOf(0.3, 0.5),
+                0,
+                rng.oneOf(0.2, 0.4));
+    }
+}

@@ -1,0 +1,275 @@
+package dev.checkedraft.sim.search;
+
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.Cut;
+import dev.checkedraft.schedule.Decision.HealAll;
+import dev.checkedraft.schedule.Decision.Partition;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Short sequences of decisions that lead to states in which bugs of options and snapshots tend to show: a read from a
+ * deposed leader, a follower that returns after the leader has compacted the entries it lacks, a transfer of leadership
+ * while links are cut, changes of voters on both sides of a partition, and a leader whose disk has lost keys.
+ */
+final class OptionMoves {
+    /** Nodes compare their keys once a leader has lasted for 20 ticks; the repair takes a few more. */
+    private static final int CALM_TICKS = 30;
+
+    private final RandomSchedules run;
+    private final Rng rng;
+    private final int nodes;
+
+    OptionMoves(RandomSchedules run) {
+        this.run = run;
+        this.rng = run.rng;
+        this.nodes = run.cluster.setup().nodes();
+    }
+
+    /** Makes a random move. */
+    void move() {
+        int leader = oldestLeader();
+        if (run.cluster.setup().options().contains(RunPart.LOST_KEYS) && rng.chance(0.3)) {
+            compareKeysAfterRestart(leader);
+            return;
+        }
+        switch (rng.below(10)) {
+            case 0, 1 -> read(leader);
+            case 2, 3 -> compact(rng.chance(0.5) ? leader : run.anyUp());
+            case 4 -> transfer(leader);
+            case 5 -> readFromDeposedLeader(leader);
+            case 6, 7 -> returnAfterCompaction(leader);
+            case 8 -> changeVotersAroundPartition(leader);
+            default -> advanceClock();
+        }
+    }
+
+    /** The leader of the lowest term, which may have been deposed without knowing it; 0 if there is none. */
+    private int oldestLeader() {
+        return run.cluster.leaders().stream()
+                .min(Comparator.comparingLong(run.cluster::currentTerm))
+                .orElse(0);
+    }
+
+    private void read(int leader) {
+        if (leader > 0) {
+            run.input(new Read(leader));
+        }
+    }
+
+    private void compact(int node) {
+        if (node > 0) {
+            run.input(new Compact(node));
+        }
+    }
+
+    private void transfer(int leader) {
+        if (leader == 0 || nodes == 1) {
+            return;
+        }
+        int to = run.anyOther(leader);
+        run.input(new Transfer(leader, to));
+        if (rng.chance(0.3)) {
+            run.step(new Partition(List.of(rng.chance(0.5) ? leader : to)));
+        }
+        for (int k = rng.below(4); k > 0; k--) {
+            run.input(new Tick(leader));
+            run.deliverLast(leader, to, MessageKind.REQUEST_VOTE);
+        }
+    }
+
+    /** A leader is cut off, another one commits an entry, and a client reads from the first. */
+    private void readFromDeposedLeader(int leader) {
+        if (leader == 0 || nodes < 3) {
+            return;
+        }
+        int next = successor(leader);
+        int ally = run.anyOther(leader);
+        boolean hasAlly = nodes > 4 && ally != next && rng.chance(0.5);
+        boolean answersLate = rng.chance(0.5);
+        if (answersLate) {
+            // The servers that confirm this read do not know the next leader yet, and their responses are delayed.
+            others(leader).forEach(from -> run.step(new Cut(from, leader)));
+            read(leader);
+            others(leader).forEach(to -> run.deliverLast(leader, to, MessageKind.APPEND_ENTRIES));
+        }
+        run.step(new Partition(hasAlly ? List.of(leader, ally) : List.of(leader)));
+        elect(next);
+        run.input(new Propose(next, "newer"));
+        replicate(next, 2);
+        read(leader);
+        if (hasAlly) {
+            run.appendEntries(leader, ally);
+        }
+        if (answersLate || rng.chance(0.5)) {
+            run.step(new HealAll());
+        }
+        if (answersLate) {
+            others(leader).forEach(from -> run.deliverLast(from, leader, MessageKind.APPEND_ENTRIES_RESPONSE));
+        }
+        for (int k = 0; k < 4; k++) {
+            run.replay();
+        }
+        if (rng.chance(0.5)) {
+            compact(next);
+            replicate(next, 2);
+        }
+    }
+
+    /** A node misses entries, which the leader then replaces by a snapshot. */
+    private void returnAfterCompaction(int leader) {
+        if (leader == 0 || nodes < 2) {
+            return;
+        }
+        if (nodes > 2 && rng.chance(0.3)) {
+            returnAfterLeading(leader);
+            return;
+        }
+        int absent = run.anyOther(leader);
+        boolean crashes = rng.chance(0.4);
+        run.step(crashes ? new Crash(absent) : new Partition(List.of(absent)));
+        if (!crashes && rng.chance(0.3)) {
+            // It may be elected, and then has entries that no other node gets.
+            run.startElection(absent);
+        }
+        for (int k = rng.below(3); k >= 0; k--) {
+            run.input(new Propose(leader, "missed"));
+        }
+        if (run.changesVoters() && rng.chance(0.5)) {
+            run.changeVoters();
+        }
+        replicate(leader, 2);
+        compact(leader);
+        if (rng.chance(0.3)) {
+            run.step(new Crash(leader));
+            run.step(new Restart(leader));
+            elect(rng.chance(0.5) ? leader : run.anyOther(leader));
+        }
+        run.step(crashes ? new Restart(absent) : new HealAll());
+        replicate(leader, 3);
+    }
+
+    /** A leader that was cut off has entries that no other node gets, and the next leader has compacted its log. */
+    private void returnAfterLeading(int leader) {
+        int next = successor(leader);
+        run.step(new Partition(List.of(leader)));
+        for (int k = rng.below(5); k >= 0; k--) {
+            run.input(new Propose(leader, "lost"));
+        }
+        elect(next);
+        run.input(new Propose(next, "newer"));
+        replicate(next, 2);
+        compact(next);
+        run.step(new HealAll());
+        replicate(next, 3);
+    }
+
+    /**
+     * Node 1 restarts without the keys of its snapshot, and may be elected. Then the leader lasts until the nodes have
+     * compared their keys, which it rarely does between other moves.
+     */
+    private void compareKeysAfterRestart(int leader) {
+        if (leader == 0) {
+            return;
+        }
+        run.step(new HealAll());
+        compact(leader);
+        replicate(leader, 4);
+        run.step(new Crash(1));
+        run.step(new Restart(1));
+        replicate(leader, 2);
+        if (rng.chance(0.7)) {
+            elect(1);
+        }
+        for (int tick = 0; tick < CALM_TICKS; tick++) {
+            for (int node = 1; node <= nodes; node++) {
+                if (run.cluster.isUp(node)) {
+                    run.input(new Tick(node));
+                }
+            }
+            run.deliverAll();
+        }
+    }
+
+    /** Voters change on both sides of a cut, and before and after a snapshot. */
+    private void changeVotersAroundPartition(int leader) {
+        if (!run.changesVoters() || leader == 0 || nodes < 3) {
+            return;
+        }
+        int next = run.anyOther(leader);
+        boolean isCutOff = rng.chance(0.5);
+        if (isCutOff) {
+            run.step(new Partition(List.of(leader)));
+        }
+        run.changeVoters();
+        compact(leader);
+        if (isCutOff) {
+            elect(next);
+            run.changeVoters();
+            replicate(next, 2);
+            run.step(new HealAll());
+            replicate(next, 2);
+        } else {
+            replicate(leader, 2);
+            run.input(new ChangeVoters(leader, NodeIds.members(((1 << nodes) - 1) << 1)));
+            compact(leader);
+            replicate(leader, 2);
+        }
+    }
+
+    /** The clock of one node advances by two election timeouts while no messages arrive. */
+    private void advanceClock() {
+        int node = run.anyUp();
+        for (int k = 0; node > 0 && k < 2 * run.cluster.setup().minElectionTimeout(); k++) {
+            run.input(new Tick(node));
+        }
+    }
+
+    private void elect(int node) {
+        if (!run.cluster.leads(node)) {
+            run.startElection(node);
+            others(node).forEach(voter -> run.requestVote(node, voter));
+        }
+    }
+
+    private void replicate(int leader, int rounds) {
+        if (run.actsByClock()) {
+            run.exchange(leader, rounds);
+            return;
+        }
+        for (int round = 0; round < rounds; round++) {
+            if (rng.chance(0.5)) {
+                run.heartbeat(leader);
+            }
+            others(leader).forEach(follower -> run.appendEntries(leader, follower));
+        }
+    }
+
+    /** A node that the others may elect in place of the leader: a voter, if nodes act by their clocks. */
+    private int successor(int leader) {
+        int next = run.anyOther(leader);
+        if (!run.actsByClock()) {
+            return next;
+        }
+        run.exchange(leader, 2);
+        for (List<String> voters : run.cluster.voters(leader)) {
+            int voter = NodeIds.number(voters.get(rng.below(voters.size())));
+            next = voter == leader ? next : voter;
+        }
+        return next;
+    }
+
+    private IntStream others(int node) {
+        return IntStream.rangeClosed(1, nodes).filter(other -> other != node);
+    }
+}

@@ -1,0 +1,229 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.Plan.Base;
+import dev.checkedraft.spec.proof.Plan.Claim;
+import dev.checkedraft.spec.proof.Plan.Help;
+import dev.checkedraft.spec.proof.Plan.Refinement;
+import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.translation.ActionPath;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** What a proof may use: the claims of its plan, and those of the proof that it builds on. */
+final class Claims {
+    private final Path file;
+    private final Plan plan;
+    /** The plan that this one builds on, if this one's module extends the other's. */
+    private final @Nullable Plan extended;
+    /** The plan that this one builds on, if this one's module has an instance of the other's. */
+    private final @Nullable Plan instantiated;
+    /** The claims that are proved elsewhere, by the names that they have in this plan's module. */
+    private final Map<String, Claim> taken;
+
+    private Claims(Path file, Plan own, @Nullable Plan base, Map<String, Claim> taken) {
+        this.file = file;
+        boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
+        this.extended = isExtension ? base : null;
+        this.instantiated = isExtension ? null : base;
+        this.plan = extended == null ? own : own.with(extended);
+        this.taken = taken;
+    }
+
+    /**
+     * Reads a plan, and those that it builds on.
+     *
+     * @throws IOException if a file cannot be read, or a proof uses a claim that is not proved before it; the message is
+     *     one line with the location
+     */
+    static Claims read(Path folder, String name) throws IOException {
+        Path file = folder.resolve(name + ".json");
+        Plan own = Plan.read(file);
+        if (own.inherits().size() > 1) {
+            throw new IOException(file + ": inherits names more than one plan");
+        }
+        Plan base = null;
+        Map<String, Claim> taken = new LinkedHashMap<>();
+        for (Base from : own.inherits()) {
+            Claims other = read(folder, from.plan());
+            base = other.plan;
+            other.all().forEach(claim -> taken.put(from.as() + claim.name(), claim.in(from.as())));
+        }
+        Claims claims = new Claims(file, own, base, taken);
+        claims.check();
+        return claims;
+    }
+
+    /** The plan, with all that it shares with the one it extends. */
+    Plan plan() {
+        return plan;
+    }
+
+    /** All claims, those taken first. */
+    List<Claim> all() {
+        return Lists.join(List.copyOf(taken.values()), plan.claims());
+    }
+
+    /** The relation of which the proof that this one builds on shows that it is well defined, see {@link ActionPath.Relation}. */
+    String defined() {
+        return extended == null ? instance() : extended.next();
+    }
+
+    /** The assumptions of the module of which this one has an instance, which are to be shown. */
+    List<String> assumptions() {
+        return instantiated == null
+                ? List.of()
+                : instantiated.assumptions().stream()
+                        .map(name -> instance() + name)
+                        .toList();
+    }
+
+    /** The initial predicate of the proof that this one builds on, if that is of a module extended by this one's. */
+    List<String> initial() {
+        return extended == null ? List.of() : List.of(extended.init());
+    }
+
+    /** The module of the proof that this one extends; "" if there is none. */
+    String extended() {
+        return extended == null ? "" : extended.module();
+    }
+
+    private String instance() {
+        return plan.inherits().stream().map(Base::as).findFirst().orElse("");
+    }
+
+    /** Checks that the claims taken hold after this step: it is one of the module extended, or changes nothing there. */
+    void check(ActionPath step, SpecTree tree) {
+        if (extended == null) {
+            return;
+        }
+        List<String> variables = tree.variables(extended.module());
+        if (variables.isEmpty()) {
+            throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended.module());
+        }
+        if (!step.isKnown() && !step.leaves(variables)) {
+            throw new UntranslatableException(file + ": " + step.action() + " is no step of " + extended.next()
+                    + ", but does not say that it leaves all variables of " + extended.module() + " unchanged");
+        }
+    }
+
+    /** What may be used of a step: if it is none of the module extended, nothing is known of steps there. */
+    Help of(ActionPath step, Help help) {
+        if (extended == null || step.isKnown()) {
+            return help;
+        }
+        List<String> uses = withoutTakenSteps(help.uses());
+        return new Help(help.action(), help.because(), uses, help.hides(), help.hints(), help.cases());
+    }
+
+    /**
+     * What is known of two states when a formula about both is to be well-defined. What another proof shows of its steps is
+     * not: there may be steps besides.
+     */
+    List<String> definedInStep() {
+        return Lists.join(plan.defined(), withoutTakenSteps(plan.definedAfter()));
+    }
+
+    private List<String> withoutTakenSteps(List<String> uses) {
+        return uses.stream()
+                .filter(use -> !taken.containsKey(use) || !isStep(use))
+                .toList();
+    }
+
+    /** A claim of this proof or of the one that it builds on; null if there is none with this name. */
+    @Nullable
+    Claim find(String name) {
+        return all().stream()
+                .filter(claim -> claim.name().equals(name))
+                .findFirst()
+                .orElse(null);
+    }
+
+    boolean isStep(String name) {
+        Claim claim = find(name);
+        return claim != null && claim.sort() == Sort.STEP;
+    }
+
+    static String stateOf(String use) {
+        return use.endsWith("'") ? use.substring(0, use.length() - 1) : use;
+    }
+
+    @Override
+    public String toString() {
+        return file.toString();
+    }
+
+    /**
+     * Checks that no claim depends on itself, directly or indirectly. All claims about the state before a step may be
+     * used.
+     */
+    private void check() throws IOException {
+        Set<String> states = new HashSet<>();
+        Set<String> steps = new HashSet<>();
+        Set<String> proved = new HashSet<>(taken.keySet());
+        all().forEach(claim -> (claim.sort() == Sort.STEP ? steps : states).add(claim.name()));
+        List<String> defined = new ArrayList<>(plan.unreachable());
+        defined.addAll(plan.defined());
+        plan.definedAfter().stream().filter(use -> !steps.contains(use)).forEach(use -> defined.add(stateOf(use)));
+        if (!states.containsAll(defined)) {
+            throw new IOException(file + ": unreachable or defined uses what is no invariant or consequence");
+        }
+        for (String kind : plan.kinds()) {
+            Claim claim = find(kind);
+            if (claim == null || claim.sort() != Sort.INVARIANT) {
+                throw new IOException(file + ": kinds names " + kind + ", which is no invariant");
+            }
+        }
+        for (Claim claim : plan.claims()) {
+            List<String> uses = new ArrayList<>(claim.uses());
+            claim.help().forEach(help -> uses.addAll(help.uses()));
+            for (String use : uses) {
+                boolean primed = use.endsWith("'");
+                String name = stateOf(use);
+                boolean known = states.contains(name) || (!primed && steps.contains(name));
+                boolean ofStep = primed || steps.contains(name);
+                if (known && ofStep && claim.sort() == Sort.CONSEQUENCE) {
+                    // There may be no step from that state.
+                    throw new IOException(file + ": " + claim.name() + " is about one state, but uses " + use
+                            + ", which is about a step");
+                }
+                boolean early = (!ofStep && claim.sort() != Sort.CONSEQUENCE) || proved.contains(name);
+                if (!known || !early) {
+                    throw new IOException(file + ": " + claim.name() + " uses " + use + ", which is "
+                            + (known ? "not proved before it" : "no claim"));
+                }
+            }
+            if (!proved.add(claim.name())) {
+                throw new IOException(file + ": two claims are called " + claim.name());
+            }
+        }
+        if (instantiated != null) {
+            String init = instance() + instantiated.init();
+            String next = instance() + instantiated.next();
+            if (plan.refinements().stream()
+                    .noneMatch(one -> one.init().equals(init) && one.next().equals(next))) {
+                throw new IOException(file + ": no refinement has init " + init + " and next " + next
+                        + ", so nothing can be taken from that proof");
+            }
+        }
+        for (Refinement refinement : plan.refinements()) {
+            for (String use : refinement.uses()) {
+                boolean early = !use.endsWith("'") && states.contains(use);
+                if (!states.contains(stateOf(use))
+                        || (!early && !plan.inherits().isEmpty())) {
+                    throw new IOException(file + ": " + refinement.name() + " uses " + use
+                            + ", which is no claim about the state before the step");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.translation.Environment;
+import dev.checkedraft.spec.proof.translation.Translation;
+import dev.checkedraft.spec.proof.translation.Translator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpDefNode;
+
+/**
+ * The TLA+ expressions in a plan. They are wrapped in operators of a module that extends the spec, with the names of a
+ * step as parameters, and then translated like the spec itself.
+ *
+ * @param operators for each expression, the operator that it is wrapped in
+ */
+record Expressions(SpecTree tree, Map<String, String> operators) {
+    private static final Pattern NAME = Pattern.compile("(?<![.!\\w\"\\\\])[A-Za-z]\\w*(?![\\w\"])");
+    private static final Set<String> WORDS = Set.of("IF", "THEN", "ELSE", "LET", "IN", "TRUE", "FALSE", "DOMAIN");
+
+    /** Parses a module together with these expressions. */
+    static Expressions read(Path folder, String module, Set<String> expressions) throws IOException {
+        SpecTree plain = SpecTree.read(folder, module);
+        if (expressions.isEmpty()) {
+            return new Expressions(plain, Map.of());
+        }
+        Map<String, String> operators = new LinkedHashMap<>();
+        StringBuilder text = new StringBuilder();
+        for (String expression : expressions) {
+            Set<String> names = new TreeSet<>();
+            NAME.matcher(expression).results().forEach(match -> names.add(match.group()));
+            names.removeIf(name -> plain.knows(name) || WORDS.contains(name));
+            String operator = "Expression" + operators.size();
+            operators.put(expression, operator);
+            String parameters = names.isEmpty() ? "" : "(" + String.join(", ", names) + ")";
+            text.append(operator + parameters + " == " + expression + "\n");
+        }
+        Path directory = Files.createTempDirectory("proof");
+        Path file = directory.resolve(module + "Expressions.tla");
+        try {
+            Files.writeString(
+                    file, "---- MODULE " + module + "Expressions ----\nEXTENDS " + module + "\n" + text + "====\n");
+            return new Expressions(SpecTree.read(folder, file), operators);
+        } finally {
+            Files.deleteIfExists(file);
+            Files.delete(directory);
+        }
+    }
+
+    /** Translates an expression, given the constants that its names refer to. */
+    Translation meaning(String expression, Translator translator, Map<String, Translation> constants) {
+        OpDefNode definition = tree.definition(String.valueOf(operators.get(expression)));
+        Environment env = Environment.of(Environment.Moment.BEFORE);
+        for (FormalParamNode parameter : definition.getParams()) {
+            Translation constant = constants.get(parameter.getName().toString());
+            if (constant == null) {
+                throw new UntranslatableException("\"" + expression + "\": there is no " + parameter.getName()
+                        + " here, only " + new TreeSet<>(constants.keySet()));
+            }
+            env = env.with(parameter, constant);
+        }
+        return translator.eval(definition.getBody(), env);
+    }
+
+    /** Translates an expression that is a single term. */
+    Term term(String expression, Translator translator, Map<String, Translation> constants) {
+        if (meaning(expression, translator, constants) instanceof Translation.Scalar scalar) {
+            return scalar.term();
+        }
+        throw new UntranslatableException("\"" + expression + "\" is no single term");
+    }
+}

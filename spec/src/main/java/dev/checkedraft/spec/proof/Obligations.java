@@ -1,0 +1,436 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.Plan.Claim;
+import dev.checkedraft.spec.proof.Plan.Help;
+import dev.checkedraft.spec.proof.Plan.Match;
+import dev.checkedraft.spec.proof.Plan.Refinement;
+import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.smt.Definedness;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.NormalForm;
+import dev.checkedraft.spec.proof.smt.Query;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.Theory;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.translation.ActionPath;
+import dev.checkedraft.spec.proof.translation.Environment;
+import dev.checkedraft.spec.proof.translation.Environment.Moment;
+import dev.checkedraft.spec.proof.translation.TranslatedSpec;
+import dev.checkedraft.spec.proof.translation.Translation;
+import dev.checkedraft.spec.proof.translation.Translator;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Generates the obligations from which the claims of a plan follow. */
+final class Obligations {
+    /** The claim that no formula has a value that TLA+ leaves unspecified. */
+    private static final String DEFINED = "DEFINED";
+
+    /** The claim that each variable gets a value of its type. */
+    private static final String TYPES = "TYPES";
+
+    /** The claim that a path, of which the plan says so, is impossible. */
+    private static final String IMPOSSIBLE = "IMPOSSIBLE";
+
+    /** The claim that some arm of a CASE applies. */
+    private static final String CASE = "CASE";
+
+    /** The claim and step to which obligations belong, with fields as in {@link Obligation}, and their translator. */
+    private record Place(
+            String claim, String action, List<String> way, int step, List<String> uses, Translator translator) {
+        static Place initial(String claim, Translator translator) {
+            return new Place(claim, "Init", List.of(), -1, List.of(), translator);
+        }
+
+        static Place inState(String claim, Translator translator, List<String> uses) {
+            return new Place(claim, "", List.of(), -1, uses, translator);
+        }
+
+        static Place of(String claim, ActionPath step, int number, List<String> uses) {
+            return new Place(claim, step.action(), step.conditions, number, uses, step.translator);
+        }
+
+        /** The same place, with one thing more to say about it. */
+        Place with(String condition) {
+            return new Place(claim, action, Lists.join(way, List.of(condition)), step, uses, translator);
+        }
+    }
+
+    /** So many conjuncts are shown together. */
+    private static final int TOGETHER = 16;
+
+    private final Claims known;
+    private final Plan plan;
+    private final Expressions expressions;
+    private final TranslatedSpec spec;
+    private final Theory theory;
+    private final Predicate<String> chosen;
+    /** The chosen claims and refinements. */
+    private final List<Claim> claims;
+
+    private final List<Refinement> refinements;
+    /** Whether to write the obligations' texts, which takes most of the time. */
+    private final boolean withText;
+
+    private final List<Obligation> all = new ArrayList<>();
+    /** The number of obligations for each claim and step. */
+    private final Map<List<Object>, Integer> parts = new HashMap<>();
+
+    Obligations(
+            Claims known,
+            Expressions expressions,
+            TranslatedSpec spec,
+            Theory theory,
+            Predicate<String> chosen,
+            boolean withText) {
+        this.known = known;
+        this.plan = known.plan();
+        this.expressions = expressions;
+        this.spec = spec;
+        this.theory = theory;
+        this.chosen = chosen;
+        this.claims =
+                plan.claims().stream().filter(one -> chosen.test(one.name())).toList();
+        this.refinements = plan.refinements().stream()
+                .filter(one -> chosen.test(one.name()))
+                .toList();
+        this.withText = withText;
+    }
+
+    /** The obligations for these actions, which include "Init" and "". */
+    List<Obligation> all(List<ActionPath> steps, Predicate<String> actions) {
+        if (actions.test("Init")) {
+            init();
+        }
+        if (actions.test("")) {
+            consequences();
+            defined(false, spec.state(), plan.defined());
+            defined(true, spec.states(), known.definedInStep());
+        }
+        for (int k = 0; k < steps.size(); k++) {
+            ActionPath step = steps.get(k);
+            try {
+                if (actions.test(step.action())) {
+                    ofStep(step, k);
+                }
+            } catch (UntranslatableException e) {
+                throw e.in(step.action());
+            }
+        }
+        return all;
+    }
+
+    private void ofStep(ActionPath step, int number) {
+        if (plan.impossible().contains(step.toString())) {
+            impossible(IMPOSSIBLE, step, number);
+        } else if (!step.isUndefined()) {
+            known.check(step, spec.tree);
+            consistent(step, number);
+            types(step, Place.of(TYPES, step, number, plan.defined()));
+            if (chosen.test(DEFINED)) {
+                definedInStep(step, number);
+            }
+            step(step, number);
+            for (Refinement refinement : refinements) {
+                refined(refinement, step, number);
+            }
+        } else if (chosen.test(CASE) && !step.isKnown()) {
+            impossible(CASE, step, number);
+        }
+    }
+
+    // -------------------------------------------------------------------------------------- claims about one state
+
+    private void init() {
+        for (ActionPath first : spec.initial(plan.init())) {
+            types(first, Place.initial(TYPES, first.translator));
+            Definedness definedness = definedness(first.translator);
+            List<Term> defined = new ArrayList<>(List.of(definedness.ofAll(first.guards)));
+            first.ownEffects.forEach(effect -> defined.add(definedness.of(effect)));
+            showTogether(
+                    Place.initial(DEFINED, first.translator),
+                    defined,
+                    assuming(first.translator, first.guards, List.of()));
+            consistent(first, Place.initial(Obligation.CONSISTENT, first.translator));
+        }
+        Translator state = spec.state();
+        Term init = definition(state, plan.init(), Moment.BEFORE);
+        for (String inherited : known.initial()) {
+            Term other = definition(state, inherited, Moment.BEFORE);
+            show(Place.initial(inherited, state), other, query -> query.add(init));
+        }
+        for (Claim claim : claims) {
+            if (claim.sort() != Sort.CONSEQUENCE) {
+                Term first = claim.sort() == Sort.STEP
+                        ? temporal(claim.name()).initially(state)
+                        : formula(state, claim.name(), Moment.BEFORE);
+                show(Place.initial(claim.name(), state), first, query -> query.add(init));
+            }
+        }
+        for (Refinement refinement : refinements) {
+            Place at = Place.initial(refinement.name(), state);
+            Term other = definition(state, refinement.init(), Moment.BEFORE);
+            show(at, other, query -> query.add(init));
+            for (String assumption : known.assumptions()) {
+                show(at, spec.assumption(assumption, state), query -> assume(query, state, refinement.assumptions()));
+            }
+        }
+    }
+
+    private void consequences() {
+        Translator state = spec.state();
+        for (Claim claim : claims) {
+            if (claim.sort() == Sort.CONSEQUENCE) {
+                Help help = claim.helpFor("");
+                Place at = Place.inState(claim.name(), state, help.uses());
+                showClaim(claim, help, at, Moment.BEFORE, List.of(), Map.of());
+            }
+        }
+    }
+
+    private TemporalFormula temporal(String claim) {
+        return TemporalFormula.of(spec.tree.definition(claim).getBody());
+    }
+
+    private Term formula(Translator translator, String claim, Moment moment) {
+        return known.isStep(claim) ? temporal(claim).always(translator) : definition(translator, claim, moment);
+    }
+
+    private Term definition(Translator translator, String name, Moment moment) {
+        return translator.formula(spec.tree.definition(name).getBody(), Environment.of(moment));
+    }
+
+    // ------------------------------------------------------------------------------------------ claims about steps
+
+    /**
+     * Adds the obligations that the values which a step gives to variables have their types. The solver assumes of a
+     * function that it is defined for all arguments of its type, so an equation with another function would contradict that,
+     * and everything would follow.
+     */
+    private void types(ActionPath step, Place at) {
+        Consumer<Query> assumed = assuming(step.translator, step.guardsBefore, at.uses);
+        step.typeConditions.forEach((variable, condition) -> show(at.with(variable + "'"), condition, assumed));
+    }
+
+    /**
+     * Adds the obligation that what the proofs for a path assume has no contradiction: with one, everything would be proved of
+     * a step that goes this way.
+     */
+    private void consistent(ActionPath step, int number) {
+        Set<String> uses = new LinkedHashSet<>();
+        for (Claim claim : plan.claims()) {
+            if (claim.sort() != Sort.CONSEQUENCE) {
+                uses.addAll(known.of(step, claim.helpFor(step.action())).uses());
+            }
+        }
+        consistent(step, Place.of(Obligation.CONSISTENT, step, number, List.copyOf(uses)));
+    }
+
+    private void consistent(ActionPath step, Place at) {
+        Consumer<Query> samples = query -> spec.samples(step.translator).forEach(query::hint);
+        add(at, "", assuming(step.translator, step.guards, at.uses).andThen(samples));
+    }
+
+    /** Adds the obligation that no step goes this way. */
+    private void impossible(String claim, ActionPath step, int number) {
+        add(Place.of(claim, step, number, plan.unreachable()), "false", query -> {
+            step.guardsBefore.forEach(query::add);
+            assuming(step.translator, List.of(), plan.unreachable()).accept(query);
+        });
+    }
+
+    private void step(ActionPath step, int number) {
+        for (Claim claim : claims) {
+            if (claim.sort() != Sort.CONSEQUENCE) {
+                Help help = known.of(step, claim.helpFor(step.action()));
+                Place at = Place.of(claim.name(), step, number, help.uses());
+                Moment moment = claim.sort() == Sort.STEP ? Moment.BEFORE : Moment.AFTER;
+                showClaim(claim, help, at, moment, step.guards, step.names());
+            }
+        }
+    }
+
+    private void showClaim(
+            Claim claim, Help help, Place at, Moment moment, List<Term> guards, Map<String, Translation> names) {
+        Translator translator = at.translator;
+        Term whole = formula(translator, claim.name(), moment);
+        for (Map.Entry<String, String> witness : claim.witnesses().entrySet()) {
+            whole = NormalForm.witnessed(
+                    whole, witness.getKey(), expressions.term(witness.getValue(), translator, names));
+        }
+        Consumer<Query> assumed = assuming(translator, guards, help.uses()).andThen(query -> {
+            help.hides().forEach(query::hide);
+            plan.closed().stream().filter(name -> !claim.opens().contains(name)).forEach(query::hide);
+        });
+        try {
+            show(at, NormalForm.goals(whole), assumed, help.hints(), help.cases(), names);
+        } catch (UntranslatableException e) {
+            throw e.at(Nodes.place(spec.tree.definition(claim.name())));
+        }
+    }
+
+    /**
+     * Adds the obligations that a step is a step of the other spec, by the action and with the witnesses in the plan.
+     */
+    private void refined(Refinement refinement, ActionPath step, int number) {
+        Translator translator = step.translator;
+        Match match = refinement.steps().stream()
+                .filter(one -> one.action().equals(step.action()))
+                .findFirst()
+                .orElseThrow(() ->
+                        new UntranslatableException(refinement.name() + " does not say what " + step.action() + " is"));
+        Map<String, Translation> names = new HashMap<>(step.names());
+        match.witnesses()
+                .forEach((name, expression) ->
+                        names.put(name, expressions.meaning(expression, translator, step.names())));
+        Term taken = new StepRefinement(translator, match.is(), names, refinement.next(), step.passed)
+                .of(spec.tree.definition(refinement.next()).getBody(), Environment.of(Moment.BEFORE));
+        for (String name : match.witnesses().keySet()) {
+            if (names.get(name) instanceof Translation.Scalar witness) {
+                taken = NormalForm.witnessed(taken, name, witness.term());
+            }
+        }
+        Consumer<Query> assumed = query -> {
+            assume(query, translator, refinement.assumptions());
+            assuming(translator, step.guards, refinement.uses()).accept(query);
+            translator.symbols.recordsAreTheirFields().forEach(query::add);
+            plan.closed().forEach(query::hide);
+        };
+        Place at = Place.of(refinement.name(), step, number, refinement.uses());
+        show(at, NormalForm.goals(taken), assumed, match.hints(), match.cases(), step.names());
+    }
+
+    // ------------------------------------------------------------------------------------------------ definedness
+
+    private Definedness definedness(Translator translator) {
+        return new Definedness(translator.symbols, spec.variables());
+    }
+
+    /**
+     * Adds the obligations that the claims about a state are well-defined or, for any two states of which {@code uses} hold,
+     * those about steps.
+     */
+    private void defined(boolean ofSteps, Translator translator, List<String> uses) {
+        Definedness definedness = definedness(translator);
+        for (Claim claim : plan.claims()) {
+            if ((claim.sort() == Sort.STEP) == ofSteps && (chosen.test(DEFINED) || chosen.test(claim.name()))) {
+                Place at = Place.inState(DEFINED, translator, uses).with(claim.name());
+                List<Term> defined = List.of(definedness.of(formula(translator, claim.name(), Moment.BEFORE)));
+                showTogether(at, defined, assuming(translator, List.of(), uses));
+            }
+        }
+    }
+
+    /** Adds the obligations that a step is well-defined. */
+    private void definedInStep(ActionPath step, int number) {
+        Translator translator = step.translator;
+        Definedness definedness = definedness(translator);
+        Place at = Place.of(DEFINED, step, number, plan.defined());
+        List<Term> guards = List.of(definedness.ofAll(step.ownGuards));
+        showTogether(at, guards, assuming(translator, List.of(), plan.defined()));
+        List<Term> effects = step.ownEffects.stream().map(definedness::of).toList();
+        showTogether(at, effects, assuming(translator, step.guards, known.definedInStep()));
+    }
+
+    // -------------------------------------------------------------------------------------------------- assumptions
+
+    /** Adds assumptions on constants. */
+    private void assume(Query query, Translator translator, List<String> names) {
+        for (String name : names) {
+            query.addAll(
+                    translator.prepared.computeIfAbsent(name, k -> Query.prepared(spec.assumption(name, translator))),
+                    name);
+        }
+    }
+
+    /** Assumes the guards of a step, and claims about the state before it or, with a prime, after it. */
+    private Consumer<Query> assuming(Translator translator, List<Term> guards, List<String> uses) {
+        return query -> {
+            guards.forEach(guard -> query.addAll(Query.prepared(guard), "the step"));
+            for (String use : uses) {
+                query.addAll(translator.prepared.computeIfAbsent(use, name -> prepared(translator, name)), use);
+            }
+        };
+    }
+
+    private List<Term> prepared(Translator translator, String use) {
+        Moment moment = use.endsWith("'") ? Moment.AFTER : Moment.BEFORE;
+        return Query.prepared(formula(translator, Claims.stateOf(use), moment));
+    }
+
+    // --------------------------------------------------------------------------------------------------- collecting
+
+    /** Adds an obligation, whose query has the assumptions on constants and what {@code formulas} adds. */
+    private void add(Place at, String goal, Consumer<Query> formulas) {
+        String text = "";
+        if (withText) {
+            Query query = new Query(at.translator.symbols, theory);
+            assume(query, at.translator, plan.assumptions());
+            formulas.accept(query);
+            text = query.text(spec.kinds);
+        }
+        List<Object> step = List.of(at.claim, at.action, at.step);
+        int part = parts.getOrDefault(step, 0) + 1;
+        parts.put(step, part);
+        all.add(new Obligation(at.claim, at.action, at.way, at.step, part, at.uses, goal, text));
+    }
+
+    /**
+     * Adds an obligation for each conjunct of a formula; none if the formula is trivial.
+     *
+     * @param assumed adds the assumptions to a query
+     */
+    private void show(Place at, Term formula, Consumer<Query> assumed) {
+        show(at, NormalForm.goals(formula), assumed, List.of(), List.of(), Map.of());
+    }
+
+    /** Adds an obligation for several conjuncts each: they are so easy that reading it takes most of the time. */
+    private void showTogether(Place at, List<Term> formulas, Consumer<Query> assumed) {
+        List<Term> goals = NormalForm.goals(Term.and(formulas));
+        for (int from = 0; from < goals.size(); from += TOGETHER) {
+            Term some = Term.and(goals.subList(from, Math.min(from + TOGETHER, goals.size())));
+            show(at, List.of(some), assumed, List.of(), List.of(), Map.of());
+        }
+    }
+
+    /**
+     * Adds an obligation for each goal and each case. Hints and cases can refer to {@code names}.
+     */
+    private void show(
+            Place at,
+            List<Term> goals,
+            Consumer<Query> assumed,
+            List<String> hints,
+            List<String> cases,
+            Map<String, Translation> names) {
+        Translator translator = at.translator;
+        for (Term goal : goals) {
+            List<Term> earlier = new ArrayList<>();
+            for (int k = 0; k <= cases.size(); k++) {
+                String thisCase = k < cases.size() ? cases.get(k) : null;
+                add(at, withText ? goal.toString() : "", query -> {
+                    assumed.accept(query);
+                    Map<String, Translation> constants = new HashMap<>();
+                    query.addNegation(goal)
+                            .forEach((name, term) -> constants.put(
+                                    name, new Translation.Scalar(term, translator.symbols.kind(term.sort()))));
+                    constants.putAll(names);
+                    hints.forEach(hint -> query.hint(expressions.term(hint, translator, constants)));
+                    earlier.forEach(query::add);
+                    if (thisCase != null) {
+                        Term condition = expressions.term(thisCase, translator, constants);
+                        query.add(condition);
+                        earlier.add(Term.not(condition));
+                    }
+                });
+            }
+        }
+    }
+}

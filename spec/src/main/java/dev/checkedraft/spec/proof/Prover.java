@@ -1,0 +1,276 @@
+package dev.checkedraft.spec.proof;
+
+import com.microsoft.z3.BoolExpr;
+import com.microsoft.z3.Context;
+import com.microsoft.z3.FuncDecl;
+import com.microsoft.z3.Params;
+import com.microsoft.z3.Solver;
+import com.microsoft.z3.Sort;
+import com.microsoft.z3.Statistics;
+import com.microsoft.z3.Status;
+import com.microsoft.z3.Symbol;
+import com.microsoft.z3.Z3Exception;
+import dev.checkedraft.spec.proof.ProofVerdict.Result;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Discharges obligations with Z3, in this JVM.
+ *
+ * @param threads the number of concurrent solvers
+ * @param limit the maximum effort per obligation, in Z3's resource units, which do not depend on the machine
+ * @param seed the seed for Z3's random choices
+ */
+public record Prover(int threads, int limit, int seed) {
+    /** More than ten times the effort of the hardest obligation. */
+    public static final int LIMIT = 10_000_000;
+
+    /**
+     * The most obligations in a group, which share a solver, and the most groups that share a Z3 context. Reading the
+     * assumptions takes as long as a small proof, and so does creating a context.
+     */
+    private static final int TOGETHER = 32;
+
+    /** The part of the limit that an obligation may spend in the solver of its group. */
+    private static final int IN_GROUP = 10;
+
+    /** The part of the limit that is spent on the search for a contradiction, which is found at once if there is one. */
+    private static final int CONTRADICTIONS = 200;
+
+    /** How often an obligation that stays open is tried again. */
+    private static final int TRIES = 2;
+
+    /** What the dynamic linker says of a system that is too old, such as {@code version `GLIBC_2.34' not found}. */
+    private static final Pattern LIBRARY = Pattern.compile("version `([^']+)' not found");
+
+    /** A prover that uses all processors. */
+    public static Prover onAllProcessors() {
+        return new Prover(Runtime.getRuntime().availableProcessors(), LIMIT, 0);
+    }
+
+    /** Says on one line why Z3 does not run on this machine; null if it does. */
+    public static @Nullable String missing() {
+        return missing(() -> new Context().close());
+    }
+
+    static @Nullable String missing(Runnable solver) {
+        try {
+            solver.run();
+            return null;
+        } catch (LinkageError e) {
+            Throwable cause = e;
+            while (cause.getCause() != null) {
+                cause = cause.getCause();
+            }
+            String text = String.valueOf(cause.getMessage());
+            Matcher library = LIBRARY.matcher(text);
+            String needed = library.find() ? library.group(1) : null;
+            return "Z3 does not run on this machine: "
+                    + (needed == null
+                            ? text.lines().findFirst().orElse("")
+                            : "it needs " + needed.replace('_', ' ')
+                                    + " (Debian 12, Ubuntu 22.04, Fedora 36 or later have it)");
+        }
+    }
+
+    /**
+     * Discharges obligations.
+     *
+     * @param seen receives each verdict as it arrives, from one thread at a time
+     * @return the verdicts, in the order of the obligations
+     */
+    public List<ProofVerdict> prove(List<Obligation> obligations, Consumer<ProofVerdict> seen)
+            throws InterruptedException {
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
+        Object lock = new Object();
+        try {
+            List<Future<List<ProofVerdict>>> futures = new ArrayList<>();
+            for (List<List<Obligation>> batch : batches(obligations)) {
+                futures.add(pool.submit(() -> {
+                    List<ProofVerdict> verdicts = new ArrayList<>();
+                    try (Context context = new Context()) {
+                        for (List<Obligation> group : batch) {
+                            List<ProofVerdict> some = prove(group, context);
+                            verdicts.addAll(some);
+                            synchronized (lock) {
+                                some.forEach(seen);
+                            }
+                        }
+                    }
+                    return verdicts;
+                }));
+            }
+            List<ProofVerdict> verdicts = new ArrayList<>();
+            for (Future<List<ProofVerdict>> future : futures) {
+                verdicts.addAll(future.get());
+            }
+            return verdicts;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    /** Divides obligations into groups of one claim and step, and the groups into batches that share a context. */
+    private static List<List<List<Obligation>>> batches(List<Obligation> obligations) {
+        List<List<List<Obligation>>> batches = new ArrayList<>();
+        int groups = 0;
+        int from = 0;
+        for (int to = 1; to <= obligations.size(); to++) {
+            if (to == obligations.size()
+                    || to - from == TOGETHER
+                    || !obligations.get(from).isLike(obligations.get(to))) {
+                if (groups++ % TOGETHER == 0) {
+                    batches.add(new ArrayList<>());
+                }
+                batches.get(batches.size() - 1).add(obligations.subList(from, to));
+                from = to;
+            }
+        }
+        return batches;
+    }
+
+    /** Discharges a group. An obligation that the group's solver leaves open gets solvers of its own. */
+    private List<ProofVerdict> prove(List<Obligation> group, Context context) {
+        Map<Integer, ProofVerdict> proved = group.size() > 1 ? proveTogether(group, context) : Map.of();
+        List<ProofVerdict> verdicts = new ArrayList<>();
+        for (Obligation obligation : group) {
+            ProofVerdict verdict = proved.get(verdicts.size());
+            if (verdict == null) {
+                verdict = prove(obligation, context);
+            }
+            verdicts.add(verdict.isProved() ? verdict : again(obligation, verdict));
+        }
+        return verdicts;
+    }
+
+    /**
+     * Tries a group with one solver, which reads the common assertions only once. It has exactly the assertions of an
+     * obligation when it checks that one.
+     *
+     * @return the verdicts of those that are proved, by their index in the group
+     */
+    private Map<Integer, ProofVerdict> proveTogether(List<Obligation> group, Context context) {
+        List<List<String>> texts = group.stream()
+                .map(one -> List.of(commands(one.text()).split("\n")))
+                .toList();
+        Set<String> common = new LinkedHashSet<>(texts.get(0));
+        texts.subList(1, texts.size()).forEach(lines -> common.retainAll(new HashSet<>(lines)));
+        Solver solver = solver(context, Math.max(1, limit / IN_GROUP));
+        try {
+            solver.add(parse(String.join("\n", common), context));
+        } catch (Z3Exception e) {
+            // A common assertion names a constant whose sort differs between the obligations.
+            return Map.of();
+        }
+        Map<Integer, ProofVerdict> proved = new HashMap<>();
+        for (int k = 0; k < group.size(); k++) {
+            long start = System.nanoTime();
+            List<String> own = new ArrayList<>(texts.get(k));
+            own.removeIf(line -> line.startsWith("(assert ") && common.contains(line));
+            solver.push();
+            solver.add(parse(String.join("\n", own), context));
+            long before = effort(solver);
+            if (solver.check() == Status.UNSATISFIABLE) {
+                double seconds = (System.nanoTime() - start) / 1e9;
+                long effort = effort(solver) - before;
+                proved.put(k, new ProofVerdict(group.get(k), Result.PROVED, seconds, effort, "", List.of()));
+            }
+            solver.pop();
+        }
+        return proved;
+    }
+
+    /**
+     * Tries other random choices. Whether Z3 finds a proof can depend on them, and on what its context has seen before. A
+     * proof is one whoever finds it.
+     */
+    private ProofVerdict again(Obligation obligation, ProofVerdict open) {
+        for (int more = 1; more <= TRIES; more++) {
+            ProofVerdict verdict = new Prover(1, limit, seed + more).prove(obligation);
+            if (verdict.isProved()) {
+                return verdict;
+            }
+        }
+        return open;
+    }
+
+    /** Discharges one obligation. */
+    public ProofVerdict prove(Obligation obligation) {
+        try (Context context = new Context()) {
+            return prove(obligation, context);
+        }
+    }
+
+    private ProofVerdict prove(Obligation obligation, Context context) {
+        long start = System.nanoTime();
+        int most = obligation.isOfConsistency() ? Math.max(1, limit / CONTRADICTIONS) : limit;
+        Solver solver = solver(context, most);
+        BoolExpr[] assertions = parse(commands(obligation.text()), context);
+        solver.add(assertions);
+        long before = effort(solver);
+        Status status = solver.check();
+        double seconds = (System.nanoTime() - start) / 1e9;
+        long effort = effort(solver) - before;
+        boolean refuted = status == Status.UNSATISFIABLE;
+        if (refuted && obligation.isOfConsistency()) {
+            String reason = "no step can go this way, or the equations for the new values contradict each other";
+            return new ProofVerdict(obligation, Result.CONTRADICTION, seconds, effort, reason, List.of());
+        }
+        if (refuted || obligation.isOfConsistency()) {
+            return new ProofVerdict(obligation, Result.PROVED, seconds, refuted ? effort : 0, "", List.of());
+        }
+        Result result = effort >= limit ? Result.LIMIT : Result.OPEN;
+        return new ProofVerdict(
+                obligation, result, seconds, effort, solver.getReasonUnknown(), candidate(solver, assertions));
+    }
+
+    private Solver solver(Context context, int mostEffort) {
+        Solver solver = context.mkSimpleSolver();
+        Params params = context.mkParams();
+        // Instantiate quantifiers by triggers only, so that the solver gives up quickly when no trigger matches.
+        params.add("mbqi", false);
+        params.add("rlimit", mostEffort);
+        params.add("random_seed", seed);
+        solver.setParameters(params);
+        return solver;
+    }
+
+    private static BoolExpr[] parse(String commands, Context context) {
+        return context.parseSMTLIB2String(commands, new Symbol[0], new Sort[0], new Symbol[0], new FuncDecl<?>[0]);
+    }
+
+    /** The effort that all solvers of the context have spent so far. */
+    private static long effort(Solver solver) {
+        Statistics.Entry count = solver.getStatistics().get("rlimit count");
+        return count == null ? 0 : Integer.toUnsignedLong(count.getUIntValue());
+    }
+
+    private static List<String> candidate(Solver solver, BoolExpr... assertions) {
+        try {
+            return Candidate.lines(solver.getModel(), assertions);
+        } catch (Z3Exception e) {
+            // There may be no model if the solver was stopped at its limit.
+            return List.of();
+        }
+    }
+
+    /** Removes the commands that Z3's parser for a single solver rejects. */
+    private static String commands(String text) {
+        return text.replace("(set-logic ALL)\n", "").replace("(check-sat)\n", "");
+    }
+}

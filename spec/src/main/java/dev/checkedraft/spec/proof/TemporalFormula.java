@@ -1,0 +1,84 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.translation.Environment;
+import dev.checkedraft.spec.proof.translation.Translator;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+
+/** A formula of the form {@code P /\ [][A]_v}, split into its claims about the initial state and about each step. */
+public record TemporalFormula(List<Part> initial, List<Part> always) {
+    /** A conjunct, with the environment that gives its names a meaning. */
+    public record Part(SemanticNode node, Environment env) {}
+
+    public static TemporalFormula of(SemanticNode node) {
+        TemporalFormula temporal = new TemporalFormula(new ArrayList<>(), new ArrayList<>());
+        temporal.add(node, Environment.of(Environment.Moment.BEFORE));
+        return temporal;
+    }
+
+    private void add(SemanticNode node, Environment env) {
+        if (node instanceof SubstInNode instance) {
+            add(instance.getBody(), Environment.substituted(instance, env));
+        } else if (node instanceof OpApplNode application && application.getLevel() >= LevelConstants.TemporalLevel) {
+            SemanticNode[] args = application.getArgs();
+            OpDefNode definition = Nodes.definition(node);
+            if (Nodes.operator(node).equals("[]")) {
+                always.add(new Part(args[0], env));
+            } else if (Nodes.isConjunction(node)) {
+                Stream.of(args).forEach(arg -> add(arg, env));
+            } else if (definition != null) {
+                add(definition.getBody(), Environment.parameters(definition.getParams(), args, env, env));
+            } else {
+                throw Nodes.unknown(node, "a temporal formula other than P /\\ [][A]_v");
+            }
+        } else {
+            (isOfStep(node) ? always : initial).add(new Part(node, env));
+        }
+    }
+
+    private static boolean isOfStep(SemanticNode node) {
+        return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.ActionLevel;
+    }
+
+    /**
+     * Says why a formula is no claim of this sort; null if it is one. Without a prime, a claim about steps would be checked
+     * in the initial state only, or in no state that has no next one; with a prime, an invariant would be assumed of the
+     * step that it is to be shown of.
+     */
+    static @Nullable String mismatch(OpDefNode definition, Sort sort) {
+        if (sort != Sort.STEP) {
+            return definition.getLevel() > LevelConstants.VariableLevel
+                    ? "is said to be about one state, but it is about a step: is its sort \"step\"?"
+                    : null;
+        }
+        List<Part> always = of(definition.getBody()).always;
+        return always.isEmpty() || !always.stream().allMatch(part -> isOfStep(part.node))
+                ? "is said to be about a step, but has no prime: is its sort \"invariant\"?"
+                : null;
+    }
+
+    public Term initially(Translator translator) {
+        return conjunction(initial, translator);
+    }
+
+    public Term always(Translator translator) {
+        return conjunction(always, translator);
+    }
+
+    private static Term conjunction(List<Part> parts, Translator translator) {
+        return Term.and(parts.stream()
+                .map(part -> translator.formula(part.node, part.env))
+                .toList());
+    }
+}

@@ -1,0 +1,101 @@
+package dev.checkedraft.spec.proof.smt;
+
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The type of a value in the spec. */
+public sealed interface Kind {
+    /** A type that corresponds to one SMT sort. */
+    record Basic(String sort) implements Kind {
+        @Override
+        public String toString() {
+            return switch (sort) {
+                case Term.INT -> "number";
+                case Term.BOOL -> "Boolean";
+                case "Text" -> "string";
+                case "Vote" -> "server or Nil";
+                default -> sort.toLowerCase(Locale.ROOT);
+            };
+        }
+    }
+
+    record Seq(Kind element) implements Kind {
+        @Override
+        public String sort() {
+            return "Seq." + element.sort();
+        }
+
+        @Override
+        public String toString() {
+            return "sequence of " + element;
+        }
+    }
+
+    /**
+     * Records with these fields, or a union of record types, each with some of the fields.
+     *
+     * @param variants the fields of each type in the union; only one if it is none
+     */
+    record Rec(String name, Map<String, Kind> fields, Set<Set<String>> variants) implements Kind {
+        public boolean isUnion() {
+            return variants.size() > 1;
+        }
+
+        @Override
+        public String sort() {
+            return name;
+        }
+
+        @Override
+        public String toString() {
+            return "record " + name;
+        }
+    }
+
+    record Tuple(List<Kind> parts) implements Kind {
+        @Override
+        public String toString() {
+            return "tuple of " + parts.stream().map(Kind::toString).collect(Collectors.joining(" and "));
+        }
+    }
+
+    /** Sets. A set of servers can also be a single term. */
+    record SetOf(Kind element) implements Kind {
+        @Override
+        public String sort() {
+            return element.equals(Kinds.SERVER) ? "Servers" : Kind.super.sort();
+        }
+
+        @Override
+        public String toString() {
+            return "set of " + element;
+        }
+    }
+
+    /** A function on all values of a type or, if partial, on some of them. */
+    record Fun(Kind argument, Kind result, boolean partial) implements Kind {
+        @Override
+        public String toString() {
+            return "function from " + argument + " to " + result;
+        }
+    }
+
+    /** The SMT sort of the values, if they are represented by single terms. */
+    default String sort() {
+        throw new UntranslatableException("a " + this + " in this place");
+    }
+
+    default boolean isTerm() {
+        return this instanceof Basic || this instanceof Seq || this instanceof Rec;
+    }
+
+    /** The types of the terms that together represent a value of this type. */
+    default List<Kind> flat() {
+        return this instanceof Tuple tuple
+                ? tuple.parts().stream().flatMap(part -> part.flat().stream()).collect(Collectors.toList())
+                : List.of(this);
+    }
+}

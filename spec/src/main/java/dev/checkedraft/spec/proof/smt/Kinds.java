@@ -1,0 +1,107 @@
+package dev.checkedraft.spec.proof.smt;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The record types of a spec, identified by their fields. */
+public final class Kinds {
+    public static final Kind INT = new Kind.Basic(Term.INT);
+    public static final Kind BOOL = new Kind.Basic(Term.BOOL);
+    public static final Kind TEXT = new Kind.Basic("Text");
+    public static final Kind SERVER = new Kind.Basic("Server");
+    /** A server, or Nil. */
+    public static final Kind VOTE = new Kind.Basic("Vote");
+
+    public static final Kind SERVERS = new Kind.SetOf(SERVER);
+    /** The value of a log entry; a configuration is one, too. */
+    public static final Kind VALUE = new Kind.Basic("Value");
+
+    /** The type of a value that fits several, such as {@code << >>}, or of which only its place tells the type. */
+    public static final Kind UNKNOWN = new Kind.Basic("?");
+
+    /** The name of a union of record types. */
+    private static final String UNION = "Message";
+
+    /** Names that have another meaning as a sort, or before a dot. */
+    private static final Set<String> RESERVED = Set.of(
+            "Server", "Servers", "Vote", "Value", "Text", "Int", "Bool", "Seq", "Elem", "Message", "mk", "for", "len",
+            "at", "empty", "append", "subSeq", "concat", "same", "differ", "new", "server");
+
+    /** The names of record types by their fields, as given by the spec's definitions of sets of records. */
+    private final Map<Set<String>, String> names;
+
+    private final Map<Set<String>, Kind.Rec> records = new LinkedHashMap<>();
+
+    public Kinds(Map<Set<String>, String> names) {
+        this.names = names;
+    }
+
+    /** The type of records with exactly these fields. */
+    public Kind.Rec record(Map<String, Kind> fields) {
+        Map<String, Kind> sorted = new TreeMap<>(fields);
+        Kind.Rec kind = records.computeIfAbsent(
+                new TreeSet<>(sorted.keySet()), k -> new Kind.Rec(name(k), sorted, Set.of(Set.copyOf(k))));
+        if (!kind.fields().equals(sorted)) {
+            throw new UntranslatableException("two types of records with the fields " + sorted.keySet());
+        }
+        return kind;
+    }
+
+    private String name(Set<String> fields) {
+        String name = names.getOrDefault(fields, String.join("+", fields));
+        return RESERVED.contains(name) ? "+" + name : name;
+    }
+
+    /** The function that says whether a value of a union type has exactly these fields. */
+    public static String variant(Set<String> fields) {
+        return UNION + ".is." + String.join("+", new TreeSet<>(fields));
+    }
+
+    public Kind.Rec record(Set<String> fields) {
+        Kind.Rec kind = records.get(fields);
+        if (kind == null) {
+            throw new UntranslatableException("records with the fields " + fields + ", of which there is no set,");
+        }
+        return kind;
+    }
+
+    /** The element type of the union of two sets; null stands for that of the empty set. */
+    public static @Nullable Kind join(@Nullable Kind a, @Nullable Kind b) {
+        return a == null ? b : b == null ? a : common(a, b);
+    }
+
+    /** The type that has the values of both. */
+    public static Kind common(Kind a, Kind b) {
+        if (a.equals(b) || a.equals(UNKNOWN) || b.equals(UNKNOWN)) {
+            return a.equals(UNKNOWN) ? b : a;
+        }
+        if (Set.of(a, b).equals(Set.of(Kinds.SERVER, Kinds.VOTE))) {
+            return Kinds.VOTE;
+        }
+        if (a instanceof Kind.Rec first && b instanceof Kind.Rec second) {
+            Map<String, Kind> fields = new TreeMap<>(first.fields());
+            second.fields().forEach((name, kind) -> {
+                Kind other = fields.put(name, kind);
+                if (other != null && !other.equals(kind)) {
+                    throw new UntranslatableException("records whose field " + name + " has two types");
+                }
+            });
+            Set<Set<String>> variants = new LinkedHashSet<>(first.variants());
+            variants.addAll(second.variants());
+            return new Kind.Rec(UNION, fields, variants);
+        }
+        throw new UntranslatableException("a " + a + " and a " + b + " in one set or comparison");
+    }
+
+    /** All record types, for declaration; each has one constructor with all its fields. */
+    public List<Kind.Rec> records() {
+        return new ArrayList<>(records.values());
+    }
+}

@@ -1,0 +1,268 @@
+package dev.checkedraft.spec.proof.smt;
+
+import dev.checkedraft.spec.proof.smt.Term.Apply;
+import dev.checkedraft.spec.proof.smt.Term.Quantified;
+import dev.checkedraft.spec.proof.smt.Term.Variable;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The functions and constants introduced by a translation, with their definitions. */
+public final class Symbols {
+    static final String KEPT = "new.kept.";
+
+    /** The names of symbols that stand for a set of servers, a record or a sequence; no operator of a spec has a dot. */
+    public static final String SET = "new.set";
+
+    public static final String RECORD = "new.record";
+    public static final String SEQUENCE = "new.sequence";
+
+    /** A function declaration. */
+    public record Declaration(String name, List<String> arguments, String sort) {
+        @Override
+        public String toString() {
+            StringJoiner sorts = new StringJoiner(" ");
+            arguments.forEach(argument -> sorts.add(Term.symbol(argument)));
+            return "(declare-fun " + Term.symbol(name) + " (" + sorts + ") " + Term.symbol(sort) + ")";
+        }
+    }
+
+    /** The meaning of a symbol, as a function of these variables. */
+    public record Named(String base, List<Variable> variables, Term meaning) {}
+
+    private final Map<Term, Clause> clauses = new HashMap<>();
+    private final Map<String, Declaration> declarations = new LinkedHashMap<>();
+    private final Map<String, List<Term>> definitions = new HashMap<>();
+    /** The results of {@link #definition}, which every query asks for again. */
+    private final Map<String, List<Term>> triggered = new HashMap<>();
+
+    /** Symbols by their meaning, so that equal meanings share a symbol. */
+    private final Map<String, String> known = new HashMap<>();
+
+    private final Map<String, Named> named = new HashMap<>();
+
+    /** For the symbol of each CHOOSE, the condition that there is a candidate. */
+    private final Map<String, Term> choices = new HashMap<>();
+
+    /** For each symbol, those for the same operator in another state. */
+    private final Map<String, Set<String>> siblings = new HashMap<>();
+
+    private final Map<String, Set<String>> operators = new HashMap<>();
+
+    private final Map<String, Kind> kinds = new HashMap<>();
+
+    /** Names that no new symbol gets: those of the theory and of SMT-LIB, and those of the spec's variables. */
+    private final Set<String> reserved = new HashSet<>(Theory.NAMES);
+
+    private int variables;
+
+    public Map<String, Declaration> declarations() {
+        return declarations;
+    }
+
+    /** The prepared form of a clause. */
+    Clause clause(Term term) {
+        return clauses.computeIfAbsent(term, Clause::new);
+    }
+
+    /** The clauses that define a symbol. */
+    public List<Term> definition(String name) {
+        return triggered.computeIfAbsent(name, this::withTriggersOfSiblings);
+    }
+
+    private List<Term> withTriggersOfSiblings(String name) {
+        List<Term> clauses = definitions.getOrDefault(name, List.of());
+        for (String sibling : siblings.getOrDefault(name, Set.of())) {
+            clauses = clauses.stream()
+                    .map(clause -> Triggers.alsoBy(clause, name, sibling))
+                    .toList();
+        }
+        return clauses;
+    }
+
+    /** The meaning for which {@link #named} created a symbol; null if it did not create it. */
+    public @Nullable Named named(String symbol) {
+        return named.get(symbol);
+    }
+
+    /**
+     * Records the condition under which a CHOOSE has a candidate, in terms of the variables of its symbol, see {@link
+     * #named}.
+     */
+    public void choice(String symbol, Term condition) {
+        choices.putIfAbsent(symbol, condition);
+    }
+
+    public Term choice(String symbol) {
+        return choices.getOrDefault(symbol, Term.TRUE);
+    }
+
+    /** Makes the definition of a symbol trigger on another symbol too. */
+    public void alsoBy(String name, String other) {
+        siblings.computeIfAbsent(name, k -> new LinkedHashSet<>()).add(other);
+        triggered.remove(name);
+    }
+
+    /** Creates a bound variable. No symbol has the same name, since there is no "!" in a name of TLA+. */
+    public Variable variable(String name, Kind kind) {
+        kinds.put(kind.sort(), kind);
+        return new Variable(name + "!" + variables++, kind.sort());
+    }
+
+    /** Keeps a name for a variable of the spec. */
+    public void reserve(String variable) {
+        if (!reserved.add(variable)) {
+            throw new UntranslatableException(
+                    "no variable can be called " + variable + ", which means something else to the solver");
+        }
+    }
+
+    boolean isTaken(String name) {
+        return reserved.contains(name) || declarations.containsKey(name);
+    }
+
+    /** The type of the variables of a sort. */
+    public Kind kind(String sort) {
+        return kinds.getOrDefault(sort, new Kind.Basic(sort));
+    }
+
+    public void declare(String name, List<String> arguments, String sort) {
+        declarations.putIfAbsent(name, new Declaration(name, List.copyOf(arguments), sort));
+    }
+
+    /** Applies a function, which it declares for the sorts of these arguments. */
+    public Apply declared(String name, List<Term> arguments, String sort) {
+        declare(name, arguments.stream().map(Term::sort).toList(), sort);
+        return new Apply(name, arguments, sort);
+    }
+
+    /** The formula that a value of a union type is of one of its types, see {@link Kinds#variant}. */
+    public Term is(String variant, Term value) {
+        return declared(variant, List.of(value), Term.BOOL);
+    }
+
+    /**
+     * A value that TLA+ leaves open. Each is another, even if the expressions are the same, and {@link Definedness} finds
+     * it.
+     */
+    public Term open(String sort, Set<Variable> free) {
+        return fresh(Definedness.OPEN, List.copyOf(free), sort);
+    }
+
+    /**
+     * A formula that is true, but keeps a term for {@link Definedness}: that a value is a server, for example, says nothing to the
+     * solver, yet TLA+ leaves open whether an entry beyond the end of a log is one.
+     */
+    public Term kept(Term term) {
+        return declared(KEPT + term.sort(), List.of(term), Term.BOOL);
+    }
+
+    /** Creates a constant with this name, or a similar one if it is taken. */
+    public Term constant(String name, String sort) {
+        return fresh(name, List.of(), sort);
+    }
+
+    private Apply fresh(String base, List<Term> arguments, String sort) {
+        String name = base;
+        for (int k = 2; isTaken(name); k++) {
+            name = base + "." + k;
+        }
+        return declared(name, arguments, sort);
+    }
+
+    /** Adds a definition of a symbol, whose triggers contain these functions. */
+    public void define(String name, Term formula, Set<String> functions) {
+        triggered.remove(name);
+        List<Term> own = definitions.computeIfAbsent(name, k -> new ArrayList<>());
+        for (Term clause : NormalForm.clauses(formula)) {
+            own.add(Triggers.chosen(
+                    clause instanceof Quantified quantified ? Triggers.by(quantified, functions) : clause));
+        }
+    }
+
+    /**
+     * Returns an application of a symbol that stands for {@code meaning}, as a function of these variables. Equal
+     * meanings get the same symbol.
+     *
+     * @param formula the defining formula, given an application of the symbol
+     */
+    public Apply named(String base, List<Variable> variables, String sort, Term meaning, Function<Term, Term> formula) {
+        Map<Variable, String> numbers = new HashMap<>();
+        variables.forEach(variable -> numbers.put(variable, "?" + numbers.size() + variable.sort()));
+        String key = base + ":" + sort + ":" + canonical(meaning, numbers);
+        String symbol = known.get(key);
+        if (symbol == null) {
+            Apply applied = fresh(base, List.copyOf(variables), sort);
+            symbol = applied.function();
+            known.put(key, symbol);
+            named.put(symbol, new Named(base, List.copyOf(variables), meaning));
+            define(symbol, Term.forall(variables, formula.apply(applied)), Set.of(symbol));
+        }
+        return new Apply(symbol, List.copyOf(variables), sort);
+    }
+
+    /**
+     * Returns a symbol for an operator that equals this term. If the operator is used in two states, the symbol for
+     * each also triggers the definition of the other.
+     */
+    public Term operator(String name, List<Variable> parameters, String sort, Term meaning) {
+        Apply symbol = named(name, parameters, sort, meaning, s -> Term.equal(s, meaning));
+        // Two modules can define operators of one name with different parameters.
+        String signature = name + parameters.stream().map(Variable::sort).toList() + sort;
+        Set<String> all = operators.computeIfAbsent(signature, k -> new LinkedHashSet<>());
+        if (all.add(symbol.function())) {
+            for (String other : all) {
+                if (!other.equals(symbol.function())) {
+                    alsoBy(symbol.function(), other);
+                    alsoBy(other, symbol.function());
+                }
+            }
+        }
+        return symbol;
+    }
+
+    /** Clauses that make records equal if all their fields are, for records constructed from their fields. */
+    public List<Term> recordsAreTheirFields() {
+        List<Term> clauses = new ArrayList<>();
+        Map<Term, Apply> earlier = new LinkedHashMap<>();
+        new TreeMap<>(named).forEach((symbol, what) -> {
+            if (what.base().equals(RECORD) && what.variables().isEmpty() && what.meaning() instanceof Apply fields) {
+                Term record = Term.apply(symbol, fields.sort());
+                earlier.forEach((other, its) -> {
+                    if (its.is(fields.function())) {
+                        List<Term> equal = Lists.zip(fields.arguments(), its.arguments(), Term::equal);
+                        clauses.add(Term.implies(Term.and(equal), Term.equal(record, other)));
+                    }
+                });
+                earlier.put(record, fields);
+            }
+        });
+        return clauses;
+    }
+
+    /** The term's text, independent of variable names. */
+    private static String canonical(Term term, Map<Variable, String> numbers) {
+        if (term instanceof Variable variable) {
+            return numbers.computeIfAbsent(variable, v -> "?" + numbers.size() + v.sort());
+        }
+        if (term instanceof Quantified quantified) {
+            String bound = quantified.variables().stream()
+                    .map(variable -> canonical(variable, numbers))
+                    .reduce("", (a, b) -> a + " " + b);
+            return (quantified.forall() ? "(A" : "(E") + bound + " " + canonical(quantified.body(), numbers) + ")";
+        }
+        Apply apply = (Apply) term;
+        StringBuilder text = new StringBuilder("(" + apply.function());
+        apply.arguments().forEach(part -> text.append(' ').append(canonical(part, numbers)));
+        return text.append(')').toString();
+    }
+}

@@ -1,0 +1,115 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.StringNode;
+import tla2sany.st.Location;
+
+/** Reads the nodes of SANY's syntax tree. */
+public final class Nodes {
+    /** The notation of TLA+ for the operators that SANY's syntax tree calls by a name of its own. */
+    private static final Map<String, String> NOTATION = Map.ofEntries(
+            Map.entry("$UnboundedExists", "\\E without a set"),
+            Map.entry("$UnboundedForall", "\\A without a set"),
+            Map.entry("$UnboundedChoose", "CHOOSE without a set"),
+            Map.entry("$TemporalExists", "\\EE"),
+            Map.entry("$TemporalForall", "\\AA"),
+            Map.entry("$BoundedChoose", "CHOOSE"),
+            Map.entry("$SubsetOf", "{x \\in S : P}"),
+            Map.entry("$SetOfAll", "{e : x \\in S}"),
+            Map.entry("$FcnConstructor", "[x \\in S |-> e]"),
+            Map.entry("$NonRecursiveFcnSpec", "f[x \\in S] == e"),
+            Map.entry("$RecursiveFcnSpec", "a recursive function"),
+            Map.entry("$AngleAct", "<<A>>_v"),
+            Map.entry("$WF", "WF_v(A)"),
+            Map.entry("$SF", "SF_v(A)"),
+            Map.entry("-.", "unary -"));
+
+    private Nodes() {}
+
+    /** The name of the operator that a node applies; "" if it is no application. */
+    public static String operator(SemanticNode node) {
+        return node instanceof OpApplNode application
+                ? application.getOperator().getName().toString()
+                : "";
+    }
+
+    /** An operator as it is written in TLA+. */
+    public static String notation(String operator) {
+        return NOTATION.getOrDefault(operator, operator);
+    }
+
+    /** The name of the variable that a node is; null if it is none. */
+    public static @Nullable String variable(SemanticNode node) {
+        return node instanceof OpApplNode application
+                        && application.getOperator().getKind() == ASTConstants.VariableDeclKind
+                ? operator(node)
+                : null;
+    }
+
+    /** The arguments of a node that is an application. */
+    public static SemanticNode[] arguments(SemanticNode application) {
+        return ((OpApplNode) application).getArgs();
+    }
+
+    /** The definition that a node applies; null if it applies none, or a built-in operator. */
+    public static @Nullable OpDefNode definition(SemanticNode node) {
+        return node instanceof OpApplNode application
+                        && application.getOperator() instanceof OpDefNode definition
+                        && definition.getKind() != ASTConstants.BuiltInKind
+                ? definition
+                : null;
+    }
+
+    /** The same, but null for a definition of a standard module, too. */
+    public static @Nullable OpDefNode ownDefinition(SemanticNode node) {
+        OpDefNode definition = definition(node);
+        return definition == null || SpecTree.isStandard(definition) ? null : definition;
+    }
+
+    public static boolean isConjunction(SemanticNode node) {
+        return operator(node).equals("$ConjList") || operator(node).equals("\\land");
+    }
+
+    /** The parts of nested conjunctions; the node itself if it is none. */
+    public static List<SemanticNode> conjuncts(SemanticNode node) {
+        return isConjunction(node)
+                ? Stream.of(arguments(node))
+                        .flatMap(part -> conjuncts(part).stream())
+                        .toList()
+                : List.of(node);
+    }
+
+    @SuppressWarnings("nullness:redundantNullnessComparison") // SANY represents OTHER as null
+    public static boolean isOther(SemanticNode guard) {
+        return guard == null;
+    }
+
+    /** The fields of a record or of a set of records, in the order in which they are written. */
+    public static Map<String, SemanticNode> fields(SemanticNode record) {
+        Map<String, SemanticNode> fields = new LinkedHashMap<>();
+        for (SemanticNode pair : arguments(record)) {
+            fields.put(((StringNode) arguments(pair)[0]).getRep().toString(), arguments(pair)[1]);
+        }
+        return fields;
+    }
+
+    /** The error that the translator does not support what is said, at this place in the spec. */
+    public static UntranslatableException unknown(SemanticNode node, String what) {
+        return new UntranslatableException(what).at(place(node));
+    }
+
+    /** The file and line of a node, such as {@code Raft.tla:67}. */
+    public static String place(SemanticNode node) {
+        Location at = node.getLocation();
+        return at.source() + ".tla:" + at.beginLine();
+    }
+}

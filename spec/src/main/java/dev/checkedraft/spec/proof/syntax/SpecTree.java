@@ -1,0 +1,276 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import java.io.ByteArrayOutputStream;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.drivers.FrontEndException;
+import tla2sany.drivers.SANY;
+import tla2sany.modanalyzer.SpecObj;
+import tla2sany.semantic.AssumeNode;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.ThmOrAssumpDefNode;
+import tla2sany.st.Location;
+import util.SimpleFilenameToStream;
+import util.ToolIO;
+import util.UniqueString;
+
+/** The syntax tree of a module and all modules that it extends, as parsed by SANY. */
+public final class SpecTree {
+    private static final Set<String> STANDARD =
+            Set.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "Reals");
+
+    private final ModuleNode module;
+    private final Path folder;
+    private final Map<String, List<String>> lines = new HashMap<>();
+
+    private SpecTree(ModuleNode module, Path folder) {
+        this.module = module;
+        this.folder = folder;
+    }
+
+    /**
+     * Parses {@code module} in {@code folder}.
+     *
+     * @throws IOException if the module is missing or invalid; the message contains SANY's output
+     */
+    public static SpecTree read(Path folder, String module) throws IOException {
+        return read(folder, folder.resolve(module + ".tla"));
+    }
+
+    /** Parses a module in a file, which may be in another directory than the modules it extends. */
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // shared by all users of SANY in a JVM
+    public static SpecTree read(Path folder, Path file) throws IOException {
+        String module = String.valueOf(file.getFileName()).replace(".tla", "");
+        if (!Files.isRegularFile(file)) {
+            throw new NoSuchFileException(file.toString());
+        }
+        for (String standard : STANDARD) {
+            if (Files.exists(folder.resolve(standard + ".tla"))) {
+                throw new IOException(folder.resolve(standard + ".tla") + " has the name of a standard module");
+            }
+        }
+        ByteArrayOutputStream said = new ByteArrayOutputStream();
+        // SANY keeps global state, so all its users in this JVM must hold this lock.
+        synchronized (SANY.class) {
+            SpecObj spec = new SpecObj(file.toString(), new InFolder(folder));
+            PrintStream before = ToolIO.out;
+            try (PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8)) {
+                // SANY reports every file that it parses there.
+                ToolIO.out = out;
+                SANY.frontEndMain(spec, file.toString(), out);
+            } catch (FrontEndException e) {
+                throw new IOException(file + ": " + said.toString(StandardCharsets.UTF_8), e);
+            } finally {
+                ToolIO.out = before;
+            }
+            ModuleNode root = spec.getExternalModuleTable() == null
+                    ? null
+                    : spec.getExternalModuleTable().getModuleNode(UniqueString.uniqueStringOf(module));
+            if (root == null || spec.getErrorLevel() != 0) {
+                throw new IOException(
+                        file + ": " + said.toString(StandardCharsets.UTF_8).strip());
+            }
+            return new SpecTree(root, folder);
+        }
+    }
+
+    /** Searches for modules in these directories, and elsewhere only for standard modules. */
+    public static final class InFolder extends SimpleFilenameToStream {
+        private final List<Path> folders;
+
+        public InFolder(Path... folders) {
+            super(folders[0].toString());
+            this.folders = List.of(folders);
+        }
+
+        @Override
+        public File resolve(String name, boolean isModule) {
+            String file = isModule && !name.endsWith(".tla") ? name + ".tla" : name;
+            if (Path.of(file).isAbsolute()) {
+                return new File(file);
+            }
+            for (Path folder : folders) {
+                Path own = folder.resolve(file);
+                if (Files.isRegularFile(own)) {
+                    return own.toFile();
+                }
+            }
+            Path standard = isModule ? standard(file) : null;
+            return standard == null ? super.resolve(name, isModule) : new TLAFile(standard.toString(), true, this);
+        }
+
+        /**
+         * A standard module, extracted to a directory used by this JVM alone; null if there is none with this name.
+         * SANY's own copies are in a directory that all JVMs share and delete at exit.
+         */
+        private static @Nullable Path standard(String file) {
+            try (InputStream in =
+                    SimpleFilenameToStream.class.getResourceAsStream("/tla2sany/StandardModules/" + file)) {
+                if (in == null) {
+                    return null;
+                }
+                Path directory = Files.createTempDirectory("checked-raft-modules-");
+                directory.toFile().deleteOnExit();
+                Path copy = directory.resolve(file);
+                Files.copy(in, copy);
+                copy.toFile().deleteOnExit();
+                return copy;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    }
+
+    /** Whether the module or one that it extends defines an operator, constant or variable with this name. */
+    public boolean knows(String name) {
+        return module.getContext().getSymbol(UniqueString.uniqueStringOf(name)) != null;
+    }
+
+    public static boolean isStandard(OpDefNode definition) {
+        ModuleNode module = definition.getOriginallyDefinedInModuleNode();
+        return module != null && STANDARD.contains(module.getName().toString());
+    }
+
+    public OpDefNode definition(String name) {
+        OpDefNode definition = module.getOpDef(name);
+        if (definition == null) {
+            throw new UntranslatableException("module " + module.getName() + " has no operator " + name);
+        }
+        return definition;
+    }
+
+    public List<String> variables() {
+        return variables(module).sorted().toList();
+    }
+
+    /** The variables of this module or of one that it extends. */
+    public List<String> variablesOf(String name) {
+        return module.getName().equals(name) ? variables() : variables(name);
+    }
+
+    /** The variables of a module that this one extends; none if it does not. */
+    public List<String> variables(String extended) {
+        return extended(extended).stream().flatMap(SpecTree::variables).toList();
+    }
+
+    private static Stream<String> variables(ModuleNode of) {
+        return Stream.of(of.getVariableDecls())
+                .map(variable -> variable.getName().toString());
+    }
+
+    /** The module with this name, if this one extends it. */
+    private List<ModuleNode> extended(String name) {
+        List<ModuleNode> found = new ArrayList<>();
+        for (Object other : module.getExtendedModuleSet()) {
+            if (other instanceof ModuleNode node && node.getName().equals(name)) {
+                found.add(node);
+            }
+        }
+        return found;
+    }
+
+    /** The names of record types by their fields, from the sets of records that this module and its instances define. */
+    public Map<Set<String>, String> recordNames() {
+        Map<Set<String>, String> names = new HashMap<>();
+        Set<String> seen = new HashSet<>();
+        for (OpDefNode definition : module.getOpDefs()) {
+            SemanticNode body = definition.getBody();
+            while (body instanceof SubstInNode instance) {
+                body = instance.getBody();
+            }
+            String qualified = definition.getName().toString();
+            String name = qualified.substring(qualified.lastIndexOf('!') + 1);
+            if (Nodes.operator(body).equals("$SetOfRcds") && seen.add(name)) {
+                names.putIfAbsent(new TreeSet<>(Nodes.fields(body).keySet()), name);
+            }
+        }
+        return names;
+    }
+
+    /**
+     * The formula of a named assumption: one of the module or of those that it extends or, for an obligation to show it, of one
+     * that it has an instance of.
+     */
+    public SemanticNode assumption(String name) {
+        for (ThmOrAssumpDefNode definition : module.getThmOrAssDefs()) {
+            if (definition.getName().equals(name) && !definition.isTheorem()) {
+                return definition.getBody();
+            }
+        }
+        throw new UntranslatableException("module " + module.getName() + " has no ASSUME with the name " + name);
+    }
+
+    /** The names of the assumptions of the module and of those that it extends; the text of one that has no name. */
+    public List<String> assumptions() {
+        return Stream.of(module.getAssumptions())
+                .map(one -> one.getDef() == null
+                        ? text(one.getAssume())
+                        : one.getDef().getName().toString())
+                .distinct()
+                .toList();
+    }
+
+    /** The conjuncts of all assumptions, as written. */
+    public Set<String> assumed() {
+        Set<String> conjuncts = new LinkedHashSet<>();
+        for (AssumeNode assumption : module.getAssumptions()) {
+            Nodes.conjuncts(assumption.getAssume()).forEach(part -> conjuncts.add(text(part)));
+        }
+        return conjuncts;
+    }
+
+    /** The theorems of the module and of those that it extends, except those of one of them. */
+    public List<LevelNode> theorems(String except) {
+        Set<LevelNode> theorems = new LinkedHashSet<>();
+        Stream.of(module.getTheorems()).forEach(theorem -> theorems.add(theorem.getTheorem()));
+        for (ModuleNode other : extended(except)) {
+            Stream.of(other.getTheorems()).forEach(theorem -> theorems.remove(theorem.getTheorem()));
+        }
+        return List.copyOf(theorems);
+    }
+
+    /** The source text of a node, on one line. */
+    public String text(SemanticNode node) {
+        Location at = node.getLocation();
+        List<String> file = lines.computeIfAbsent(at.source(), name -> {
+            try {
+                return Files.readAllLines(folder.resolve(name + ".tla"));
+            } catch (IOException e) {
+                return List.of();
+            }
+        });
+        if (at.beginLine() < 1 || at.endLine() > file.size()) {
+            return "";
+        }
+        StringBuilder text = new StringBuilder();
+        for (int line = at.beginLine(); line <= at.endLine(); line++) {
+            String whole = file.get(line - 1);
+            int from = line == at.beginLine() ? at.beginColumn() - 1 : 0;
+            int to = line == at.endLine() ? Math.min(at.endColumn(), whole.length()) : whole.length();
+            text.append(' ').append(whole, from, to);
+        }
+        return text.toString().replaceAll("\\s+", " ").strip();
+    }
+}

@@ -1,0 +1,114 @@
+package dev.checkedraft.spec.proof.translation;
+
+import dev.checkedraft.spec.proof.smt.Kind;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.NormalForm;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.Term.Variable;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.translation.Translation.Scalar;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import tla2sany.semantic.OpApplNode;
+
+/**
+ * Translates CHOOSE, with two axioms: an integer function on a finite, nonempty set attains its maximum, and a nonempty
+ * set of natural numbers has a least element. They quantify over all sets and functions, so they cannot be stated in
+ * axioms.smt2, and are instantiated here.
+ */
+final class ChooseExpression {
+    private final Translator translator;
+    private final OpApplNode node;
+    private final Environment env;
+    private final Translation.Set set;
+
+    ChooseExpression(Translator translator, OpApplNode node, Environment env) {
+        this.translator = translator;
+        this.node = node;
+        this.env = env;
+        this.set = translator.set(node.getBdedQuantBounds()[0], env);
+    }
+
+    /**
+     * Translates {@code CHOOSE x \in S : P} to a new symbol, which satisfies P if any element does. That one exists is
+     * also known if the greatest element of a finite, nonempty set is chosen, {@code \A y \in S : f(x) >= f(y)}, or the
+     * least natural number of a set, {@code \A y \in S : x <= y}.
+     */
+    Translation translate() {
+        Kind kind = set.element();
+        if (kind == null || !kind.isTerm()) {
+            throw Nodes.unknown(node, "a choice from " + kind);
+        }
+        Variable x = translator.symbols.variable("x", kind);
+        Term satisfied = Term.and(set.has(new Scalar(x, kind)), condition(x, kind));
+        boolean greatest = set.finite() && isExtremum(kind, List.of(">=", "\\geq"));
+        Term key = Term.forall(List.of(x), satisfied);
+        boolean least = kind.equals(Kinds.INT) && isLeast();
+        Term inSet = set.has(new Scalar(x, kind));
+        Term some = Term.exists(List.of(x), inSet);
+        Term candidates = least
+                ? Term.and(some, Term.forall(List.of(x), Term.implies(inSet, Term.atMost(Term.number(0), x))))
+                : some;
+        Term exists = greatest || least ? candidates : Term.exists(List.of(x), satisfied);
+        Function<Term, Term> definition = symbol -> greatest
+                ? Term.and(Term.implies(some, set.has(new Scalar(symbol, kind))), condition(symbol, kind))
+                : Term.implies(exists, Term.substitute(satisfied, Map.of(x, symbol)));
+        List<Variable> free = Lists.without(satisfied.free(), x);
+        Term.Apply name = translator.symbols.named("CHOOSE", free, kind.sort(), key, definition);
+        translator.symbols.choice(name.function(), valued(exists));
+        return new Scalar(name, kind);
+    }
+
+    /** The formula that a value satisfies P. */
+    private Term condition(Term value, Kind kind) {
+        return translator.formula(node.getArgs()[0], SetTranslator.with(node, new Scalar(value, kind), env));
+    }
+
+    /** Whether P has the form {@code \A y \in S : x <= y}. */
+    @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
+    private boolean isLeast() {
+        return isExtremum(Kinds.INT, List.of("<=", "\\leq", "=<"))
+                && Nodes.arguments(Nodes.arguments(node.getArgs()[0])[0])[0] instanceof OpApplNode first
+                && first.getOperator() == node.getBdedQuantSymbolLists()[0][0];
+    }
+
+    /** Whether P has the form {@code \A y \in S : f(x) R f(y)}, where R is one of these comparisons. */
+    private boolean isExtremum(Kind kind, List<String> comparisons) {
+        if (!(node.getArgs()[0] instanceof OpApplNode all)
+                || !Nodes.operator(all).equals("$BoundedForall")
+                || all.getBdedQuantSymbolLists().length != 1
+                || all.getBdedQuantSymbolLists()[0].length != 1
+                || !(all.getArgs()[0] instanceof OpApplNode comparison)
+                || !comparisons.contains(Nodes.operator(comparison))) {
+            return false;
+        }
+        Variable x = translator.symbols.variable("x", kind);
+        Variable y = translator.symbols.variable("y", kind);
+        Environment both = env.with(node.getBdedQuantSymbolLists()[0][0], new Scalar(x, kind))
+                .with(all.getBdedQuantSymbolLists()[0][0], new Scalar(y, kind));
+        Term other = translator.set(all.getBdedQuantBounds()[0], both).has(new Scalar(y, kind));
+        Term left = translator.integer(comparison.getArgs()[0], both);
+        Term right = translator.integer(comparison.getArgs()[1], both);
+        return other.equals(set.has(new Scalar(y, kind)))
+                && !other.free().contains(x)
+                && !left.free().contains(y)
+                && Term.substitute(left, Map.of(x, y)).equals(right);
+    }
+
+    /**
+     * The same formula, with the values of which a set says that they are in it: that some x in {0} \cup S is at most n
+     * is so if 0 is. The solver has no other way to think of 0.
+     */
+    private static Term valued(Term formula) {
+        if (formula instanceof Term.Quantified quantified && !quantified.forall()) {
+            Term negated = Term.and(NormalForm.clauses(Term.not(quantified)));
+            return NormalForm.negationNormal(negated, false);
+        }
+        return formula instanceof Term.Apply and && and.is("and")
+                ? Term.and(
+                        and.arguments().stream().map(ChooseExpression::valued).toList())
+                : formula;
+    }
+}

@@ -1,0 +1,122 @@
+package dev.checkedraft.spec.proof.translation;
+
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.Subst;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.SymbolNode;
+
+/**
+ * The environment of an expression: the meanings of its names, and the state, before or after a step, to which it
+ * refers.
+ */
+public record Environment(
+        @Nullable Environment outer,
+        @Nullable SymbolNode name,
+        @Nullable Object value,
+        Moment moment,
+        @Nullable Translation at) {
+    /** The state before a step, or the one after it. */
+    public enum Moment {
+        BEFORE,
+        AFTER
+    }
+
+    /** A definition or argument that is translated on use. */
+    public static final class Lazy {
+        final SemanticNode node;
+        final Environment env;
+        final SymbolNode[] parameters;
+        /** The name if it is a LET definition; null if it is an argument. */
+        final @Nullable String name;
+
+        final Map<Moment, Translation> known = new EnumMap<>(Moment.class);
+        /** The variables whose value after the step it depends on. */
+        final Set<String> read = new HashSet<>();
+
+        Lazy(SemanticNode node, Environment env, SymbolNode[] parameters, @Nullable String name) {
+            this.node = node;
+            this.env = env;
+            this.parameters = parameters;
+            this.name = name;
+        }
+    }
+
+    public static Environment of(Moment moment) {
+        return new Environment(null, null, null, moment, null);
+    }
+
+    public Environment with(SymbolNode symbol, Object meaning) {
+        return new Environment(this, symbol, meaning, moment, at);
+    }
+
+    public Environment at(Moment other) {
+        return other == moment ? this : new Environment(outer, name, value, other, at);
+    }
+
+    public Environment withAt(Translation old) {
+        return new Environment(outer, name, value, moment, old);
+    }
+
+    /** The meaning of a symbol, a {@link Translation} or a {@link Lazy}; null if the environment does not define it. */
+    @Nullable
+    Object find(SymbolNode symbol) {
+        for (Environment env = this; env != null; env = env.outer) {
+            // Compare SANY's nodes by identity, since different symbols can have the same name.
+            if (env.name != null && env.name.getUid() == symbol.getUid()) {
+                return env.value;
+            }
+        }
+        return null;
+    }
+
+    /** Whether some constant or variable is replaced, as in an instance of a module. */
+    boolean isInInstance() {
+        for (Environment env = this; env != null; env = env.outer) {
+            if (env.name instanceof OpDeclNode) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The environment inside a LET. */
+    public static Environment let(LetInNode let, Environment env) {
+        Environment inner = env;
+        for (OpDefNode definition : let.getLets()) {
+            String name = definition.getName().toString();
+            inner = inner.with(definition, new Lazy(definition.getBody(), inner, definition.getParams(), name));
+        }
+        return inner;
+    }
+
+    /** The environment inside an instance of a module. */
+    public static Environment substituted(SubstInNode instance, Environment env) {
+        return substituted(instance.getSubsts(), env);
+    }
+
+    static Environment substituted(Subst[] substitutions, Environment env) {
+        Environment inner = env;
+        for (Subst subst : substitutions) {
+            inner = inner.with(subst.getOp(), new Lazy(subst.getExpr(), env, new SymbolNode[0], null));
+        }
+        return inner;
+    }
+
+    /** The environment inside a definition, when it is used with these arguments. */
+    public static Environment parameters(
+            SymbolNode[] parameters, SemanticNode[] arguments, Environment definition, Environment use) {
+        Environment inner = definition;
+        for (int k = 0; k < parameters.length; k++) {
+            inner = inner.with(parameters[k], new Lazy(arguments[k], use, new SymbolNode[0], null));
+        }
+        return inner;
+    }
+}

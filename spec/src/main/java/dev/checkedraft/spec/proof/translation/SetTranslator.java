@@ -1,0 +1,386 @@
+package dev.checkedraft.spec.proof.translation;
+
+import dev.checkedraft.spec.proof.smt.Kind;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.Term.Variable;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.translation.Translation.Interval;
+import dev.checkedraft.spec.proof.translation.Translation.Mapping;
+import dev.checkedraft.spec.proof.translation.Translation.Scalar;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.SemanticNode;
+
+/** Translates sets, bounded quantifiers and other constructs that bind variables to the elements of a set. */
+final class SetTranslator {
+    private final Translator translator;
+    private final TypedValues values;
+
+    SetTranslator(Translator translator) {
+        this.translator = translator;
+        this.values = translator.values;
+    }
+
+    Translation builtIn(String name, OpApplNode node, Environment env) {
+        SemanticNode[] args = node.getArgs();
+        return switch (name) {
+            case "$BoundedForall", "$BoundedExists" ->
+                Translation.bool(quantified(name.equals("$BoundedForall"), node, env));
+            case "$BoundedChoose" -> new ChooseExpression(translator, node, env).translate();
+            case "$SubsetOf" -> filtered(node, env);
+            case "$SetOfAll" -> mapped(node, env);
+            case "$FcnConstructor" -> function(node, env);
+            case "$SetEnumerate" -> enumerated(args, env);
+            case "$SetOfRcds" -> records(node, env);
+            case "$SetOfFcns" -> functions(set(args[0], env), set(args[1], env));
+            case "$CartesianProd" -> product(args, env);
+            case "\\in" -> Translation.bool(in(args, true, env));
+            case "\\notin" -> Translation.bool(in(args, false, env));
+            case "\\subseteq" -> {
+                Translation part = translator.eval(args[0], env);
+                yield Translation.bool(kept(part, subset(values.set(part), set(args[1], env))));
+            }
+            case "\\union", "\\cup", "\\intersect", "\\cap", "\\" ->
+                combined(name, set(args[0], env), set(args[1], env));
+            case "SUBSET" -> {
+                Translation.Set all = set(args[0], env);
+                yield new Translation.Set(
+                        new Kind.SetOf(element(all, "the subsets of a set")),
+                        all.finite(),
+                        value -> subset(values.set(value), all));
+            }
+            case "DOMAIN" -> {
+                if (!translator.isAssumption && translator.isConstant(args[0], env)) {
+                    throw Nodes.unknown(node, "DOMAIN of a constant outside of an ASSUME");
+                }
+                yield domain(translator.eval(args[0], env));
+            }
+            case "BOOLEAN" ->
+                new Translation.Set(Kinds.BOOL, true, value -> {
+                    values.term(value, Kinds.BOOL);
+                    return Term.TRUE;
+                });
+            default -> throw Nodes.unknown(node, Nodes.notation(name));
+        };
+    }
+
+    Translation standard(String name, OpApplNode node, Environment env) {
+        SemanticNode[] args = node.getArgs();
+        return switch (name) {
+            case "Nat" ->
+                new Translation.Set(
+                        Kinds.INT, false, value -> Term.atMost(Term.number(0), values.term(value, Kinds.INT)));
+            case ".." -> interval(translator.integer(args[0], env), translator.integer(args[1], env));
+            case "Seq" -> sequences(set(args[0], env));
+            case "Cardinality" ->
+                Translation.integer(Term.apply("card", Term.INT, values.term(set(args[0], env), Kinds.SERVERS)));
+            case "IsFiniteSet" -> {
+                if (!set(args[0], env).finite()) {
+                    throw Nodes.unknown(node, "IsFiniteSet of a set that may be infinite");
+                }
+                yield Translation.bool(Term.TRUE);
+            }
+            default -> throw Nodes.unknown(node, Nodes.notation(name));
+        };
+    }
+
+    private Translation.Set set(SemanticNode node, Environment env) {
+        return translator.set(node, env);
+    }
+
+    private Term in(SemanticNode[] args, boolean isIn, Environment env) {
+        Translation.Set set = set(args[1], env);
+        Translation value = translator.eval(args[0], env);
+        Term in = set.has(value);
+        return kept(value, isIn ? in : Term.not(in));
+    }
+
+    /** A formula about a value, which still depends on the value if it does not mention all of it. */
+    private Term kept(Translation value, Term formula) {
+        if (value instanceof Translation.Tuple tuple) {
+            Term kept = formula;
+            for (Translation part : tuple.parts()) {
+                kept = kept(part, kept);
+            }
+            return kept;
+        }
+        return value instanceof Scalar scalar
+                        && scalar.term() instanceof Term.Apply term
+                        && !Term.contains(formula, term::equals)
+                        && !(term.arguments().isEmpty() && translator.constantNames.containsValue(value))
+                ? Term.and(translator.symbols.kept(term), formula)
+                : formula;
+    }
+
+    // ---------------------------------------------------------------------------------------------------------- sets
+
+    /** The type of a set's elements, of which there must be some. */
+    private static Kind element(Translation.Set set, String of) {
+        Kind element = set.element();
+        if (element == null || element.equals(Kinds.UNKNOWN)) {
+            throw new UntranslatableException(of + " whose elements have no known type");
+        }
+        return element;
+    }
+
+    private Translation.Set interval(Term low, Term high) {
+        return new Translation.Set(
+                Kinds.INT,
+                true,
+                value -> Term.between(low, values.term(value, Kinds.INT), high),
+                new Interval(low, high));
+    }
+
+    private Translation.Set domain(Translation function) {
+        if (function instanceof Mapping mapping) {
+            return mapping.domain();
+        }
+        if (function instanceof Scalar scalar && scalar.kind() instanceof Kind.Seq kind) {
+            return interval(Term.number(1), TypedValues.length(scalar.term(), kind));
+        }
+        throw new UntranslatableException("DOMAIN of a record or tuple");
+    }
+
+    private Translation.Set sequences(Translation.Set elements) {
+        Kind.Seq kind = new Kind.Seq(element(elements, "sequences"));
+        return new Translation.Set(kind, false, value -> {
+            Scalar sequence = new Scalar(values.term(value, kind), kind);
+            return values.all(
+                    "k",
+                    Kinds.INT,
+                    k -> Term.implies(domain(sequence).has(k), elements.has(translator.at(sequence, k))));
+        });
+    }
+
+    private Translation.Set enumerated(SemanticNode[] args, Environment env) {
+        List<Translation> elements = new ArrayList<>();
+        Kind kind = null;
+        for (SemanticNode arg : args) {
+            Translation element = translator.eval(arg, env);
+            elements.add(element);
+            kind = Kinds.join(kind, values.kind(element));
+        }
+        if (elements.isEmpty()) {
+            return Translation.Set.EMPTY;
+        }
+        return new Translation.Set(
+                kind,
+                true,
+                value -> Term.or(
+                        elements.stream().map(e -> values.equal(value, e)).toList()));
+    }
+
+    private static Translation.Set combined(String name, Translation.Set a, Translation.Set b) {
+        boolean union = name.equals("\\union") || name.equals("\\cup");
+        boolean without = name.equals("\\");
+        return new Translation.Set(
+                without ? a.element() : Kinds.join(a.element(), b.element()),
+                union ? a.finite() && b.finite() : a.finite() || (!without && b.finite()),
+                value -> {
+                    Term in = a.has(value);
+                    Term other = b.has(value);
+                    return union ? Term.or(in, other) : Term.and(in, without ? Term.not(other) : other);
+                });
+    }
+
+    private Term subset(Translation.Set a, Translation.Set b) {
+        Kind kind = a.element();
+        return kind == null ? Term.TRUE : values.all("x", kind, value -> Term.implies(a.has(value), b.has(value)));
+    }
+
+    private Translation.Set records(OpApplNode node, Environment env) {
+        Map<String, Translation.Set> sets = new LinkedHashMap<>();
+        Map<String, Kind> fields = new LinkedHashMap<>();
+        Nodes.fields(node).forEach((name, field) -> {
+            Translation.Set set = set(field, env);
+            sets.put(name, set);
+            fields.put(name, element(set, "records with a field"));
+        });
+        return new Translation.Set(values.kinds.record(fields), false, value -> {
+            Term same = hasFields(value, Set.copyOf(sets.keySet()));
+            if (same.equals(Term.FALSE)) {
+                return same;
+            }
+            List<Term> terms = new ArrayList<>(List.of(same));
+            sets.forEach((name, set) -> terms.add(set.has(values.field(value, name))));
+            return Term.and(terms);
+        });
+    }
+
+    /** The formula that a record has exactly these fields. */
+    private Term hasFields(Translation value, Set<String> fields) {
+        if (value instanceof Scalar scalar && scalar.kind() instanceof Kind.Rec record) {
+            return !record.variants().contains(fields)
+                    ? Term.FALSE
+                    : record.isUnion() ? translator.symbols.is(Kinds.variant(fields), scalar.term()) : Term.TRUE;
+        }
+        if (value instanceof Translation.Rec record) {
+            return Term.bool(record.fields().keySet().equals(fields));
+        }
+        throw new UntranslatableException("a set of records, and a value that is none,");
+    }
+
+    private Translation.Set functions(Translation.Set from, Translation.Set to) {
+        Kind argument = element(from, "functions of a set");
+        Kind result = element(to, "functions to a set");
+        boolean isTotal = values.all("x", argument, from::has).equals(Term.TRUE);
+        return new Translation.Set(new Kind.Fun(argument, result, !isTotal), false, value -> {
+            if (!(value instanceof Mapping mapping)) {
+                throw new UntranslatableException("a set of functions, and a value that is none,");
+            }
+            return Term.and(
+                    values.equal(mapping.domain(), from),
+                    values.all("x", argument, x -> Term.implies(from.has(x), to.has(mapping.at(x)))));
+        });
+    }
+
+    private Translation.Set product(SemanticNode[] args, Environment env) {
+        List<Translation.Set> sets = new ArrayList<>();
+        List<Kind> parts = new ArrayList<>();
+        for (SemanticNode arg : args) {
+            Translation.Set set = set(arg, env);
+            Kind kind = set.element();
+            if (kind == null) {
+                return Translation.Set.EMPTY;
+            }
+            sets.add(set);
+            parts.add(kind);
+        }
+        return new Translation.Set(new Kind.Tuple(parts), sets.stream().allMatch(Translation.Set::finite), value -> {
+            if (!(value instanceof Translation.Tuple tuple) || tuple.parts().size() != sets.size()) {
+                throw new UntranslatableException("a set of tuples, and a value that is no tuple of this length,");
+            }
+            return Term.and(Lists.zip(sets, tuple.parts(), (set, part) -> set.has(part)));
+        });
+    }
+
+    // -------------------------------------------------------------------------------------------------------- binding
+
+    /** Bound identifiers, with the variables or constants that represent them and the formula that they are in their sets. */
+    private record Binding<T extends Term>(Environment env, List<T> terms, Term guard) {}
+
+    /**
+     * The environment in which the identifiers bound by an existential quantifier are constants.
+     *
+     * @param guard receives the formula that they are in their sets
+     */
+    Environment instance(OpApplNode node, Environment env, Consumer<Term> guard) {
+        Binding<Term> bound = bind(node, env, (name, kind) -> {
+            Term constant = translator.symbols.constant(name, kind.sort());
+            translator.constantNames.put(name, new Scalar(constant, kind));
+            return List.of(constant);
+        });
+        guard.accept(bound.guard);
+        return bound.env;
+    }
+
+    private <T extends Term> Binding<T> bind(
+            OpApplNode node, Environment env, BiFunction<String, Kind, List<T>> create) {
+        List<T> terms = new ArrayList<>();
+        FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
+        List<Term> guards = new ArrayList<>();
+        Environment inner = env;
+        for (int group = 0; group < groups.length; group++) {
+            Translation.Set set = set(node.getBdedQuantBounds()[group], env);
+            boolean tuple = node.isBdedQuantATuple()[group];
+            int count = tuple ? 1 : groups[group].length;
+            for (int k = 0; k < count; k++) {
+                Kind kind = set.element();
+                if (kind == null) {
+                    guards.add(Term.FALSE);
+                    kind = Kinds.INT;
+                }
+                if (kind.equals(Kinds.UNKNOWN)) {
+                    throw Nodes.unknown(node, "a set whose elements have no known type");
+                }
+                String name = groups[group][k].getName().toString();
+                List<T> own = create.apply(name, kind);
+                terms.addAll(own);
+                Translation value = TypedValues.unflat(kind, own.iterator());
+                guards.add(set.has(value));
+                if (!tuple) {
+                    inner = inner.with(groups[group][k], value);
+                } else if (!(value instanceof Translation.Tuple parts)
+                        || parts.parts().size() != groups[group].length) {
+                    throw Nodes.unknown(node, "a bound tuple of another length than the elements of its set");
+                } else {
+                    for (int part = 0; part < groups[group].length; part++) {
+                        inner = inner.with(groups[group][part], parts.parts().get(part));
+                    }
+                }
+            }
+        }
+        return new Binding<>(inner, terms, Term.and(guards));
+    }
+
+    private Term quantified(boolean forall, OpApplNode node, Environment env) {
+        Binding<Variable> bound = bind(node, env, values::variables);
+        if (bound.guard.equals(Term.FALSE)) {
+            return Term.bool(forall);
+        }
+        Term body = translator.formula(node.getArgs()[0], bound.env);
+        return forall
+                ? Term.forall(bound.terms, Term.implies(bound.guard, body))
+                : Term.exists(bound.terms, Term.and(bound.guard, body));
+    }
+
+    /** Translates {@code {x \in S : P}}. If P contains quantifiers, membership gets a symbol of its own. */
+    private Translation.Set filtered(OpApplNode node, Environment env) {
+        Translation.Set set = set(node.getBdedQuantBounds()[0], env);
+        Function<Translation, Term> has =
+                value -> Term.and(set.has(value), translator.formula(node.getArgs()[0], with(node, value, env)));
+        Kind element = set.element();
+        return new Translation.Set(element, set.finite(), value -> {
+            Term inside = has.apply(value);
+            if (element == null || !Term.hasQuantifier(inside)) {
+                return inside;
+            }
+            return values.of(
+                    value,
+                    element,
+                    variables ->
+                            translator.named("such", has.apply(TypedValues.unflat(element, variables.iterator()))));
+        });
+    }
+
+    /** The environment in which the only bound identifier has this value. */
+    static Environment with(OpApplNode node, Translation value, Environment env) {
+        FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
+        if (groups.length != 1 || groups[0].length != 1 || node.isBdedQuantATuple()[0]) {
+            throw Nodes.unknown(node, "more than one bound identifier in " + Nodes.notation(Nodes.operator(node)));
+        }
+        return env.with(groups[0][0], value);
+    }
+
+    /** Translates {@code {e : x \in S}}. */
+    private Translation.Set mapped(OpApplNode node, Environment env) {
+        Binding<Variable> sample = bind(node, env, values::variables);
+        Kind kind = values.kind(translator.eval(node.getArgs()[0], sample.env));
+        boolean finite = true;
+        for (SemanticNode from : node.getBdedQuantBounds()) {
+            finite &= set(from, env).finite();
+        }
+        return new Translation.Set(kind, finite, value -> {
+            Binding<Variable> bound = bind(node, env, values::variables);
+            return Term.exists(
+                    bound.terms,
+                    Term.and(values.equal(translator.eval(node.getArgs()[0], bound.env), value), bound.guard));
+        });
+    }
+
+    private Translation function(OpApplNode node, Environment env) {
+        Translation.Set set = set(node.getBdedQuantBounds()[0], env);
+        return new Mapping(set, value -> translator.eval(node.getArgs()[0], with(node, value, env)));
+    }
+}

@@ -1,0 +1,256 @@
+package dev.checkedraft.spec.proof.translation;
+
+import dev.checkedraft.spec.proof.smt.Kind;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.Theory;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.translation.Environment.Moment;
+import dev.checkedraft.spec.proof.translation.Translation.Scalar;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+
+/** A spec prepared for translation: its syntax tree, and the types of its constants and variables. */
+public final class TranslatedSpec {
+    public final SpecTree tree;
+    public final Kinds kinds;
+    private final Set<String> named;
+    private final Translator.Factory translators;
+    /** The types of the variables, in the order of their declaration. */
+    private final Map<String, Kind> variables = new LinkedHashMap<>();
+
+    /**
+     * Creates a spec whose variables have the types given by these operators.
+     *
+     * @param named operators that get symbols of their own
+     */
+    public TranslatedSpec(SpecTree tree, List<String> typing, Set<String> named) {
+        this(tree, typing, named, Translator::new);
+    }
+
+    /** Creates a spec with other translators. */
+    TranslatedSpec(SpecTree tree, List<String> typing, Set<String> named, Translator.Factory translators) {
+        this.tree = tree;
+        this.named = named;
+        this.translators = translators;
+        kinds = new Kinds(tree.recordNames());
+        Map<String, Kind> found = new LinkedHashMap<>();
+        Translator translator = translator();
+        for (String name : typing) {
+            kinds(tree.definition(name).getBody(), Environment.of(Moment.BEFORE), translator, found);
+        }
+        for (String variable : tree.variables()) {
+            Kind kind = found.get(variable);
+            if (kind == null) {
+                throw new UntranslatableException("none of " + typing + " says what " + variable + " is");
+            }
+            variables.put(variable, kind);
+        }
+    }
+
+    public Translator translator() {
+        Translator translator = translators.make(kinds, CONSTANTS, named);
+        translator.symbols.declare("Majority", List.of(), Term.INT);
+        translator.symbols.declare("ElectionQuorum", List.of(Term.INT), Term.INT);
+        translator.symbols.declare("CommitQuorum", List.of(Term.INT), Term.INT);
+        translator.symbols.declare("Initial", List.of(), Kinds.VALUE.sort());
+        translator.symbols.declare("isConfiguration", List.of(Kinds.VALUE.sort()), Term.BOOL);
+        translator.symbols.declare("OnAppend", List.of(), Term.BOOL);
+        return translator;
+    }
+
+    public Map<String, Kind> variables() {
+        return variables;
+    }
+
+    /** The paths through a next-state relation. Each is named after the action that it takes. */
+    public List<ActionPath> steps(ActionPath.Relation relation) {
+        return ActionPath.all(this, relation, false);
+    }
+
+    /** The paths through an initial predicate: it is walked like an action that gives each variable its first value. */
+    public List<ActionPath> initial(String init) {
+        return ActionPath.all(this, new ActionPath.Relation(init, Set.of(), ""), true);
+    }
+
+    /** A translator for formulas about a single state. */
+    public Translator state() {
+        Translator translator = translator();
+        variables.keySet().forEach(translator.symbols::reserve);
+        variables.forEach((name, kind) ->
+                translator.variable(Moment.BEFORE, name, translator.values.reified(kind, name, List.of())));
+        return translator;
+    }
+
+    /** A translator for formulas about any two states, whether a step leads from one to the other or not. */
+    public Translator states() {
+        Translator translator = state();
+        variables.forEach((name, kind) ->
+                translator.variable(Moment.AFTER, name, translator.values.reified(kind, name + "'", List.of())));
+        return translator;
+    }
+
+    /** The values of all variables after a step, for some arguments each. The solver finds contradictions only among terms. */
+    public List<Term> samples(Translator translator) {
+        Map<String, Term> arguments = new HashMap<>();
+        List<Term> samples = new ArrayList<>();
+        variables.forEach((name, kind) -> {
+            Translation value = translator.variable(name);
+            Kind of = kind;
+            while (value instanceof Translation.Mapping function && of instanceof Kind.Fun type) {
+                value = function.at(sample(type.argument(), arguments, translator));
+                of = type.result();
+            }
+            if (value instanceof Translation.Set set && of instanceof Kind.SetOf type) {
+                samples.add(set.has(sample(type.element(), arguments, translator)));
+            } else if (value instanceof Scalar scalar) {
+                samples.add(scalar.term());
+            }
+        });
+        return samples;
+    }
+
+    private static Translation sample(Kind kind, Map<String, Term> known, Translator translator) {
+        List<Term> terms = kind.flat().stream()
+                .map(part -> known.computeIfAbsent(part.sort(), sort -> translator.symbols.constant("some", sort)))
+                .toList();
+        return TypedValues.unflat(kind, terms.iterator());
+    }
+
+    /** Translates an assumption about the spec's constants. */
+    public Term assumption(String name, Translator translator) {
+        translator.isAssumption = true;
+        try {
+            return translator.formula(tree.assumption(name), Environment.of(Moment.BEFORE));
+        } finally {
+            translator.isAssumption = false;
+        }
+    }
+
+    /**
+     * The background theory for the types of the variables.
+     *
+     * @param servers the number of servers; 0 for any number
+     */
+    public Theory theory(int servers) {
+        List<String> elements = new ArrayList<>();
+        variables.values().forEach(kind -> elements(kind, elements));
+        return Theory.of(elements, servers);
+    }
+
+    /** Adds the sorts of all elements of sequences in a type. */
+    private static void elements(Kind kind, List<String> elements) {
+        if (kind instanceof Kind.Seq sequence
+                && !elements.contains(sequence.element().sort())) {
+            elements.add(sequence.element().sort());
+            elements(sequence.element(), elements);
+        } else if (kind instanceof Kind.Rec record) {
+            record.fields().values().forEach(field -> elements(field, elements));
+        } else if (kind instanceof Kind.SetOf set) {
+            elements(set.element(), elements);
+        } else if (kind instanceof Kind.Fun function) {
+            elements(function.result(), elements);
+        } else if (kind instanceof Kind.Tuple tuple) {
+            tuple.parts().forEach(part -> elements(part, elements));
+        }
+    }
+
+    /** The meanings of the constants. A value is anything that an entry can contain, including the no-op. */
+    private static final Map<String, Translation> CONSTANTS = Map.of(
+            "Server", new Translation.Set(Kinds.SERVER, true, TranslatedSpec::isServer),
+            "Nil", new Scalar(TypedValues.NIL, Kinds.VOTE),
+            "Value", values("isValue"),
+            "NoOp", new Scalar(Term.apply("noOp", "Value"), Kinds.VALUE),
+            "ElectionQuorum", bySize("ElectionQuorum"),
+            "CommitQuorum", bySize("CommitQuorum"),
+            "Majority", Translation.integer(Term.apply("Majority", Term.INT)),
+            "Initial", new Scalar(Term.apply("Initial", "Value"), Kinds.VALUE),
+            "Configurations", values("isConfiguration"),
+            "OnAppend", Translation.bool(Term.apply("OnAppend", Term.BOOL)));
+
+    /** What the translation assumes of constants, in the words of the ASSUMEs that must say so. */
+    public static final Map<String, List<String>> ASSUMED = Map.of(
+            "Server", List.of("IsFiniteSet(Server)", "Server # {}"),
+            "Nil", List.of("Nil \\notin Server"),
+            "Initial", List.of("Initial \\subseteq SUBSET Server"),
+            "Configurations", List.of("Configurations \\subseteq SUBSET SUBSET Server"),
+            "ElectionQuorum", List.of("1..Cardinality(Server) \\subseteq DOMAIN ElectionQuorum"),
+            "CommitQuorum", List.of("1..Cardinality(Server) \\subseteq DOMAIN CommitQuorum"));
+
+    /**
+     * A quorum size for each number of voters. It is extended to all integers, which changes nothing, since no set of voters
+     * has another size. So only an ASSUME can speak of its domain.
+     */
+    private static Translation bySize(String name) {
+        return new Translation.Mapping(
+                new Translation.Set(Kinds.INT, false, size -> Term.TRUE),
+                size -> Translation.integer(Term.apply(name, Term.INT, ((Scalar) size).term())));
+    }
+
+    private static Term isServer(Translation value) {
+        if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.VOTE)) {
+            return Term.not(Term.equal(scalar.term(), TypedValues.NIL));
+        }
+        if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.SERVER)) {
+            return Term.TRUE;
+        }
+        throw new UntranslatableException("a comparison of a server with a value of another type");
+    }
+
+    private static Translation values(String predicate) {
+        return new Translation.Set(Kinds.VALUE, false, value -> {
+            if (value instanceof Scalar scalar && scalar.kind().equals(Kinds.VALUE)) {
+                return Term.apply(predicate, Term.BOOL, scalar.term());
+            }
+            throw new UntranslatableException("a comparison of a client's value with a value of another type");
+        });
+    }
+
+    /**
+     * Finds types in conjuncts of the form {@code v \in S}, {@code v \subseteq S} and {@code \A x \in D : v[x] \in S}.
+     */
+    private static void kinds(SemanticNode node, Environment env, Translator translator, Map<String, Kind> found) {
+        if (node instanceof SubstInNode instance) {
+            kinds(instance.getBody(), Environment.substituted(instance, env), translator, found);
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && Nodes.arguments(node).length == 0) {
+            kinds(definition.getBody(), env, translator, found);
+        }
+        if (Nodes.isConjunction(node)) {
+            Stream.of(Nodes.arguments(node)).forEach(part -> kinds(part, env, translator, found));
+            return;
+        }
+        String name = Nodes.operator(node);
+        if (name.equals("\\in") || name.equals("\\subseteq")) {
+            SemanticNode[] args = Nodes.arguments(node);
+            String variable = Nodes.variable(args[0]);
+            Kind kind = variable == null ? null : translator.set(args[1], env).element();
+            if (variable != null && kind != null) {
+                found.put(variable, name.equals("\\in") ? kind : new Kind.SetOf(kind));
+            }
+        } else if (name.equals("$BoundedForall")
+                && Nodes.arguments(node)[0] instanceof OpApplNode in
+                && Nodes.operator(in).equals("\\in")
+                && Nodes.operator(in.getArgs()[0]).equals("$FcnApply")) {
+            String variable = Nodes.variable(Nodes.arguments(in.getArgs()[0])[0]);
+            Kind kind = variable == null
+                    ? null
+                    : translator.set(in.getArgs()[1], env).element();
+            if (variable != null && kind != null) {
+                found.put(variable, new Kind.Fun(Kinds.INT, kind, true));
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+package dev.checkedraft.spec.proof.translation;
+
+import dev.checkedraft.spec.proof.smt.Kind;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Term;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The translation of an expression to SMT-LIB: a term, or a structure of terms. */
+public sealed interface Translation {
+    /** A single term. */
+    record Scalar(Term term, Kind kind) implements Translation {}
+
+    /**
+     * A function, or a sequence represented as one.
+     *
+     * @param at the value for each argument in the domain
+     * @param isOpen whether {@code at} says nothing of other arguments, as TLA+ does not
+     */
+    record Mapping(Set domain, Function<Translation, Translation> at, boolean isOpen) implements Translation {
+        Mapping(Set domain, Function<Translation, Translation> at) {
+            this(domain, at, false);
+        }
+
+        Translation at(Translation argument) {
+            return at.apply(argument);
+        }
+    }
+
+    /** A set, represented by its membership predicate. The element type is null only for the empty set. */
+    record Set(
+            @Nullable Kind element,
+            boolean finite,
+            Function<Translation, Term> has,
+            @Nullable Interval interval) implements Translation {
+        static final Set EMPTY = new Set(null, true, value -> Term.FALSE);
+
+        Set(@Nullable Kind element, boolean finite, Function<Translation, Term> has) {
+            this(element, finite, has, null);
+        }
+
+        public Term has(Translation value) {
+            return has.apply(value);
+        }
+    }
+
+    /** The bounds of a set of consecutive integers. */
+    record Interval(Term low, Term high) {}
+
+    record Rec(Map<String, Translation> fields) implements Translation {
+        /** The record with these fields, whose values are computed in this order. */
+        static <T> Rec of(Map<String, T> fields, BiFunction<String, T, Translation> value) {
+            Map<String, Translation> values = new LinkedHashMap<>();
+            fields.forEach((name, field) -> values.put(name, value.apply(name, field)));
+            return new Rec(values);
+        }
+    }
+
+    record Tuple(List<Translation> parts) implements Translation {}
+
+    static Scalar bool(Term term) {
+        return new Scalar(term, Kinds.BOOL);
+    }
+
+    static Scalar integer(Term term) {
+        return new Scalar(term, Kinds.INT);
+    }
+}

@@ -1,0 +1,455 @@
+package dev.checkedraft.spec.proof.translation;
+
+import dev.checkedraft.spec.proof.smt.Kind;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.Symbols;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.Term.Variable;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.translation.Environment.Lazy;
+import dev.checkedraft.spec.proof.translation.Environment.Moment;
+import dev.checkedraft.spec.proof.translation.Translation.Mapping;
+import dev.checkedraft.spec.proof.translation.Translation.Scalar;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import tla2sany.semantic.APSubstInNode;
+import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.AtNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.NumeralNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.StringNode;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.SymbolNode;
+
+/** Translates expressions of the spec to SMT-LIB. Each variable has one value before a step and another after it. */
+public class Translator {
+    /** Creates translators; tests use it to create faulty ones. */
+    public interface Factory {
+        /**
+         * Creates a translator.
+         *
+         * @param constants the meanings of the spec's constants
+         * @param named operators that get a symbol of their own
+         */
+        Translator make(Kinds kinds, Map<String, Translation> constants, Set<String> named);
+    }
+
+    public final Symbols symbols = new Symbols();
+    public final TypedValues values;
+    /** The prepared clauses of the claims and assumptions used in proofs, by name. */
+    public final Map<String, List<Term>> prepared = new HashMap<>();
+    /** The meanings of the names that became constants during the walk through a step. */
+    final Map<String, Translation> constantNames = new HashMap<>();
+
+    /** Operators that get a symbol of their own, instead of being expanded where they are used. */
+    private final Set<String> named;
+
+    /** The named operators so far. A proof uses each of them hundreds of times. */
+    private final Map<Use, Operator> operators = new HashMap<>();
+
+    private final Map<String, Translation> before = new HashMap<>();
+    private final Map<String, Translation> after = new HashMap<>();
+    private final Map<String, Translation> constants;
+    /** Whether an assumption on constants is translated. */
+    boolean isAssumption;
+
+    /** The variables whose value after the step was read, see {@link #takeRead}. */
+    private Set<String> read = new HashSet<>();
+
+    public Translator(Kinds kinds, Map<String, Translation> constants, Set<String> named) {
+        this.values = new TypedValues(symbols, kinds);
+        this.constants = constants;
+        this.named = named;
+    }
+
+    /** Defines a variable in the state before or after the step. */
+    public void variable(Moment moment, String name, Translation value) {
+        of(moment).put(name, value);
+        operators.clear();
+    }
+
+    /** The variables whose values after the step were read since the last call. */
+    Set<String> takeRead() {
+        Set<String> last = read;
+        read = new HashSet<>();
+        return last;
+    }
+
+    /** The value of a variable after the step. */
+    public Translation variable(String name) {
+        Translation value = after.get(name);
+        if (value == null) {
+            throw new UntranslatableException(name + " is no variable");
+        }
+        return value;
+    }
+
+    private Map<String, Translation> of(Moment moment) {
+        return moment == Moment.BEFORE ? before : after;
+    }
+
+    // ------------------------------------------------------------------------------------------------------ by kinds
+
+    public Term formula(SemanticNode node, Environment env) {
+        return values.term(eval(node, env), Kinds.BOOL);
+    }
+
+    public Term integer(SemanticNode node, Environment env) {
+        return values.term(eval(node, env), Kinds.INT);
+    }
+
+    public Translation.Set set(SemanticNode node, Environment env) {
+        return values.set(eval(node, env));
+    }
+
+    // --------------------------------------------------------------------------------------------------- expressions
+
+    public Translation eval(SemanticNode node, Environment env) {
+        try {
+            return plain(node, env);
+        } catch (UntranslatableException e) {
+            throw e.at(Nodes.place(node));
+        }
+    }
+
+    private Translation plain(SemanticNode node, Environment env) {
+        if (node instanceof NumeralNode numeral) {
+            return Translation.integer(numeral.useVal() ? Term.number(numeral.val()) : Term.number(numeral.bigVal()));
+        }
+        if (node instanceof StringNode string) {
+            String name = "\"" + string.getRep() + "\"";
+            if (name.chars().anyMatch(c -> c == '|' || c == '\\') || name.indexOf('"', 1) != name.length() - 1) {
+                throw Nodes.unknown(node, "a string with a quotation mark, bar or backslash");
+            }
+            return new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
+        }
+        Translation old = env.at();
+        if (node instanceof AtNode && old != null) {
+            return old;
+        }
+        if (node instanceof LetInNode let) {
+            return eval(let.getBody(), Environment.let(let, env));
+        }
+        if (node instanceof SubstInNode instance) {
+            return eval(instance.getBody(), Environment.substituted(instance, env));
+        }
+        if (node instanceof APSubstInNode assumption) {
+            return eval(assumption.getBody(), Environment.substituted(assumption.getSubsts(), env));
+        }
+        if (node instanceof OpApplNode application) {
+            return application(application, env);
+        }
+        throw Nodes.unknown(
+                node,
+                "an expression of the kind " + node.getClass().getSimpleName().replace("Node", ""));
+    }
+
+    /** Whether an expression is a constant of the spec, possibly under the name of an argument. */
+    boolean isConstant(SemanticNode node, Environment env) {
+        return node instanceof OpApplNode application
+                && (env.find(application.getOperator()) instanceof Lazy lazy
+                        ? isConstant(lazy.node, lazy.env)
+                        : application.getOperator().getKind() == ASTConstants.ConstantDeclKind);
+    }
+
+    private Translation application(OpApplNode node, Environment env) {
+        SymbolNode operator = node.getOperator();
+        String name = operator.getName().toString();
+        SemanticNode[] arguments = node.getArgs();
+        Object bound = env.find(operator);
+        if (bound instanceof Translation meaning) {
+            return meaning;
+        }
+        if (bound instanceof Lazy lazy) {
+            return lazy.parameters.length == 0
+                    ? force(lazy, env.moment())
+                    : eval(
+                            lazy.node,
+                            Environment.parameters(lazy.parameters, arguments, lazy.env.at(env.moment()), env));
+        }
+        if (operator.getKind() == ASTConstants.VariableDeclKind) {
+            Translation value = of(env.moment()).get(name);
+            if (value == null) {
+                throw Nodes.unknown(node, "the variable " + name + ", of which no type is known,");
+            }
+            if (env.moment() == Moment.AFTER) {
+                read.add(name);
+            }
+            return value;
+        }
+        if (operator.getKind() == ASTConstants.ConstantDeclKind) {
+            Translation value = constants.get(name);
+            if (value == null) {
+                throw Nodes.unknown(node, "the constant " + name);
+            }
+            return value;
+        }
+        if (operator.getKind() == ASTConstants.BuiltInKind) {
+            return builtIn(name, node, env);
+        }
+        if (operator instanceof OpDefNode definition) {
+            if (definition.getInRecursive()) {
+                throw Nodes.unknown(node, "the recursive operator " + name);
+            }
+            if (SpecTree.isStandard(definition)) {
+                return standard(name, node, env);
+            }
+            Environment inner = Environment.parameters(definition.getParams(), arguments, env, env);
+            return named.contains(name) ? named(name, definition, inner) : eval(definition.getBody(), inner);
+        }
+        throw Nodes.unknown(node, "the operator " + name);
+    }
+
+    /** Translates a definition. A LET definition without free variables becomes a constant with its name. */
+    private Translation force(Lazy lazy, Moment moment) {
+        Translation known = lazy.known.get(moment);
+        if (known == null) {
+            Set<String> earlier = takeRead();
+            known = forced(lazy, moment);
+            lazy.known.put(moment, known);
+            lazy.read.addAll(takeRead());
+            read = earlier;
+        }
+        read.addAll(lazy.read);
+        return known;
+    }
+
+    private Translation forced(Lazy lazy, Moment moment) {
+        Translation value = eval(lazy.node, lazy.env.at(moment));
+        if (lazy.name != null
+                && value instanceof Scalar scalar
+                && scalar.term().free().isEmpty()) {
+            if (scalar.term() instanceof Term.Apply apply && !apply.arguments().isEmpty()) {
+                value = new Scalar(named(lazy.name, scalar.term()), scalar.kind());
+            }
+            constantNames.putIfAbsent(lazy.name, value);
+        }
+        return value;
+    }
+
+    /** Returns a symbol defined to equal this term. */
+    public Term named(String name, Term term) {
+        List<Variable> free = List.copyOf(term.free());
+        return symbols.named(name, free, term.sort(), term, symbol -> Term.equal(symbol, term));
+    }
+
+    /**
+     * Translates an operator to a symbol with the same name: a function of its parameters and, if it is a set, of a
+     * possible element.
+     */
+    private Translation named(String name, OpDefNode definition, Environment env) {
+        List<Kind> kinds = new ArrayList<>();
+        List<Term> arguments = new ArrayList<>();
+        for (SymbolNode parameter : definition.getParams()) {
+            Object argument = env.find(parameter);
+            Translation meaning = argument instanceof Lazy lazy ? force(lazy, env.moment()) : null;
+            if (meaning instanceof Translation.Set set) {
+                meaning = new Scalar(values.term(set, Kinds.SERVERS), Kinds.SERVERS);
+            }
+            if (!(meaning instanceof Scalar scalar)) {
+                throw new UntranslatableException("a function or record as an argument of " + name);
+            }
+            kinds.add(scalar.kind());
+            arguments.add(scalar.term());
+        }
+        // Within an instance of a module, the meaning of an operator also depends on the substitutions.
+        Use use = env.isInInstance() ? null : new Use(definition.getUid(), kinds, env.moment(), isAssumption);
+        Operator operator = use == null ? null : operators.get(use);
+        if (operator == null) {
+            Set<String> earlier = takeRead();
+            operator = operator(name, definition, kinds, env);
+            read = earlier;
+            if (use != null) {
+                operators.put(use, operator);
+            }
+        }
+        read.addAll(operator.read);
+        return operator.applied.apply(arguments);
+    }
+
+    /** Everything on which the symbol for a named operator depends. */
+    private record Use(int definition, List<Kind> parameters, Moment moment, boolean isAssumption) {}
+
+    /**
+     * A named operator that has been translated.
+     *
+     * @param applied its value for some arguments
+     * @param read the variables whose value after the step it depends on
+     */
+    private record Operator(Function<List<Term>, Translation> applied, Set<String> read) {}
+
+    private Operator operator(String name, OpDefNode definition, List<Kind> kinds, Environment env) {
+        List<Variable> parameters = new ArrayList<>();
+        Environment inner = env;
+        for (SymbolNode parameter : definition.getParams()) {
+            Kind kind = kinds.get(parameters.size());
+            Variable variable = symbols.variable(parameter.getName().toString(), kind);
+            parameters.add(variable);
+            inner = inner.with(parameter, new Scalar(variable, kind));
+        }
+        Translation body = eval(definition.getBody(), inner);
+        if (body instanceof Scalar scalar) {
+            Term symbol = symbols.operator(name, parameters, scalar.kind().sort(), scalar.term());
+            return new Operator(
+                    arguments -> new Scalar(Term.substitute(symbol, parameters, arguments), scalar.kind()), takeRead());
+        }
+        if (body instanceof Translation.Set set && set.element() != null) {
+            Kind element = set.element();
+            List<Variable> variables = values.variables("e", element);
+            List<Variable> all = Lists.join(parameters, variables);
+            Term inside = set.has(TypedValues.unflat(element, variables.iterator()));
+            Term symbol = symbols.operator(name, all, Term.BOOL, inside);
+            return new Operator(
+                    arguments -> new Translation.Set(
+                            element,
+                            set.finite(),
+                            value -> Term.substitute(symbol, all, Lists.join(arguments, values.flat(value, element)))),
+                    takeRead());
+        }
+        throw new UntranslatableException("a function or record as the value of " + name);
+    }
+
+    // ------------------------------------------------------------------------------------------------------ built-ins
+
+    protected Translation builtIn(String name, OpApplNode node, Environment env) {
+        SemanticNode[] args = node.getArgs();
+        return switch (name) {
+            case "TRUE", "FALSE" -> Translation.bool(Term.bool(name.equals("TRUE")));
+            case "$ConjList", "\\land" -> Translation.bool(Term.and(formulas(args, env)));
+            case "$DisjList", "\\lor" -> Translation.bool(Term.or(formulas(args, env)));
+            case "\\lnot", "\\neg" -> Translation.bool(Term.not(formula(args[0], env)));
+            case "=>" -> Translation.bool(Term.implies(formula(args[0], env), formula(args[1], env)));
+            case "\\equiv" -> Translation.bool(Term.equal(formula(args[0], env), formula(args[1], env)));
+            case "=" -> Translation.bool(values.equal(eval(args[0], env), eval(args[1], env)));
+            case "/=", "#" -> Translation.bool(Term.not(values.equal(eval(args[0], env), eval(args[1], env))));
+            case "'" -> eval(args[0], env.at(Moment.AFTER));
+            case "UNCHANGED" -> Translation.bool(unchanged(args[0], env));
+            case "[]" -> eval(args[0], env);
+            case "$SquareAct" -> {
+                Term stutters = unchanged(args[1], env);
+                yield Translation.bool(Term.or(formula(args[0], env), stutters));
+            }
+            case "$IfThenElse" -> choose(formula(args[0], env), eval(args[1], env), eval(args[2], env));
+            case "$Case" -> cases(node, env);
+            case "$Tuple" ->
+                new Translation.Tuple(Stream.of(args).map(arg -> eval(arg, env)).toList());
+            case "$RcdConstructor" -> Translation.Rec.of(Nodes.fields(node), (field, value) -> eval(value, env));
+            case "$RcdSelect" ->
+                values.field(eval(args[0], env), ((StringNode) args[1]).getRep().toString());
+            case "$FcnApply" -> at(eval(args[0], env), eval(args[1], env));
+            case "$Except" -> new ExceptExpression(this).of(node, env);
+            default -> new SetTranslator(this).builtIn(name, node, env);
+        };
+    }
+
+    private List<Term> formulas(SemanticNode[] nodes, Environment env) {
+        return Stream.of(nodes).map(node -> formula(node, env)).toList();
+    }
+
+    private Term unchanged(SemanticNode node, Environment env) {
+        return values.equal(eval(node, env.at(Moment.AFTER)), eval(node, env.at(Moment.BEFORE)));
+    }
+
+    /**
+     * Translates an if-then-else. Unless the values are formulas, a condition with quantifiers gets a symbol of its
+     * own.
+     */
+    private Translation choose(Term condition, Translation yes, Translation no) {
+        boolean formulas = yes instanceof Scalar scalar && scalar.kind().equals(Kinds.BOOL);
+        boolean names = !formulas && Term.hasQuantifier(condition);
+        return values.ite(names ? named("IF", condition) : condition, yes, no);
+    }
+
+    /** Translates CASE. Its value is open if the conditions of two arms hold, or of none and there is no OTHER. */
+    private Translation cases(OpApplNode node, Environment env) {
+        SemanticNode[] arms = node.getArgs();
+        SemanticNode[] last = Nodes.arguments(arms[arms.length - 1]);
+        Translation result = eval(last[1], env);
+        List<Term> later = new ArrayList<>();
+        if (!Nodes.isOther(last[0])) {
+            later.add(formula(last[0], env));
+            result = given(later.get(0), result);
+        }
+        for (int k = arms.length - 2; k >= 0; k--) {
+            SemanticNode[] arm = Nodes.arguments(arms[k]);
+            Term condition = formula(arm[0], env);
+            Translation value = given(Term.not(Term.or(later)), eval(arm[1], env));
+            result = choose(condition, value, result);
+            later.add(condition);
+        }
+        return result;
+    }
+
+    private Translation given(Term condition, Translation value) {
+        return values.given(Term.hasQuantifier(condition) ? named("IF", condition) : condition, value);
+    }
+
+    /** Applies a function, sequence or tuple to an argument. */
+    public Translation at(Translation function, Translation argument) {
+        if (function instanceof Mapping mapping) {
+            Translation value = mapping.at(argument);
+            return mapping.isOpen() ? value : given(mapping.domain().has(argument), value);
+        }
+        if (function instanceof Scalar scalar && scalar.kind() instanceof Kind.Seq kind) {
+            return new Scalar(TypedValues.at(scalar.term(), values.term(argument, Kinds.INT), kind), kind.element());
+        }
+        if (function instanceof Translation.Tuple tuple && argument instanceof Scalar scalar) {
+            for (int k = 0; k < tuple.parts().size(); k++) {
+                if (scalar.term().equals(Term.number(k + 1))) {
+                    return tuple.parts().get(k);
+                }
+            }
+        }
+        throw new UntranslatableException("an argument of what is no function");
+    }
+
+    // ---------------------------------------------------------------------------------------------- standard modules
+
+    protected Translation standard(String name, OpApplNode node, Environment env) {
+        SemanticNode[] args = node.getArgs();
+        return switch (name) {
+            case "+", "-", "*" ->
+                Translation.integer(Term.apply(name, Term.INT, integer(args[0], env), integer(args[1], env)));
+            case "<" -> compared("<", args[0], args[1], env);
+            case ">" -> compared("<", args[1], args[0], env);
+            case "<=", "\\leq", "=<" -> compared("<=", args[0], args[1], env);
+            case ">=", "\\geq" -> compared("<=", args[1], args[0], env);
+            case "Len", "Append", "SubSeq", "\\o" -> ofSequence(name, node, env);
+            default -> new SetTranslator(this).standard(name, node, env);
+        };
+    }
+
+    private Translation compared(String relation, SemanticNode lower, SemanticNode higher, Environment env) {
+        return Translation.bool(Term.apply(relation, Term.BOOL, integer(lower, env), integer(higher, env)));
+    }
+
+    private Translation ofSequence(String name, OpApplNode node, Environment env) {
+        SemanticNode[] args = node.getArgs();
+        Scalar first = values.sequence(eval(args[0], env));
+        if (first == null || !(first.kind() instanceof Kind.Seq kind)) {
+            throw Nodes.unknown(node, name + " of what is no sequence");
+        }
+        if (name.equals("Len")) {
+            return Translation.integer(TypedValues.length(first.term(), kind));
+        }
+        List<Term> terms = new ArrayList<>(List.of(first.term()));
+        for (int k = 1; k < args.length; k++) {
+            Kind expected = name.equals("\\o") ? kind : name.equals("Append") ? kind.element() : Kinds.INT;
+            terms.add(values.term(eval(args[k], env), expected));
+        }
+        String function = name.equals("\\o") ? "concat" : name.equals("Append") ? "append" : "subSeq";
+        return new Scalar(new Term.Apply(function + "." + kind.element().sort(), terms, kind.sort()), kind);
+    }
+}

@@ -1,0 +1,235 @@
+package dev.checkedraft.spec.proof;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.SpecCopy;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.Plan.Claim;
+import dev.checkedraft.spec.proof.Plan.Sort;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No plan makes a wrong proof pass: what is false stays open, whatever is said of it, or the plan is refused. */
+class PlanTest {
+    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+
+    /** An action that every spec has, and whose paths are few. */
+    private static final Set<String> FEW = Set.of("", "Init", "Restart", "Raft!Restart");
+
+    @TempDir
+    private Path directory;
+
+    /** A plan that claims less would still be complete, and each of its claims proved. */
+    @ParameterizedTest
+    @CsvSource({
+        "RaftInduction, compare-tiny",
+        "AnyRaftInduction, any-smoke",
+        "ReadsInduction, reads",
+        "RaftMessagesInduction, messages",
+        "AnyRaftMessagesInduction, any-messages"
+    })
+    void claimsAllThatModelsCheck(String plan, String model) throws IOException {
+        List<String> missing = new ArrayList<>(
+                ModelConfig.of(SPEC.models().find(model).orElseThrow(), SPEC).allProperties());
+        assertTrue(!missing.isEmpty(), model);
+        missing.removeAll(Proof.read(SPEC.root(), plan).claims());
+        assertEquals(List.of(), missing);
+    }
+
+    /** A false claim of each sort, with all others as its reason. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "AnyRaftMessagesInduction"
+            })
+    @Tag("prover") // seconds of Z3
+    void falseIsNotProved(String plan) throws Exception {
+        List<ProofVerdict> verdicts = ofFalse(plan, name -> name.startsWith("Never"), FEW::contains);
+        assertEquals(
+                Set.of("NeverSeen", "NeverSo Init", "NeverSo Restart", "NeverDone Restart"),
+                verdicts.stream()
+                        .map(verdict -> (verdict.obligation().claim() + " "
+                                        + verdict.obligation().action().replace("Raft!", ""))
+                                .strip())
+                        .collect(Collectors.toSet()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "AnyRaftMessagesInduction"
+            })
+    @Tag("proof") // each path through each action
+    void falseIsProvedOfNoStep(String plan) throws Exception {
+        Proof proof = Proof.read(SPEC.root(), plan);
+        Set<Integer> steps =
+                proof.listed(proof.claims()::contains, action -> !action.isEmpty() && !action.equals("Init")).stream()
+                        .filter(obligation -> !obligation.claim().equals("IMPOSSIBLE"))
+                        .map(Obligation::step)
+                        .collect(Collectors.toSet());
+        List<ProofVerdict> verdicts = ofFalse(plan, "NeverDone"::equals, action -> !action.equals("Init"));
+        assertEquals(
+                steps,
+                verdicts.stream().map(verdict -> verdict.obligation().step()).collect(Collectors.toSet()));
+    }
+
+    /** A claim about steps is held to be well-defined only if it is: what is known of two states contradicts nothing. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "AnyRaftMessagesInduction"
+            })
+    @Tag("prover") // seconds of Z3
+    void aStepThatAsksForWhatIsNotThereIsSeen(String plan) throws Exception {
+        Path spec = with(
+                plan, "Lie == \\A i \\in Server : log'[i][Len(log'[i]) + 1].term > 0", claim("Lie", "step", List.of()));
+        List<Obligation> some = Proof.read(spec, plan).obligations("DEFINED"::equals, ""::equals).stream()
+                .filter(one -> one.way().contains("Lie"))
+                .toList();
+        assertEquals(Set.of("DEFINED"), Proving.lost(Proving.prove(some)));
+    }
+
+    /** What another proof has shown is taken only from a module whose steps these are. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            value = {
+                "ReadsInduction.tla; ReadStep /\\ UNCHANGED proofVars; ReadStep /\\ UNCHANGED <<vars, history>>;"
+                        + " StartRead: no equation gives a value to began",
+                "ReadsInduction.tla; \\/ ProofNext /\\ KeepsPromises; \\/ Next /\\ KeepsPromises; no"
+                        + " equation gives a value to began",
+                "proof/ReadsInduction.json; \"as\": \"\"; \"as\": \"Any!\"; ReadsOK uses TypeOK, which is no claim",
+                "proof/ReadsInduction.json; AnyRaftInduction; RaftInduction; uses LogsAreLogs, which is no claim",
+            })
+    void aProofIsTakenOnlyForItsOwnSteps(String file, String right, String wrong, String reason) throws IOException {
+        SpecFiles copy = SpecCopy.of(SPEC, directory);
+        Path changed = copy.root().resolve(file);
+        String text = Files.readString(changed);
+        assertTrue(text.contains(right), right);
+        Files.writeString(changed, text.replace(right, wrong));
+        Exception e = assertThrows(
+                Exception.class, () -> Proof.read(copy.root(), "ReadsInduction").listed("ReadsOK"::equals, a -> true));
+        assertTrue(String.valueOf(e.getMessage()).contains(reason), e::toString);
+    }
+
+    /** What the solver says of three false claims; none is proved. */
+    private List<ProofVerdict> ofFalse(String plan, Predicate<String> claims, Predicate<String> actions)
+            throws Exception {
+        Claims right = Claims.read(SPEC.root().resolve("proof"), plan);
+        Predicate<Claim> isStep = claim -> claim.sort() == Sort.STEP;
+        List<String> states =
+                right.all().stream().filter(isStep.negate()).map(Claim::name).toList();
+        List<String> all = new ArrayList<>(states);
+        states.forEach(state -> all.add(state + "'"));
+        right.all().stream().filter(isStep).map(Claim::name).forEach(all::add);
+        Path spec = with(
+                plan,
+                "NeverSeen == \\A i \\in Server : commitIndex[i] # commitIndex[i]\nNeverSo == NeverSeen\n"
+                        + "NeverDone == \\A i \\in Server : commitIndex'[i] # commitIndex'[i]",
+                claim("NeverDone", "step", all),
+                claim("NeverSo", "invariant", all),
+                claim("NeverSeen", "consequence", states));
+        List<Obligation> obligations = Proof.read(spec, plan).obligations(claims, actions).stream()
+                .filter(one -> claims.test(one.claim()))
+                .toList();
+        // One attempt each: all of them fail, and a list of obligations would be tried three times.
+        Prover prover = new Prover(1, Prover.LIMIT / 20, 0);
+        List<ProofVerdict> verdicts =
+                obligations.parallelStream().map(prover::prove).toList();
+        assertEquals(List.of(), verdicts.stream().filter(ProofVerdict::isProved).toList());
+        return verdicts;
+    }
+
+    /** What would be taken for proved, though it is not: each is refused, with the reason. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            value = {
+                "step; \\A i \\in Server : currentTerm[i] = 0; is said to be about a step, but has no prime",
+                "step; LET none == {} IN messages = none; is said to be about a step, but has no prime",
+                "step; [](messages = {}); is said to be about a step, but has no prime",
+                "invariant; messages' = {}; is said to be about one state",
+                "consequence; messages' = {}; is said to be about one state",
+            })
+    void aClaimOfAnotherSortIsRefused(String sort, String formula, String reason) throws IOException {
+        Path spec = with("RaftInduction", "Lie == " + formula, claim("Lie", sort, List.of()));
+        IOException e = assertThrows(IOException.class, () -> Proof.read(spec, "RaftInduction"));
+        assertTrue(String.valueOf(e.getMessage()).contains(".json: Lie " + reason), e::toString);
+    }
+
+    /** A step that begins with a definition is a step. */
+    @Test
+    void aDefinitionBeforeAClaimHidesNothing() throws Exception {
+        Path spec = with("RaftInduction", "Lie == LET none == {} IN messages' = none", claim("Lie", "step", List.of()));
+        List<Obligation> restarts = Proof.read(spec, "RaftInduction").obligations("Lie"::equals, "Restart"::equals);
+        assertEquals(Set.of("Lie"), Proving.lost(Proving.prove(restarts)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = ';',
+            quoteCharacter = '`',
+            value = {
+                // There may be no step from a state, and then nothing is known of one.
+                "[\"TermLogTerms\", \"LaterLeaders\"]; [\"NewLeader\"]; which is about a step",
+                "[\"TermLogTerms\", \"LaterLeaders\"]; [\"LaterLeaders'\"]; which is about a step",
+                "\"kinds\": [\"TypeOK\",; \"kinds\": [\"IndInv\",; kinds names IndInv, which is no invariant",
+            })
+    void aPlanThatTakesMoreThanIsProvedIsRefused(String right, String wrong, String reason) throws IOException {
+        SpecFiles copy = SpecCopy.of(SPEC, directory);
+        Path plan = copy.root().resolve("proof/RaftInduction.json");
+        String text = Files.readString(plan);
+        assertTrue(text.contains(right), right);
+        Files.writeString(plan, text.replace(right, wrong));
+        IOException e = assertThrows(IOException.class, () -> Proof.read(copy.root(), "RaftInduction"));
+        assertTrue(String.valueOf(e.getMessage()).contains(reason), e::toString);
+    }
+
+    private static String claim(String name, String sort, List<String> uses) {
+        return "{\"name\": \"" + name + "\", \"sort\": \"" + sort + "\", \"uses\": ["
+                + uses.stream().map(use -> '"' + use + '"').collect(Collectors.joining(", ")) + "]}";
+    }
+
+    /** A copy of the spec with more definitions in the module of a plan, and more claims at the end of the plan. */
+    private Path with(String plan, String definitions, String... claims) throws IOException {
+        SpecFiles copy = SpecCopy.of(SPEC, directory);
+        Path module = copy.root()
+                .resolve(Plan.read(copy.root().resolve("proof/" + plan + ".json"))
+                                .module() + ".tla");
+        String text = Files.readString(module);
+        Files.writeString(module, text.substring(0, text.indexOf("\n====")) + "\n" + definitions + "\n====\n");
+        Path file = copy.root().resolve("proof/" + plan + ".json");
+        String json = Files.readString(file);
+        int end = json.lastIndexOf(']');
+        Files.writeString(file, json.substring(0, end) + ", " + String.join(", ", claims) + json.substring(end));
+        return copy.root();
+    }
+}

@@ -1,0 +1,138 @@
+package dev.checkedraft.spec.proof;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** No proof uses what it does not need, and there is no conjunct for which no other has a use. */
+class ProofUsesTest {
+    /** What is claimed for its own sake: the properties of Raft, and of what kind its variables are. */
+    private static final Set<String> ENDS = Set.of(
+            "TypeOK",
+            "MessagesOK",
+            "HistoryOK",
+            "OneLeaderPerTerm",
+            "NoRivalLeader",
+            "CommittedLogsAgree",
+            "ElectionSafety",
+            "LogMatching",
+            "LeaderCompleteness",
+            "StateMachineSafety",
+            "LeaderHasAllAckedValues",
+            "CommittedEntriesSurvive",
+            "MatchIndexIsTrue",
+            "LeaderAppendOnly",
+            "TermNeverGoesBack",
+            "OneVoteATerm",
+            "CommitIndexNeverGoesBack",
+            "MatchIndexNeverGoesBack",
+            "CommittedIsAppendOnly",
+            "RefinesReplicatedLog",
+            // What is not sent needs no step.
+            "NoHeartbeats",
+            "ReadsOK",
+            "ReadsAreCurrent",
+            "LeasesAreCurrent",
+            "ChosenIsForever",
+            "LateOK",
+            "KeepsVote",
+            "KeepsLeader",
+            "KeepsLog",
+            "KeepsUpToDate",
+            "KeepsCommit",
+            "ReplacingIsObserved");
+
+    private static final Prover PROVER = new Prover(1, Prover.LIMIT / 10, 0);
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "RaftInduction",
+                "AnyRaftInduction",
+                "RaftMembershipInduction",
+                "ReadsInduction",
+                "RaftMessagesInduction",
+                "AnyRaftMessagesInduction"
+            })
+    @Tag("proof") // the proof again without each of its uses
+    void eachUseIsNeeded(String plan) throws Exception {
+        Proof proof = Proof.read(Path.of("").toAbsolutePath(), plan);
+        Map<String, List<Obligation>> bySameUses = new LinkedHashMap<>();
+        Proving.all(plan).stream()
+                .filter(one -> proof.claims().contains(one.claim()))
+                .forEach(one -> bySameUses
+                        .computeIfAbsent(one.claim() + " uses " + one.uses(), k -> new ArrayList<>())
+                        .add(one));
+        Set<String> needless = new LinkedHashSet<>();
+        Set<String> of = new HashSet<>();
+        Set<String> needed = new LinkedHashSet<>(ENDS);
+        int uses = 0;
+        for (List<Obligation> group : bySameUses.values()) {
+            for (String use : group.get(0).uses()) {
+                uses++;
+                Optional<Obligation> needs = group.stream()
+                        .filter(one -> !PROVER.prove(without(use, one)).isProved())
+                        .findFirst();
+                if (needs.isEmpty()) {
+                    needless.add(group.get(0).claim() + " uses " + use);
+                    continue;
+                }
+                of.add(group.get(0).claim() + " uses " + use);
+                // What needs one use is likely to need the next, too, and is tried first.
+                group.remove(needs.get());
+                group.add(0, needs.get());
+                if (!use.replace("'", "").equals(group.get(0).claim())) {
+                    needed.add(use.replace("'", ""));
+                }
+            }
+        }
+        if (plan.equals("ReadsInduction")) {
+            // Its claims have one list for the steps of AnyRaft and for those that it adds, which use less.
+            needless.removeAll(of);
+        }
+        // What a refinement rests on, such as that of RaftMembership, is needed as well.
+        for (Obligation one : Proving.all(plan)) {
+            for (String use : proof.claims().contains(one.claim()) ? List.<String>of() : one.uses()) {
+                if (!needed.contains(use)
+                        && proof.claims().contains(use)
+                        && !PROVER.prove(without(use, one)).isProved()) {
+                    needed.add(use);
+                }
+            }
+        }
+        System.out.println(uses + " uses, each needed");
+        assertEquals(Set.of(), needless);
+        assertEquals(
+                List.of(),
+                proof.claims().stream().filter(claim -> !needed.contains(claim)).toList());
+    }
+
+    /** The obligation where one thing less is known. */
+    private static Obligation without(String use, Obligation whole) {
+        String text = whole.text()
+                .lines()
+                .filter(line -> !line.endsWith(" ; " + use))
+                .collect(Collectors.joining("\n", "", "\n"));
+        return new Obligation(
+                whole.claim(),
+                whole.action(),
+                whole.way(),
+                whole.step(),
+                whole.part(),
+                whole.uses(),
+                whole.goal(),
+                text);
+    }
+}

@@ -1,0 +1,56 @@
+package dev.checkedraft.spec.proof;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Obligations of one claim and step share a solver, yet each is proved from its own assertions only. */
+class ProverTest {
+    private static final String X = "(declare-fun x () Int)\n";
+
+    @Test
+    void noObligationUsesTheAssertionsOfAnother() throws InterruptedException {
+        String positive = X + "(assert (< 0 x))\n";
+        assertEquals(
+                List.of(true, false, false, true),
+                proved(List.of(
+                        positive + "(assert (< x 0))\n",
+                        positive + "(assert (< x 2))\n",
+                        positive + "(assert (< 5 x))\n",
+                        positive + "(assert (= x 0))\n")));
+    }
+
+    @Test
+    void anAssertionIsCommonOnlyIfAllHaveIt() throws InterruptedException {
+        String refuted = X + "(assert (< 0 x))\n(assert (< x 0))\n";
+        assertEquals(List.of(true, true, false), proved(List.of(refuted, refuted, X + "(assert (< x 0))\n")));
+    }
+
+    /** Three truth values cannot all differ, but three numbers can. */
+    @Test
+    void theSameTextCanBeAboutConstantsOfOtherSorts() throws InterruptedException {
+        String text = "(declare-fun a () S)\n(declare-fun b () S)\n(declare-fun c () S)\n(assert (distinct a b c))\n";
+        assertEquals(List.of(true, false), proved(List.of(text.replace("S", "Bool"), text.replace("S", "Int"))));
+    }
+
+    @Test
+    void aLargeGroupKeepsItsOrder() throws InterruptedException {
+        List<String> texts = IntStream.range(0, 70)
+                .mapToObj(k -> X + "(assert (= x 40))\n(assert (= x " + k + "))\n")
+                .toList();
+        List<Boolean> expected = new ArrayList<>(Collections.nCopies(70, true));
+        expected.set(40, false);
+        assertEquals(expected, proved(texts));
+    }
+
+    private static List<Boolean> proved(List<String> texts) throws InterruptedException {
+        List<Obligation> group = IntStream.range(0, texts.size())
+                .mapToObj(k -> new Obligation("Claim", "Action", List.of(), 0, k + 1, List.of(), "", texts.get(k)))
+                .toList();
+        return Proving.prove(group).stream().map(ProofVerdict::isProved).toList();
+    }
+}

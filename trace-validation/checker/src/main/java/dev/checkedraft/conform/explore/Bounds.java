@@ -1,0 +1,55 @@
+package dev.checkedraft.conform.explore;
+
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.text.Plurals;
+import java.util.List;
+
+/**
+ * The bounds of an exploration. Steps that would exceed them are not taken.
+ *
+ * @param nodes the number of servers, 1 to 5
+ * @param maxTerm the highest term
+ * @param maxLog the maximum length of a log, including no-op entries
+ * @param maxRestarts the total number of restarts, over all servers
+ * @param voters if voters may change, the number of initial voters, beginning with n1; each log then has at most one
+ *     change of voters. 0 if all servers always vote
+ */
+public record Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts, int voters) {
+    /** The maximum number of changes of voters in a log. */
+    static final int MOST_CHANGES = 1;
+
+    public Bounds {
+        if (nodes < 1 || nodes > 5 || maxTerm < 1 || maxLog < 1 || maxRestarts < 0) {
+            throw new IllegalArgumentException(
+                    "the bounds must be 1 to 5 nodes, at least 1 term and 1 entry, and at least 0 restarts");
+        }
+        if (voters < 0 || voters > nodes) {
+            throw new IllegalArgumentException("the number of initial voters is 0 to " + nodes + ", not " + voters);
+        }
+    }
+
+    /** Bounds for a cluster whose voters never change. */
+    public Bounds(int nodes, int maxTerm, int maxLog, int maxRestarts) {
+        this(nodes, maxTerm, maxLog, maxRestarts, 0);
+    }
+
+    @Override
+    public String toString() {
+        return Plurals.of(nodes, "servers") + ", " + Plurals.of(maxTerm, "terms") + ", " + Plurals.of(maxLog, "entries")
+                + ", " + Plurals.of(maxRestarts, "restarts")
+                + (voters == 0
+                        ? ""
+                        : ", " + Plurals.of(voters, "voters") + " at first and " + MOST_CHANGES + " change");
+    }
+
+    /** The cluster that is explored. */
+    Setup setup() {
+        return Setup.of(nodes, 0).voting(voters);
+    }
+
+    /** The servers' names: n1, n2, and so on. */
+    public List<String> servers() {
+        return NodeIds.names(nodes);
+    }
+}

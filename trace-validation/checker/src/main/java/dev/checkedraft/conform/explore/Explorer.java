@@ -1,0 +1,293 @@
+package dev.checkedraft.conform.explore;
+
+import dev.checkedraft.conform.explore.LocalSteps.LocalStep;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.schedule.Setup;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Explores every schedule of the Java core within bounds, breadth first. At any time, an election timeout can elapse, a
+ * server can restart, and any message can arrive that {@code spec/Raft.tla} allows a correct server to have sent
+ * before, any number of times or never ({@link ReceivableMessages}). Every state is checked against the safety
+ * properties and every step against the spec, so the first violation found has the shortest schedule.
+ *
+ * <p>A state is an array of numbers: the state of each server, the history, the number of restarts so far, and the
+ * facts of the network in ascending order.
+ */
+public final class Explorer {
+    /**
+     * Receives inputs that a server can handle in its state, with the number of a cluster state in which they apply.
+     */
+    interface InputListener {
+        void onInputs(int at, int node, int state, int[] inputs);
+    }
+
+    /** A step of the cluster: an input of the server with this index. */
+    record Step(int node, int input) {}
+
+    /** A violation, and the step that caused it. */
+    private record Violation(String what, Step step) {}
+
+    private final Bounds bounds;
+    private final Setup setup;
+    private final int[] initial;
+    private final int nodes;
+    private final List<Renaming> renamings;
+    final LocalSteps local;
+    final ReceivableMessages network;
+    private final Interner<GlobalHistory> histories;
+    private final PairTable<Integer> historySteps = new PairTable<>();
+    private final Fingerprints seen = new Fingerprints();
+    /** The states whose safety was checked, without their network, on which it does not depend. */
+    private final Fingerprints checked = new Fingerprints();
+
+    private final ArrayDeque<int[]> queue = new ArrayDeque<>();
+    private InputListener inputListener = (at, node, state, inputs) -> {};
+    private int explored = 0;
+    private long transitions = 0;
+
+    private int[] parents = new int[1 << 16];
+
+    /** The step to each state, with the node in the upper 32 bits and its input in the lower. */
+    private long[] causes = new long[1 << 16];
+
+    /** Prepares an exploration that treats states as equal if they differ only in the servers' names. */
+    public Explorer(Bounds bounds) {
+        this(bounds, true, new SpecStepCheck(bounds));
+    }
+
+    /** @param symmetry whether to treat states as equal if they differ only in the servers' names */
+    Explorer(Bounds bounds, boolean symmetry, StepCheck check) {
+        this.bounds = bounds;
+        this.nodes = bounds.nodes();
+        this.setup = bounds.setup();
+        Voters voters = setup.firstVoters();
+        List<Renaming> all = Renaming.all(bounds.servers()).stream()
+                .filter(names -> names.of(voters).equals(voters))
+                .toList();
+        this.renamings = symmetry ? all : all.subList(0, 1);
+        this.local = new LocalSteps(bounds, renamings, check);
+        this.network = new ReceivableMessages(local, renamings);
+        this.histories = new Interner<>(renamings, Renaming::of);
+        this.initial = new int[nodes + 2];
+        for (int node = 0; node < nodes; node++) {
+            initial[node] = local.initial(node);
+        }
+        initial[nodes] = histories.of(GlobalHistory.EMPTY);
+    }
+
+    /** Sets the listener for all steps that a server can take. Some are reported more than once. */
+    void listen(InputListener listener) {
+        inputListener = listener;
+    }
+
+    /**
+     * Explores until all states are visited, a violation is found, or a limit is reached.
+     *
+     * @param maxStates the number of states after which to give up
+     * @param progress receives the numbers of states and transitions from time to time
+     */
+    public Exploration run(long maxStates, BiConsumer<Long, Long> progress) {
+        long start = System.nanoTime();
+        int depth = 0;
+        seen.add(fingerprint(initial));
+        queue.add(initial());
+        int levelEnd = 1;
+        while (!queue.isEmpty() && seen.size() <= maxStates) {
+            if (explored == levelEnd) {
+                depth++;
+                levelEnd = seen.size();
+            }
+            Violation found = stepsFrom(queue.remove());
+            if (found != null) {
+                return result(false, depth + 1, start, found.what(), schedule(explored, found.step()));
+            }
+            explored++;
+            if ((explored & 0x3fff) == 0) {
+                progress.accept((long) seen.size(), transitions);
+            }
+        }
+        return result(queue.isEmpty(), depth, start, null, List.of());
+    }
+
+    private Exploration result(
+            boolean exhausted, int depth, long start, @Nullable String violation, List<String> schedule) {
+        double seconds = (System.nanoTime() - start) / 1e9;
+        int localStates = local.states.size();
+        return new Exploration(
+                exhausted, seen.size(), transitions, depth, localStates, local.size(), seconds, violation, schedule);
+    }
+
+    /** Takes every step from a state; returns the first violation, or null. */
+    private @Nullable Violation stepsFrom(int[] state) {
+        for (int node = 0; node < nodes; node++) {
+            for (int at = nodes + 1; at < state.length; at++) {
+                for (int input : inputsAt(state, node, at)) {
+                    LocalStep step = local.step(state[node], input);
+                    String violated = step.failure();
+                    if (violated == null && step.next() >= 0) {
+                        transitions++;
+                        violated = step.next() == state[node] ? null : visit(state, node, input, step.next());
+                    }
+                    if (violated != null) {
+                        return new Violation(violated, new Step(node, input));
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Visits the state after a server's step; returns the name of the property that it violates, or null. */
+    private @Nullable String visit(int[] state, int node, int input, int nodeAfter) {
+        try {
+            int[] next = successor(state, node, input, nodeAfter);
+            if (next[nodes] < 0) {
+                return "ElectionSafety";
+            }
+            if (!seen.add(fingerprint(next))) {
+                return null;
+            }
+            recordVisit(seen.size() - 1, node, input);
+            queue.add(next);
+            return checked.add(fingerprint(Arrays.copyOf(next, nodes + 2))) ? violatedOnPathTo(seen.size() - 1) : null;
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            return LocalSteps.checkFailed(e);
+        }
+    }
+
+    private @Nullable String violatedOnPathTo(int state) {
+        int[] now = initial();
+        List<NodeState> run = new ArrayList<>();
+        for (Step step : path(state)) {
+            now[step.node] = local.step(now[step.node], step.input).next();
+            run.add(local.states.get(now[step.node]));
+        }
+        return SafetyCheck.ofRun(setup, run);
+    }
+
+    int[] initial() {
+        return initial.clone();
+    }
+
+    /**
+     * The inputs for a server at a position of the state array: at that of a fact, its messages that change the server;
+     * at the one just before the facts, all inputs that are not messages.
+     */
+    private int[] inputsAt(int[] state, int node, int at) {
+        if (at > nodes + 1) {
+            ReceivableMessages.Reactions reactions = network.reactions(state[node], state[at]);
+            transitions += reactions.unmoved.length;
+            if (!reactions.seen) {
+                reactions.seen = true;
+                inputListener.onInputs(explored, node, state[node], reactions.inputs);
+                inputListener.onInputs(explored, node, state[node], reactions.unmoved);
+            }
+            return reactions.inputs;
+        }
+        boolean leads = local.states.get(state[node]).isLeader();
+        int[] inputs = {leads ? LocalSteps.PROPOSE : LocalSteps.START_ELECTION};
+        if (leads && bounds.voters() > 0) {
+            // A change of voters is also a proposal, so no other proposals are needed.
+            inputs = local.changes(state[node]);
+        }
+        if (state[nodes + 1] < bounds.maxRestarts()) {
+            inputs = Arrays.copyOf(inputs, inputs.length + 1);
+            inputs[inputs.length - 1] = LocalSteps.RESTART;
+        }
+        inputListener.onInputs(explored, node, state[node], inputs);
+        return inputs;
+    }
+
+    /** The state after a step that changes a server. Its history is -1 if a second leader was elected in a term. */
+    int[] successor(int[] state, int node, int input, int nodeAfter) {
+        int before = state[node];
+        state[node] = nodeAfter;
+        int[] facts = network.after(state, nodes + 2, nodes, node);
+        int[] next = Arrays.copyOf(state, nodes + 2 + facts.length);
+        state[node] = before;
+        System.arraycopy(facts, 0, next, nodes + 2, facts.length);
+        next[nodes] = historySteps.computeIfAbsent(state[nodes], nodeAfter, this::historyAfter);
+        if (input == LocalSteps.RESTART) {
+            next[nodes + 1]++;
+        }
+        return next;
+    }
+
+    private int historyAfter(int history, int nodeState) {
+        GlobalHistory after = histories.get(history).after(local.states.get(nodeState));
+        return after == null ? -1 : histories.of(after);
+    }
+
+    /**
+     * A hash of a state, equal for states that differ only in the servers' names: the minimum over all renamings of a
+     * sum, in which the order of servers and facts does not matter.
+     */
+    private long fingerprint(int[] state) {
+        long least = Long.MAX_VALUE;
+        for (int k = 0; k < renamings.size(); k++) {
+            long sum =
+                    SplitMix64.mix(histories.fingerprint(state[nodes], k)) + SplitMix64.mix(~(long) state[nodes + 1]);
+            for (int node = 0; node < nodes; node++) {
+                sum += local.states.fingerprint(state[node], k);
+            }
+            for (int m = nodes + 2; m < state.length; m++) {
+                sum += 3 * network.facts.fingerprint(state[m], k);
+            }
+            least = Math.min(least, SplitMix64.mix(sum));
+        }
+        return least;
+    }
+
+    // ---------------------------------------------------------------------------------------------------------------
+
+    private void recordVisit(int number, int node, int input) {
+        if (number >= parents.length) {
+            parents = Arrays.copyOf(parents, 2 * parents.length);
+            causes = Arrays.copyOf(causes, 2 * causes.length);
+        }
+        parents[number] = explored;
+        causes[number] = (long) node << 32 | input;
+    }
+
+    /** The steps from the initial state to a state. */
+    ArrayDeque<Step> path(int state) {
+        ArrayDeque<Step> path = new ArrayDeque<>();
+        for (int at = state; at != 0; at = parents[at]) {
+            path.addFirst(new Step((int) (causes[at] >>> 32), (int) causes[at]));
+        }
+        return path;
+    }
+
+    /** Describes the steps from the initial state to a state, followed by one more. */
+    private List<String> schedule(int state, Step last) {
+        int[] now = initial();
+        Set<Message> sent = new HashSet<>();
+        List<String> lines = new ArrayList<>();
+        for (Step step : path(state)) {
+            lines.add(describe(step, sent));
+            sent.addAll(local.sent(now[step.node], step.input));
+            now[step.node] = local.step(now[step.node], step.input).next();
+        }
+        lines.add(describe(last, sent));
+        return lines;
+    }
+
+    private String describe(Step step, Set<Message> sent) {
+        String text = local.describe(setup.names().get(step.node), step.input);
+        Message message = local.message(step.input);
+        return message == null || sent.contains(message)
+                ? text
+                : text + ", which " + message.from()
+                        + " did not send in this schedule, but could have sent according to Raft.tla";
+    }
+}

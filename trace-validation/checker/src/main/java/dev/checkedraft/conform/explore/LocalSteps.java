@@ -1,0 +1,362 @@
+package dev.checkedraft.conform.explore;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.InvalidInputException;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.Ready;
+import dev.checkedraft.core.Reconfiguration;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.safety.HangDetector;
+import dev.checkedraft.safety.InvalidInputs;
+import dev.checkedraft.schedule.DeepCopies;
+import dev.checkedraft.schedule.Setup;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The behavior of a single server, with numbered states and messages. The core takes each step only once, however many
+ * states of the cluster it occurs in, because it is deterministic and depends only on its own state and the input. For
+ * the same reason each step is checked against the spec only once: an action of the spec reads and changes only one
+ * server's variables, handles one message and adds its own.
+ *
+ * <p>Each step is repeated under every {@link Renaming} of the servers and with higher terms, and must have
+ * the same result. So the core's symmetry in servers and terms is tested, not assumed. The spec is known to be
+ * symmetric, and is consulted only once.
+ */
+final class LocalSteps {
+    /** The inputs that are not messages. Message m is input {@code FIRST_MESSAGE + m}. */
+    static final int START_ELECTION = 0;
+
+    static final int PROPOSE = 1;
+    static final int RESTART = 2;
+
+    /**
+     * Input {@code CHANGE_VOTERS + set} requests a set of voters, in which bit k represents the server with index k.
+     */
+    static final int CHANGE_VOTERS = 2;
+
+    static final int FIRST_MESSAGE = CHANGE_VOTERS + (1 << 5);
+
+    static final String VALUE = "v";
+
+    /** No shift, and the shifts that make the first term the highest that fits a byte, a short and an int. */
+    private static final int[] TERM_SHIFTS = {0, Byte.MAX_VALUE - 1, Short.MAX_VALUE - 1, Integer.MAX_VALUE - 1};
+
+    /**
+     * A server's step for an input.
+     *
+     * @param next the number of its next state; -1 if that is out of bounds
+     * @param failure what is wrong with the step; null if nothing
+     */
+    record LocalStep(int next, @Nullable String failure) {}
+
+    /** The core's step, with the server after it; null if the core failed. */
+    private record CoreStep(@Nullable RaftNode after, Ready ready, String error) {}
+
+    private static final Ready RESTARTED = new Ready(Action.RESTART, null, null, List.of(), 1, List.of());
+
+    private final Bounds bounds;
+    private final List<Renaming> renamings;
+    private final StepCheck check;
+    final Interner<NodeState> states;
+    final Interner<Message> messages;
+
+    /** For each state, a server in that state for each shift of terms. */
+    private final List<List<RaftNode>> nodes = new ArrayList<>();
+
+    /** For each state, the sets of voters that the core accepts there. */
+    private final Map<Integer, int[]> changes = new HashMap<>();
+
+    private final PairTable<LocalStep> known = new PairTable<>();
+    private int checked = 0;
+
+    LocalSteps(Bounds bounds, List<Renaming> renamings, StepCheck check) {
+        this.bounds = bounds;
+        this.renamings = renamings;
+        this.check = check;
+        this.states = new Interner<>(renamings, Renaming::of);
+        this.messages = new Interner<>(renamings, Renaming::of);
+    }
+
+    /** The number of distinct steps taken, up to renaming of servers and shifts of terms. */
+    int size() {
+        return checked;
+    }
+
+    /** The initial state of the server with this index. A shifted server has seen that many terms without a leader. */
+    int initial(int node) {
+        Setup setup = bounds.setup();
+        return state(IntStream.of(TERM_SHIFTS)
+                .mapToObj(shift -> RaftNode.restart(
+                        setup.config(node + 1), setup.from(shift, 0).durableState()))
+                .toList());
+    }
+
+    /** The input in which a message arrives. */
+    int input(Message message) {
+        return FIRST_MESSAGE + messages.of(message);
+    }
+
+    /** The message that arrives in an input; null if there is none. */
+    @Nullable
+    Message message(int input) {
+        return input < FIRST_MESSAGE ? null : messages.get(input - FIRST_MESSAGE);
+    }
+
+    /**
+     * The inputs that request one voter more or less, if the leader accepts them now. It may refuse any of them. The
+     * steps that it takes are checked against the spec.
+     */
+    int[] changes(int state) {
+        return changes.computeIfAbsent(
+                state,
+                at -> IntStream.range(CHANGE_VOTERS + 1, CHANGE_VOTERS + (1 << bounds.nodes()))
+                        .filter(input -> isAccepted(nodes.get(at).get(0), input))
+                        .toArray());
+    }
+
+    private boolean isAccepted(RaftNode leader, int input) {
+        Voters now = leader.voters();
+        Voters target = Voters.of(voters(input));
+        try {
+            return !now.equals(target)
+                    && now.next(voters(input)).equals(target)
+                    && Reconfiguration.changeVoters(leader.copy(), target).action() != null;
+        } catch (InvalidInputException e) {
+            return false;
+        }
+    }
+
+    /** The voters that an input requests. */
+    List<String> voters(int input) {
+        List<String> servers = bounds.servers();
+        return servers.stream()
+                .filter(server -> (input - CHANGE_VOTERS & 1 << servers.indexOf(server)) != 0)
+                .toList();
+    }
+
+    private int renamed(int input, Renaming names) {
+        if (input <= CHANGE_VOTERS) {
+            return input;
+        }
+        int set = 0;
+        for (String voter : voters(input)) {
+            set |= 1 << bounds.servers().indexOf(names.of(voter));
+        }
+        return CHANGE_VOTERS + set;
+    }
+
+    private int state(List<RaftNode> shifted) {
+        int number = states.of(NodeState.of(shifted.get(0)));
+        if (number == nodes.size()) {
+            nodes.add(shifted);
+        }
+        return number;
+    }
+
+    LocalStep step(int state, int input) {
+        return known.computeIfAbsent(state, input, this::takeWatched);
+    }
+
+    private LocalStep takeWatched(int state, int input) {
+        HangDetector.begin(() -> describe(states.get(state).id(), input) + " in the state " + states.get(state));
+        try {
+            return take(state, input);
+        } finally {
+            HangDetector.end();
+        }
+    }
+
+    /** Describes an input of a server. */
+    String describe(String server, int input) {
+        return switch (input) {
+            case START_ELECTION -> server + " StartElection";
+            case PROPOSE -> server + " Propose";
+            case RESTART -> server + " Restart";
+            default ->
+                input < FIRST_MESSAGE
+                        ? server + " ChangeVoters to " + voters(input)
+                        : server + " handles " + message(input);
+        };
+    }
+
+    /** Takes a step under all renamings. If the results differ, the step is wrong under all of them. */
+    private LocalStep take(int state, int input) {
+        checked++;
+        NodeState before = states.get(state);
+        Message message = message(input);
+        CoreStep coreStep = run(nodes.get(state).get(0), input, message);
+        String failure = failure(nodes.get(state).get(0), input, coreStep);
+        Map<List<Integer>, LocalStep> steps = new LinkedHashMap<>();
+        for (Renaming names : renamings) {
+            int renamed = states.of(names.of(before));
+            int otherInput = message == null ? renamed(input, names) : input(names.of(message));
+            if (!steps.containsKey(List.of(renamed, otherInput))) {
+                LocalStep step = repeat(renamed, otherInput, coreStep, names, failure);
+                failure = step.failure();
+                steps.put(List.of(renamed, otherInput), step);
+            }
+        }
+        String wrong = failure;
+        if (wrong != null) {
+            steps.replaceAll((key, step) -> new LocalStep(-1, wrong));
+        }
+        steps.forEach((key, step) -> known.put(key.get(0), key.get(1), step));
+        return steps.values().iterator().next(); // the identity comes first
+    }
+
+    /** Repeats a step with other names and terms; its result must differ only in those. */
+    private LocalStep repeat(int state, int input, CoreStep coreStep, Renaming names, @Nullable String failure) {
+        Message message = message(input);
+        List<RaftNode> after = new ArrayList<>();
+        for (int k = 0; k < TERM_SHIFTS.length; k++) {
+            int shift = TERM_SHIFTS[k];
+            Renaming onlyTerms = renamings.get(0).shifted(shift);
+            CoreStep other = run(nodes.get(state).get(k), input, message == null ? null : onlyTerms.of(message));
+            if (failure == null && !isEquivalent(coreStep, other, names.shifted(shift))) {
+                String change = shift == 0
+                        ? "renamed from " + names.servers() + " to " + names.renamed()
+                        : "in terms that are higher by " + shift;
+                return new LocalStep(-1, "the behavior changes if the servers are " + change);
+            }
+            RaftNode next = other.after();
+            if (next == null) {
+                return new LocalStep(-1, failure);
+            }
+            after.add(next);
+        }
+        boolean outOfBounds = failure != null || isOutOfBounds(after.get(0));
+        return new LocalStep(outOfBounds ? -1 : state(after), failure);
+    }
+
+    /** The messages that a server sends in a valid step, and the heartbeats that it can send after it. */
+    List<Message> sent(int state, int input) {
+        CoreStep coreStep = run(nodes.get(state).get(0), input, message(input));
+        List<Message> sent = new ArrayList<>(coreStep.ready().messages());
+        if (coreStep.after() != null) {
+            sent.addAll(coreStep.after().sendHeartbeats().messages());
+        }
+        return sent;
+    }
+
+    private static boolean isEquivalent(CoreStep one, CoreStep other, Renaming names) {
+        RaftNode after = one.after();
+        RaftNode otherAfter = other.after();
+        if (after == null || otherAfter == null) {
+            return after == otherAfter;
+        }
+        Set<Message> sent = new HashSet<>();
+        one.ready().messages().forEach(message -> sent.add(names.of(message)));
+        return names.of(NodeState.of(after)).equals(NodeState.of(otherAfter))
+                && sent.equals(new HashSet<>(other.ready().messages()));
+    }
+
+    private boolean isOutOfBounds(RaftNode node) {
+        return node.currentTerm() > bounds.maxTerm()
+                || node.log().size() > bounds.maxLog()
+                || (bounds.voters() > 0 && changes(node.log()) > Bounds.MOST_CHANGES);
+    }
+
+    private static long changes(List<Entry> log) {
+        return log.stream().filter(entry -> entry.voters() != null).count();
+    }
+
+    private CoreStep run(RaftNode before, int input, @Nullable Message message) {
+        RaftNode after = before.copy();
+        try {
+            if (message != null) {
+                return new CoreStep(after, after.step(DeepCopies.of(message)), "");
+            }
+            return switch (input) {
+                case START_ELECTION -> new CoreStep(after, after.startElection(), "");
+                case PROPOSE -> new CoreStep(after, after.propose(VALUE), "");
+                case RESTART ->
+                    new CoreStep(
+                            RaftNode.restart(before.config(), DeepCopies.of(before.durableState())), RESTARTED, "");
+                default -> new CoreStep(after, Reconfiguration.changeVoters(after, Voters.of(voters(input))), "");
+            };
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            return new CoreStep(null, RESTARTED, e.toString());
+        } catch (OutOfMemoryError e) {
+            if (HangDetector.tookAllMemory()) {
+                return new CoreStep(null, RESTARTED, e.toString());
+            }
+            throw e;
+        }
+    }
+
+    /** Describes what is wrong with a step; null if nothing is, or if it exceeds the bounds. */
+    private @Nullable String failure(RaftNode before, int input, CoreStep coreStep) {
+        RaftNode after = coreStep.after();
+        if (after == null) {
+            // The core must handle every input from a correct cluster, without failing or refusing it.
+            return "the core fails: " + coreStep.error();
+        }
+        try {
+            return isOutOfBounds(after) ? null : mismatch(before, input, after, coreStep.ready());
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            return checkFailed(e);
+        }
+    }
+
+    /** Describes a core whose state or output is so wrong that the check itself failed. */
+    static String checkFailed(Throwable failure) {
+        return "the core's state or output is invalid, and its check failed: " + failure;
+    }
+
+    private @Nullable String mismatch(RaftNode before, int input, RaftNode after, Ready ready) {
+        String failure = check.mismatch(before, input == PROPOSE ? VALUE : null, message(input), after, ready);
+        if (failure == null) {
+            failure = SafetyCheck.ofStep(before, after, ready);
+        }
+        if (failure == null && !states.has(NodeState.of(after))) {
+            failure = check.neglected(after);
+            return failure == null ? stateFailure(after) : failure;
+        }
+        return failure;
+    }
+
+    /** Checks what a server does in a new state without leaving it: its heartbeats, and its refusals. */
+    private @Nullable String stateFailure(RaftNode node) {
+        try {
+            String failure = node.isLeader()
+                    ? check.mismatch(node, null, null, node, node.copy().sendHeartbeats())
+                    : null;
+            return failure == null ? refusalFailure(node) : failure;
+        } catch (RuntimeException | AssertionError | StackOverflowError e) {
+            return "the core fails: " + e;
+        }
+    }
+
+    /**
+     * Checks that invalid inputs are refused without any effect: until the next timeout, two copies must behave alike.
+     */
+    private static @Nullable String refusalFailure(RaftNode node) {
+        RaftNode tested = node.copy();
+        tested.tick(); // so that a reset of its clock would show
+        RaftNode control = tested.copy();
+        String accepted = InvalidInputs.accepted(tested);
+        if (accepted != null) {
+            return node.id() + " accepts " + accepted;
+        }
+        for (int tick = 0; tick < node.config().maxElectionTimeout(); tick++) {
+            Ready ready = tested.tick();
+            if (!ready.equals(control.tick()) || !NodeState.of(tested).equals(NodeState.of(control))) {
+                return "an input that " + node.id() + " refuses changes its behavior at tick " + (tick + 1);
+            }
+            if (!ready.messages().isEmpty()) {
+                break;
+            }
+        }
+        return null;
+    }
+}

@@ -1,0 +1,291 @@
+package dev.checkedraft.conform.explore;
+
+import dev.checkedraft.conform.explore.Explorer.Step;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Message.RequestVote;
+import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Send;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Generates test schedules from the spec, which take a cluster through every step that any of its servers can take
+ * within bounds, in every state and for every input. The steps are those of an exhaustive exploration, so they include
+ * every message that a correct server could ever receive. Steps that differ only in the servers' names count as one.
+ */
+public final class PathCover {
+    /** A step of a test schedule: a decision, or the arrival of a message with this content. */
+    public record Move(
+            @Nullable Decision decision, @Nullable Message arriving) {
+        private static Move of(Decision decision) {
+            return new Move(decision, null);
+        }
+
+        private static Move arrival(Message message) {
+            return new Move(null, message);
+        }
+    }
+
+    /** A step of a server, with a state of the cluster in which it is possible. */
+    private record Edge(int at, int node, int state, int input) {}
+
+    private final Bounds bounds;
+    private final Explorer explorer;
+    private final LocalSteps local;
+
+    /**
+     * All steps, each where it was first found, by a hash of state and input that is independent of the servers' names.
+     */
+    private final Map<Long, Edge> edges = new LinkedHashMap<>();
+
+    private final Interner<NodeState> specStates;
+    private final List<Renaming> renamings;
+    private final Set<Long> covered = new HashSet<>();
+
+    private PathCover(Bounds bounds) {
+        this.bounds = bounds;
+        this.renamings = Renaming.all(bounds.servers());
+        this.specStates = new Interner<>(renamings, Renaming::of);
+        this.explorer = new Explorer(bounds);
+        this.local = explorer.local;
+    }
+
+    /**
+     * Generates the schedules.
+     *
+     * @throws IllegalStateException if a step of the exploration is wrong
+     */
+    public static Paths of(Bounds bounds) {
+        PathCover cover = new PathCover(bounds);
+        cover.explorer.listen(cover::addEdges);
+        Exploration found = cover.explorer.run(Long.MAX_VALUE, (states, transitions) -> {});
+        if (found.violation() != null) {
+            throw new IllegalStateException(found.violation());
+        }
+        return new Paths(bounds.nodes(), found.states(), cover.edges.size(), cover.paths());
+    }
+
+    /**
+     * The schedules of a cover.
+     *
+     * @param nodes the number of servers
+     * @param states the number of states of the cluster explored
+     * @param edges the number of distinct steps of a server
+     * @param paths lists of moves, each from the initial state; together they take all steps
+     */
+    public record Paths(int nodes, long states, int edges, List<List<Move>> paths) {
+        public Paths {
+            paths = List.copyOf(paths);
+        }
+    }
+
+    // ---------------------------------------------------------------------------------------------------------------
+
+    private void addEdges(int at, int node, int state, int[] inputs) {
+        for (int input : inputs) {
+            // The next state is -1 if it is out of bounds.
+            if (local.step(state, input).next() >= 0) {
+                edges.putIfAbsent(key(state, input), new Edge(at, node, state, input));
+            }
+        }
+    }
+
+    /**
+     * A hash that is equal for steps that differ only in the servers' names, or in the leader's nextIndex, which the
+     * spec does not have.
+     */
+    private long key(int state, int input) {
+        int specState = specStates.of(local.states.get(state).withoutNextIndex());
+        long least = Long.MAX_VALUE;
+        for (int k = 0; k < renamings.size(); k++) {
+            long message = input < LocalSteps.FIRST_MESSAGE
+                    ? input
+                    : local.messages.fingerprint(input - LocalSteps.FIRST_MESSAGE, k);
+            least = Math.min(
+                    least, SplitMix64.mix(specStates.fingerprint(specState, k) + 31 * SplitMix64.mix(message)));
+        }
+        return least;
+    }
+
+    /** Starts with the deepest steps, since the paths to them cover many others. */
+    private List<List<Move>> paths() {
+        List<List<Move>> paths = new ArrayList<>();
+        List<Edge> deepestFirst = new ArrayList<>(edges.values());
+        Collections.reverse(deepestFirst);
+        for (Edge edge : deepestFirst) {
+            if (!covered.contains(key(edge.state(), edge.input()))) {
+                paths.add(new Path(edge).moves());
+            }
+        }
+        return paths;
+    }
+
+    /**
+     * A state on a path, and the step that leaves it. Before that step come moves that change no server: sends, then
+     * requests that arrive, then responses.
+     */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Stop(int[] state, Step step, Set<Send> sends, Set<Message> requests, Set<Message> responses) {}
+
+    /** A path through the cluster's states. */
+    private final class Path {
+        private final List<Stop> stops = new ArrayList<>();
+
+        /** The messages sent, each with the first state in which it was. */
+        private final Map<Message, Integer> sent = new HashMap<>();
+
+        Path(Edge last) {
+            Deque<Step> steps = explorer.path(last.at());
+            steps.add(new Step(last.node(), last.input()));
+            int[] now = explorer.initial();
+            for (Step step : steps) {
+                stops.add(new Stop(now, step, new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>()));
+                int before = now[step.node()];
+                int next = local.step(before, step.input()).next();
+                covered.add(key(before, step.input()));
+                recordSent(before, step.input(), stops.size());
+                now = next == before ? now : explorer.successor(now, step.node(), step.input(), next);
+            }
+        }
+
+        /** Records that the messages of a server's step exist from state {@code k} on, except for AppendEntries. */
+        private void recordSent(int state, int input, int k) {
+            for (Message message : local.sent(state, input)) {
+                if (!(message instanceof AppendEntries)) {
+                    sent.merge(message, k, Math::min);
+                }
+            }
+        }
+
+        List<Move> moves() {
+            for (int k = 0; k < stops.size(); k++) {
+                Message message = local.message(stops.get(k).step.input());
+                if (message != null) {
+                    provide(message, k);
+                }
+                addUnmoved(k);
+            }
+            List<Move> moves = new ArrayList<>();
+            for (Stop stop : stops) {
+                stop.sends.forEach(send -> moves.add(Move.of(send)));
+                stop.requests.forEach(message -> moves.add(Move.arrival(message)));
+                stop.responses.forEach(message -> moves.add(Move.arrival(message)));
+                int node = stop.step.node() + 1;
+                switch (stop.step.input()) {
+                    case LocalSteps.START_ELECTION -> moves.add(Move.of(new Timeout(node)));
+                    case LocalSteps.PROPOSE -> moves.add(Move.of(new Propose(node, LocalSteps.VALUE)));
+                    case LocalSteps.RESTART ->
+                        moves.addAll(List.of(Move.of(new Crash(node)), Move.of(new Restart(node))));
+                    default -> moves.add(Move.arrival(message(stop.step.input())));
+                }
+            }
+            return moves;
+        }
+
+        /** Adds steps that change nothing and are not covered yet. */
+        private void addUnmoved(int k) {
+            int[] state = stops.get(k).state;
+            for (int node = 0; node < bounds.nodes(); node++) {
+                for (int at = bounds.nodes() + 2; at < state.length; at++) {
+                    for (int input : explorer.network.reactions(state[node], state[at]).unmoved) {
+                        if (covered.add(key(state[node], input))) {
+                            arrive(message(input), k);
+                        }
+                    }
+                }
+            }
+        }
+
+        private void arrive(Message message, int k) {
+            provide(message, k);
+            if (isRequest(message)) {
+                stops.get(k).requests.add(message);
+                recordSent(stateOf(message.to(), k), local.input(message), k);
+            } else {
+                stops.get(k).responses.add(message);
+            }
+        }
+
+        /** Ensures that a message has been sent before step {@code k}. */
+        private void provide(Message message, int k) {
+            Integer known = sent.get(message);
+            if (known != null && known <= k) {
+                return;
+            }
+            for (int earlier = k; earlier >= 0; earlier--) {
+                if (message instanceof AppendEntries m && couldSend(m, earlier)) {
+                    int from = NodeIds.number(m.from());
+                    int to = NodeIds.number(m.to());
+                    Send send = new Send(from, to, m.prevLogIndex(), m.entries().size(), m.leaderCommit());
+                    stops.get(earlier).sends.add(send);
+                    sent.merge(m, earlier, Math::min);
+                    return;
+                }
+                Message request = isRequest(message) ? null : requestFor(message, earlier);
+                if (request != null) {
+                    arrive(request, earlier);
+                    return;
+                }
+            }
+            throw new IllegalStateException("no server could have sent " + message);
+        }
+
+        private boolean couldSend(AppendEntries m, int k) {
+            NodeState leader = local.states.get(stateOf(m.from(), k));
+            int prev = (int) m.prevLogIndex();
+            List<Entry> log = leader.log();
+            return leader.isLeader()
+                    && leader.currentTerm() == m.term()
+                    && leader.commitIndex() >= m.leaderCommit()
+                    && prev + m.entries().size() <= log.size()
+                    && log.subList(prev, prev + m.entries().size()).equals(m.entries());
+        }
+
+        /** A request to which a server gives this response in that state without changing it; null if there is none. */
+        private @Nullable Message requestFor(Message response, int k) {
+            int[] state = stops.get(k).state;
+            int responder = stateOf(response.from(), k);
+            for (int at = bounds.nodes() + 2; at < state.length; at++) {
+                for (Message request : explorer.network.facts.get(state[at]).messagesTo(response.from())) {
+                    int input = local.input(request);
+                    if (request.kind().handledBy().sends() == response.kind()
+                            && request.from().equals(response.to())
+                            && local.step(responder, input).next() == responder
+                            && local.sent(responder, input).contains(response)) {
+                        return request;
+                    }
+                }
+            }
+            return null;
+        }
+
+        private int stateOf(String server, int k) {
+            return stops.get(k).state[NodeIds.number(server) - 1];
+        }
+
+        private Message message(int input) {
+            return local.messages.get(input - LocalSteps.FIRST_MESSAGE);
+        }
+    }
+
+    private static boolean isRequest(Message message) {
+        return message instanceof RequestVote || message instanceof AppendEntries;
+    }
+}

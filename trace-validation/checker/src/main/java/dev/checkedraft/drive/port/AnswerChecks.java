@@ -1,0 +1,240 @@
+package dev.checkedraft.drive.port;
+
+import static dev.checkedraft.drive.RunAborted.misbehaved;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.port.Answer;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.Messages;
+import dev.checkedraft.port.OptionMessages;
+import dev.checkedraft.port.PortText;
+import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.ForPorts;
+import dev.checkedraft.schedule.Decision.Heartbeat;
+import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Checks that a node's answers fit its inputs, as the protocol requires. The spec checks their contents. */
+final class AnswerChecks {
+    private final ClusterRun run;
+    private final String name;
+    private final PortState state;
+    /** The messages that all nodes have sent so far. */
+    private final Set<Map<String, Object>> sentBefore;
+
+    AnswerChecks(ClusterRun run, String name, PortState state, Set<Map<String, Object>> sentBefore) {
+        this.run = run;
+        this.name = name;
+        this.state = state;
+        this.sentBefore = sentBefore;
+    }
+
+    /**
+     * Checks the answer to {@code start}.
+     *
+     * @param with the options that were asked for
+     * @param protocol the version that the node has spoken so far
+     */
+    void checkStart(Answer answer, List<String> with, int protocol) {
+        String error = answer.error();
+        String why = error == null ? "" : ": " + JsonFields.shorten(error);
+        List<String> missing = new ArrayList<>(with);
+        missing.removeAll(Extra.names(answer.with()));
+        Action action = answer.action();
+        if (!missing.isEmpty()) {
+            throw new RunAborted(
+                    Failure.Kind.UNDECIDED,
+                    "does not support " + String.join(", ", missing) + ": its answer to start does not list this in"
+                            + " \"with\"" + (error == null ? "" : "; it refused to start" + why));
+        } else if (error != null && state.currentTerm() > Answer.GREATEST_IN_1 && protocol < 2) {
+            throw new RunAborted(
+                    Failure.Kind.UNDECIDED,
+                    "refused to start in term " + state.currentTerm()
+                            + ", which only ports that speak version 2 of the protocol must support" + why);
+        } else if (error != null) {
+            throw misbehaved("refused to start" + why);
+        } else if (action != null && action != Action.RESTART) {
+            throw misbehaved("answered start with the action " + action.label() + "; only Restart or none is allowed");
+        } else if (hasEffects(answer)) {
+            throw misbehaved("answered start with \"persist\", \"send\" or \"apply\"; only its state is allowed there");
+        }
+    }
+
+    private boolean hasEffects(Answer answer) {
+        return state.isChangedBy(answer.persist()) || !answer.send().isEmpty() || answer.apply() != null;
+    }
+
+    /** Checks that a node may refuse an input, and did nothing else. */
+    void checkRefusal(Exchange exchange) {
+        Input input = exchange.input();
+        if (exchange.isTick()
+                || input instanceof Heartbeat
+                || input instanceof Compact
+                || !exchange.received().isEmpty()) {
+            throw misbehaved("refused an input that it must handle: "
+                    + PortText.value(exchange.answer().error()));
+        }
+        checkNothingDone(exchange.answer(), "refused an input");
+    }
+
+    /** Checks that a node did nothing. {@code what} says why, and follows the node's name in a message. */
+    void checkNothingDone(Answer answer, String what) {
+        if (state.isChangedBy(answer.persist())) {
+            throw misbehaved(what + ", but persisted something");
+        } else if (answer.error() != null && (hasEffects(answer) || answer.action() != null)) {
+            throw misbehaved(what + ", but its answer also has \"action\", \"send\" or \"apply\"");
+        }
+        state.checkUnchanged(answer.state(), what);
+    }
+
+    /** Checks the answer to an input that was not refused, and returns the node's action; null if it took none. */
+    @Nullable
+    Action checkAction(Exchange exchange) {
+        Answer answer = exchange.answer();
+        Action action = action(exchange);
+        for (Map<String, Object> message : answer.advice()) {
+            OptionMessages kind = OptionMessages.named(message.get("type"));
+            if (kind != null && !run.hasOption(kind.extra())) {
+                throw misbehaved("sent a " + kind.label() + ", but \"with\" in start did not enable "
+                        + kind.extra().label());
+            }
+        }
+        if (action == Action.RESTART && hasEffects(answer)) {
+            throw misbehaved("answered with the action Restart, but also with \"persist\", \"send\" or \"apply\"");
+        } else if (exchange.input() instanceof Compact) {
+            checkCompacted(answer.persist());
+        } else if (action == null) {
+            checkNothingDone(answer, "took no action");
+        }
+        return action;
+    }
+
+    private @Nullable Action action(Exchange exchange) {
+        Input input = exchange.input();
+        MessageKind received = exchange.kind();
+        Action wanted = Action.START_ELECTION;
+        if (received != null) {
+            wanted = received.handledBy();
+        } else if (input instanceof Propose || input instanceof ChangeVoters) {
+            wanted = input instanceof Propose ? Action.PROPOSE : Action.CHANGE_VOTERS;
+        } else if (input instanceof Heartbeat || input instanceof ForPorts) {
+            wanted = null;
+        }
+        boolean mayWait =
+                exchange.isTick() || (received == null && !exchange.received().isEmpty());
+        Action action = exchange.answer().action();
+        if (!exchange.answer().saysAction()) {
+            return mayWait && !startsElection(exchange.answer()) ? null : wanted;
+        }
+        boolean mayDoNothing = mayWait || (input instanceof Timeout && !state.isKnownNotToLead());
+        boolean mayStepDown = exchange.isTick() && run.hasOption(Extra.CHECK_QUORUM);
+        if (action == wanted || (action == null && mayDoNothing) || (action == Action.RESTART && mayStepDown)) {
+            return action;
+        }
+        throw misbehaved("answered with the action " + (action == null ? "null" : action.label()) + ", not "
+                + (wanted == null ? "null" : wanted.label()));
+    }
+
+    /** Whether an answer to a timer starts an election, whether or not it names its action. */
+    boolean startsElection(Answer answer) {
+        Long term = answer.persist().currentTerm();
+        return (term != null && term > state.currentTerm())
+                || answer.messages().stream().anyMatch(message -> Messages.kind(message) == MessageKind.REQUEST_VOTE);
+    }
+
+    /** Checks that the node replaced all applied entries by a snapshot, and did nothing else. */
+    private void checkCompacted(Answer.Persist persist) {
+        Snapshot snapshot = persist.snapshot();
+        if (snapshot == null || snapshot.index() != state.applied()) {
+            throw misbehaved("was asked to compact its log up to index " + state.applied() + ", but persisted "
+                    + (snapshot == null ? "no snapshot" : PortText.value(snapshot)));
+        } else if (state.isChangedBy(
+                new Answer.Persist(persist.currentTerm(), persist.saysVote(), persist.votedFor(), persist.log()))) {
+            throw misbehaved("was asked to compact its log, but did more than that");
+        }
+    }
+
+    /**
+     * Checks the types and receivers of the messages sent. A node may resend messages.
+     *
+     * @return the fields shared by all messages that the action sends; null if there are none
+     */
+    @Nullable
+    Map<String, Object> checkSent(Exchange exchange, @Nullable Action action) {
+        MessageKind wanted = action == null ? null : action.sends();
+        String did = action == null ? "nothing" : action.label();
+        List<String> due = new ArrayList<>(
+                exchange.kind() == null ? NodeIds.names(run.setup().nodes()) : List.of(exchange.from()));
+        due.remove(name);
+        List<Object> receivers = new ArrayList<>();
+        Map<String, Object> common = null;
+        for (Map<String, Object> message : exchange.answer().messages()) {
+            MessageKind kind = Messages.kind(message);
+            String to = String.valueOf(message.get("to"));
+            if (!name.equals(message.get("from"))) {
+                throw misbehaved("sent a " + kind.label() + " whose \"from\" is " + message.get("from"));
+            } else if (to.equals(name)) {
+                throw misbehaved("sent a " + kind.label() + " to itself");
+            } else if (kind == wanted && due.contains(to) && !receivers.contains(to)) {
+                receivers.add(to);
+                Map<String, Object> contents = new LinkedHashMap<>(message);
+                contents.keySet().removeAll(List.of("type", "from", "to"));
+                if (common != null && !common.equals(contents)) {
+                    throw misbehaved("sent " + kind.label() + "s with different contents: " + PortText.fields(common)
+                            + " and " + PortText.fields(contents));
+                }
+                common = contents;
+            } else if (kind != MessageKind.APPEND_ENTRIES && !sentBefore.contains(message)) {
+                throw misbehaved(
+                        kind == wanted && receivers.contains(to)
+                                ? "did " + did + " and sent a " + kind.label() + " twice to " + to
+                                        + missingReceivers(due, kind, exchange.answer())
+                                : "sent a " + kind.label() + " to " + to
+                                        + (action == null
+                                                ? ", but took no action"
+                                                : ", which " + did + " does not send there"));
+            }
+        }
+        if (wanted != null && receivers.size() < due.size()) {
+            throw misbehaved("did " + did + " and sent " + receivers.size() + " " + wanted.label() + ", not "
+                    + due.size() + missingReceivers(due, wanted, exchange.answer()));
+        }
+        return common;
+    }
+
+    /** Names the servers to which a message of this kind was due, but was not sent. */
+    private static String missingReceivers(List<String> due, MessageKind kind, Answer answer) {
+        List<String> missing = new ArrayList<>(due);
+        answer.messages().stream()
+                .filter(message -> Messages.kind(message) == kind)
+                .forEach(message -> missing.remove(String.valueOf(message.get("to"))));
+        return missing.isEmpty() ? "" : " and none to " + String.join(", none to ", missing);
+    }
+
+    /** Checks that a snapshot that a node sends matches the entries that it has applied. */
+    void checkSentSnapshot(Snapshot snapshot) {
+        if (!run.hasOption(Extra.SNAPSHOTS)) {
+            throw misbehaved("sent an InstallSnapshot, but \"with\" in start did not enable snapshots");
+        }
+        state.checkSnapshot("sent", snapshot);
+        if (snapshot.index() > state.applied()) {
+            throw misbehaved(
+                    "sent " + PortText.value(snapshot) + ", but it has applied only " + state.applied() + " entries");
+        }
+    }
+}

@@ -1,0 +1,340 @@
+package dev.checkedraft.drive.port;
+
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.Messages;
+import dev.checkedraft.port.OptionMessages;
+import dev.checkedraft.port.PortText;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.validate.ServerView;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Checks that the optional features of a node work, from its start to its crash. The spec does not cover them, since it
+ * allows every step that they can lead to. Each check only needs what one node can see, so that it holds in every
+ * schedule. Times are in ticks of the node's own clock.
+ *
+ * <ul>
+ *   <li>PreVote: a node starts an election only once a quorum would vote for it, and no node would while it hears
+ *       from a leader. So a node that was cut off deposes no leader when it returns.
+ *   <li>CheckQuorum: a leader steps down if and only if it hears from no quorum.
+ *   <li>Transfer: leadership goes to the given node, once it has all entries.
+ *   <li>Reads: a read is answered once a quorum has confirmed, after it arrived, that there is no newer term.
+ * </ul>
+ */
+final class OptionChecks {
+    private static final long NEVER = -1_000_000;
+
+    final ReadChecks reads;
+
+    private final ClusterRun run;
+    private final Setup setup;
+    private final String name;
+
+    /** Whether the node's state has become ambiguous, so that nothing more can be checked. */
+    private boolean isUnknown = false;
+
+    private long clock = 0;
+
+    /** The last leader that the node heard from, its term, and when. */
+    private String leader = "";
+
+    private long leaderTerm = 0;
+    private long leaderHeard = NEVER;
+    /** When the node last heard from a leader or granted a vote, in any term. */
+    private long timerReset = NEVER;
+
+    /** The nodes that have granted a PreVote for {@code preVoteTerm}. */
+    private final Set<String> preVotes = new HashSet<>();
+
+    private long preVoteTerm = 0;
+
+    /** For a leader: when its leadership began. */
+    private long leaderSince = 0;
+    /** For a leader: when each node last answered an AppendEntries. */
+    private final Map<String, Long> appendAnswered = new HashMap<>();
+    /** When each node last answered anything. */
+    private final Map<String, Long> answered = new HashMap<>();
+
+    /** The node to transfer leadership to, the term and time of the request, and whether a TimeoutNow was sent. */
+    private String successor = "";
+
+    private long transferTerm = 0;
+    private long transferRequested = 0;
+    private boolean isTimeoutNowSent = false;
+
+    OptionChecks(ClusterRun run, int node) {
+        this.run = run;
+        this.setup = run.setup();
+        this.name = NodeIds.name(node);
+        this.reads = new ReadChecks(name);
+    }
+
+    /** A failure of an option; the text follows the node's name. */
+    static RunAborted broken(String text) {
+        return new RunAborted(Failure.Kind.PROMISE, text);
+    }
+
+    /** A node and those with this time or a later one, sorted. */
+    static Set<String> since(String self, Map<String, Long> times, long since) {
+        Set<String> servers = new TreeSet<>(Set.of(self));
+        times.forEach((server, time) -> {
+            if (time >= since) {
+                servers.add(server);
+            }
+        });
+        return servers;
+    }
+
+    /** Stops checking, because several states of the spec explain what the node did. */
+    void stopChecking() {
+        isUnknown = true;
+    }
+
+    /** Checks the node after an input. A leader that must accept proposals may refuse them during a transfer. */
+    void check(Exchange exchange, ServerView before, ServerView now, boolean mustAcceptProposals) {
+        if (isUnknown) {
+            return;
+        }
+        boolean mayBeTransferring =
+                transferTerm == before.currentTerm() && clock - transferRequested <= 2L * setup.maxElectionTimeout();
+        if (mustAcceptProposals
+                && exchange.isRefused()
+                && exchange.input() instanceof Propose
+                && before.leads()
+                && !mayBeTransferring) {
+            throw broken("leads, but refuses a proposal: "
+                    + PortText.value(exchange.answer().error()));
+        } else if (!run.hasOptions() && !run.hasOption(Extra.MEMBERS)) {
+            return;
+        }
+        record(exchange, now);
+        for (Map<String, Object> message : exchange.answer().advice()) {
+            if (!name.equals(message.get("from")) || name.equals(message.get("to"))) {
+                throw broken(
+                        "sent a " + message.get("type") + " from " + message.get("from") + " to " + message.get("to"));
+            }
+        }
+        checkMembers(exchange, before);
+        if (exchange.is(OptionMessages.PRE_VOTE)) {
+            checkPreVoteResponse(exchange, before);
+        } else {
+            checkPreVotes(exchange, before, now);
+        }
+        checkQuorum(exchange, before, now);
+        checkTransfer(exchange, before, now);
+        if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
+            checkTimeoutNow(exchange, before, now);
+        }
+        if (exchange.input() instanceof Read && exchange.isRefused() == before.leads()) {
+            throw broken(before.leads() ? "leads, but refuses a read" : "accepts a read, though it does not lead");
+        }
+        reads.checkConfirmations(exchange, before.currentTerm(), voters(now));
+        exchange.answer().reads().forEach(read -> run.counts.used(Extra.READS));
+        if (Messages.snapshot(exchange.received()) != null
+                && exchange.answer().persist().snapshot() != null) {
+            run.counts.used(Extra.SNAPSHOTS);
+        }
+    }
+
+    private Voters voters(ServerView view) {
+        return view.voters(setup.firstVoters());
+    }
+
+    private void record(Exchange exchange, ServerView now) {
+        clock += exchange.isTick() ? 1 : 0;
+        timerReset = exchange.answer().grantsVote() ? clock : timerReset;
+        if (String.valueOf(exchange.received().get("type")).endsWith("Response")) {
+            answered.put(exchange.from(), clock);
+        }
+        boolean isOfTerm = exchange.number("term") == now.currentTerm();
+        if (isOfTerm && exchange.kind() == MessageKind.APPEND_ENTRIES) {
+            leader = exchange.from();
+            leaderTerm = now.currentTerm();
+            leaderHeard = clock;
+            timerReset = clock;
+            preVotes.clear();
+        } else if (isOfTerm && exchange.kind() == MessageKind.APPEND_ENTRIES_RESPONSE) {
+            appendAnswered.put(exchange.from(), clock);
+        }
+    }
+
+    private void checkMembers(Exchange exchange, ServerView before) {
+        if (exchange.voters() == null) {
+            return;
+        } else if (!exchange.isRefused()) {
+            run.counts.used(Extra.MEMBERS);
+        } else if (before.votersIndex() <= before.commitIndex()
+                && before.termAt(before.commitIndex()) == before.currentTerm()) {
+            throw broken("refuses the configuration " + exchange.voters()
+                    + ", though it leads, has committed an entry of its term and the last configuration, and "
+                    + voters(before) + " overlaps with the new one");
+        }
+    }
+
+    // PreVote ---------------------------------------------------------------------------------------------------------
+
+    /** Checks the PreVotes that the node sends, and that it starts an election only with the support of a quorum. */
+    private void checkPreVotes(Exchange exchange, ServerView before, ServerView now) {
+        if (!exchange.sent(OptionMessages.PRE_VOTE_RESPONSE).isEmpty()) {
+            throw broken("sent a PreVoteResponse without a PreVote");
+        }
+        exchange.sent(OptionMessages.PRE_VOTE).forEach(request -> checkPreVoteRequest(request, exchange, now));
+        boolean isResponse = exchange.is(OptionMessages.PRE_VOTE_RESPONSE);
+        if (isResponse && Boolean.TRUE.equals(exchange.received().get("voteGranted"))) {
+            if (exchange.number("term") != preVoteTerm) {
+                preVotes.clear();
+                preVoteTerm = exchange.number("term");
+            }
+            preVotes.add(exchange.from());
+        }
+        if (now.currentTerm() > before.currentTerm()
+                && (exchange.isTick() || isResponse)
+                && run.hasOption(Extra.PRE_VOTE)) {
+            Set<String> supporters = new TreeSet<>(preVoteTerm == now.currentTerm() ? preVotes : Set.of());
+            supporters.add(name);
+            run.counts.used(Extra.PRE_VOTE);
+            if (!voters(before).isQuorum(supporters)) {
+                throw broken("starts an election in term " + now.currentTerm() + " with a PreVote of only "
+                        + String.join(", ", supporters) + ", which is no quorum");
+            }
+        }
+    }
+
+    private static void checkPreVoteRequest(Map<String, Object> request, Exchange exchange, ServerView now) {
+        long lastTerm = now.termAt(now.lastIndex());
+        if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
+            throw broken("sent a PreVote after a TimeoutNow: no node grants it while it hears from the leader, so the"
+                    + " node must start the election at once");
+        } else if (!exchange.isTick() || now.leads()) {
+            throw broken("sent a PreVote, though its election timeout has not elapsed");
+        } else if (!Objects.equals(request.get("term"), now.currentTerm() + 1)) {
+            throw broken("sent a PreVote that is not of its next term, " + (now.currentTerm() + 1));
+        } else if (!Objects.equals(request.get("lastLogIndex"), (long) now.lastIndex())
+                || !Objects.equals(request.get("lastLogTerm"), lastTerm)) {
+            throw broken("sent a PreVote whose lastLogIndex and lastLogTerm do not match its log, which ends at index "
+                    + now.lastIndex() + " with term " + lastTerm);
+        }
+    }
+
+    private void checkPreVoteResponse(Exchange exchange, ServerView before) {
+        List<Map<String, Object>> responses = exchange.sent(OptionMessages.PRE_VOTE_RESPONSE);
+        if (responses.size() != 1
+                || exchange.answer().advice().size() != 1
+                || !exchange.isAnsweredBy(responses.get(0), "term")) {
+            throw broken("did not answer a PreVote with one PreVoteResponse of the same term to its sender");
+        }
+        long lastTerm = before.termAt(before.lastIndex());
+        boolean isUpToDate = exchange.number("lastLogTerm") == lastTerm
+                ? exchange.number("lastLogIndex") >= before.lastIndex()
+                : exchange.number("lastLogTerm") > lastTerm;
+        long silence = clock - leaderHeard;
+        String grants = "grants a PreVote to " + exchange.from() + ", though ";
+        if (!Boolean.TRUE.equals(responses.get(0).get("voteGranted"))) {
+            if (isUpToDate && !before.leads() && clock - timerReset >= setup.minElectionTimeout()) {
+                throw broken("refuses a PreVote to " + exchange.from()
+                        + ", though it hears from no leader and its own log is not more up-to-date");
+            }
+        } else if (!isUpToDate || before.leads()) {
+            throw broken(grants + (isUpToDate ? "it leads" : "its own log is more up-to-date"));
+        } else if (leaderTerm == before.currentTerm()
+                && silence < setup.minElectionTimeout() - 1
+                // A leader that asks for a PreVote has restarted and no longer leads.
+                && !leader.equals(exchange.from())) {
+            throw broken(grants + "it heard from " + leader + ", its leader, " + silence + " ticks ago");
+        }
+    }
+
+    // CheckQuorum -----------------------------------------------------------------------------------------------------
+
+    private void checkQuorum(Exchange exchange, ServerView before, ServerView now) {
+        if (now.leads() && !(before.leads() && before.currentTerm() == now.currentTerm())) {
+            leaderSince = clock;
+            appendAnswered.clear();
+        }
+        if (!exchange.isTick() || !before.leads() || !run.hasOption(Extra.CHECK_QUORUM)) {
+            return;
+        }
+        int least = setup.minElectionTimeout();
+        int most = 2 * setup.maxElectionTimeout();
+        if (!now.leads()) {
+            run.counts.used(Extra.CHECK_QUORUM);
+            if (clock - leaderSince < least
+                    || voters(before).isQuorum(since(name, appendAnswered, clock - least + 1))) {
+                throw broken("steps down before it has been without answers from a quorum for " + least + " ticks");
+            }
+        } else if (clock - leaderSince > most && !voters(before).isQuorum(since(name, answered, clock - most))) {
+            throw broken("still leads, though no quorum has answered it for " + most + " ticks");
+        }
+    }
+
+    // Transfer --------------------------------------------------------------------------------------------------------
+
+    private void checkTransfer(Exchange exchange, ServerView before, ServerView now) {
+        if (exchange.input() instanceof Transfer transfer) {
+            String to = NodeIds.name(transfer.to());
+            boolean isValid =
+                    before.leads() && !to.equals(name) && voters(before).include(to);
+            if (isValid == exchange.isRefused()) {
+                throw broken(
+                        isValid
+                                ? "leads, but refuses to transfer leadership to " + to
+                                : "accepts a transfer of leadership to " + to + ", which it must refuse");
+            } else if (isValid) {
+                successor = to;
+                transferTerm = before.currentTerm();
+                transferRequested = clock;
+                isTimeoutNowSent = false;
+            }
+        }
+        boolean isTransferring = !successor.isEmpty() && now.leads() && transferTerm == now.currentTerm();
+        for (Map<String, Object> message : exchange.sent(OptionMessages.TIMEOUT_NOW)) {
+            if (!isTransferring
+                    || !successor.equals(message.get("to"))
+                    || !Objects.equals(message.get("term"), transferTerm)) {
+                throw broken("sent a TimeoutNow to " + message.get("to") + " without a request to transfer leadership");
+            } else if (!now.knowsWhole(successor)) {
+                throw broken(
+                        "sent a TimeoutNow to " + successor + " before it knew that " + successor + " has all entries");
+            }
+            isTimeoutNowSent = true;
+        }
+        if (isTransferring
+                && exchange.isTick()
+                && !isTimeoutNowSent
+                && clock - transferRequested < setup.minElectionTimeout()
+                && now.knowsWhole(successor)) {
+            throw broken("is to transfer leadership to " + successor
+                    + ", which has all entries, but sends it no TimeoutNow");
+        }
+    }
+
+    private void checkTimeoutNow(Exchange exchange, ServerView before, ServerView now) {
+        long term = exchange.number("term");
+        if (now.currentTerm() > before.currentTerm()) {
+            if (term < before.currentTerm() || before.leads()) {
+                throw broken("starts an election for a TimeoutNow of term " + term + ", which is outdated");
+            }
+            run.counts.used(Extra.TRANSFER);
+        } else if (term == before.currentTerm()
+                && leaderTerm == term
+                && leader.equals(exchange.from())
+                && !before.leads()) {
+            throw broken("received a TimeoutNow from its leader, " + leader + ", but starts no election");
+        }
+    }
+}

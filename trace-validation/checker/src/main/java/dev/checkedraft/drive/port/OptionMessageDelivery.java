@@ -1,0 +1,71 @@
+package dev.checkedraft.drive.port;
+
+import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.schedule.Network;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Delivers the messages of optional features, which schedules do not mention. Most arrive within the step that sent
+ * them, a few some steps later, and a few are lost. If the link is cut, half of them are lost, and the others arrive when
+ * it works again. This depends only on the seed, the message and the step that sent
+ * it, so that it stays the same when other steps are removed from the schedule.
+ */
+final class OptionMessageDelivery {
+    private static final int MAX_DELAY = 60;
+
+    /** @param waits whether it waits while its link is cut */
+    private record PendingMessage(Map<String, Object> message, int due, boolean waits) {}
+
+    private final long seed;
+    private final Network<?> links;
+    private final List<PendingMessage> pending = new ArrayList<>();
+    private boolean isReliable = false;
+
+    OptionMessageDelivery(long seed, Network<?> links) {
+        this.seed = seed;
+        this.links = links;
+    }
+
+    /** Stops all faults: drops the pending messages, and delivers all later ones at once. */
+    void endFaults() {
+        isReliable = true;
+        pending.clear();
+    }
+
+    /**
+     * Accepts a message for delivery.
+     *
+     * @param step the number of the step that sends it
+     * @param id the step's id, which stays the same when other steps are removed
+     */
+    void send(Map<String, Object> message, int step, int id) {
+        long hash = SplitMix64.mix(seed ^ SplitMix64.mix(message.toString().hashCode() * 31L + id));
+        int fate = isReliable ? 2 : (int) (hash & 15);
+        if (fate > 0) {
+            pending.add(new PendingMessage(
+                    message, fate > 1 ? step : step + (int) Long.remainderUnsigned(hash >>> 4, MAX_DELAY), hash < 0));
+        }
+    }
+
+    /** Removes and returns the next message that arrives by this step; null if there is none. */
+    @Nullable
+    Map<String, Object> next(int step) {
+        pending.removeIf(message -> message.due <= step && !message.waits && isCut(message));
+        for (int k = 0; k < pending.size(); k++) {
+            if (pending.get(k).due <= step && !isCut(pending.get(k))) {
+                return pending.remove(k).message();
+            }
+        }
+        return null;
+    }
+
+    private boolean isCut(PendingMessage pendingMessage) {
+        Map<String, Object> message = pendingMessage.message;
+        return links.isCut(
+                NodeIds.number(String.valueOf(message.get("from"))), NodeIds.number(String.valueOf(message.get("to"))));
+    }
+}

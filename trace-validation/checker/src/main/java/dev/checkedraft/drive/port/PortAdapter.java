@@ -1,0 +1,86 @@
+package dev.checkedraft.drive.port;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.Adapter;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.DrivenProcess;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.Quorums;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Runs the processes of a port that speaks version 1 or 2 of the protocol. */
+public final class PortAdapter implements Adapter {
+    private final List<PortConnection> connections;
+    private final Set<Extra> extras;
+
+    /**
+     * What the nodes of one run share.
+     *
+     * @param applied the entries applied so far by any node; all nodes must apply the same ones
+     * @param sent the messages sent so far, which may be sent again
+     */
+    record SharedState(
+            List<PortNode> nodes,
+            PortTrace trace,
+            OptionMessageDelivery optionMessages,
+            List<Entry> applied,
+            Set<Map<String, Object>> sent) {}
+
+    /** @param extras the options to enable; whether members change depends on a run's setup only */
+    public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {
+        this.connections = DrivenProcess.pool(launcher, patience).stream()
+                .map(PortConnection::new)
+                .toList();
+        this.extras = extras;
+    }
+
+    @Override
+    public List<DrivenProcess> processes() {
+        return connections.stream().map(connection -> connection.process).toList();
+    }
+
+    @Override
+    public List<String> options(Setup setup) {
+        return Extra.names(extras).stream()
+                .filter(name -> !name.equals(Extra.MEMBERS.label()))
+                .toList();
+    }
+
+    @Override
+    public boolean isExact() {
+        return true;
+    }
+
+    @Override
+    public void start(ClusterRun run, boolean fresh) {
+        SharedState state = new SharedState(
+                new ArrayList<>(),
+                new PortTrace(run.setup(), run.checker),
+                new OptionMessageDelivery(run.setup().seed(), run.links()),
+                new ArrayList<>(),
+                new HashSet<>());
+        state.trace.start();
+        for (int number = 1; number <= run.setup().nodes(); number++) {
+            PortNode node = new PortNode(run, number, connections.get(number - 1), state, fresh);
+            state.nodes.add(node);
+            run.add(node);
+            // All processes start before the first one is waited for.
+            run.checker.setActiveNode(node.name);
+            connections.get(number - 1).ensureProcess(fresh);
+        }
+        run.startRules(Quorums.majorities(run.setup().nodes()));
+        state.nodes.forEach(PortNode::start);
+    }
+
+    /** The version of the protocol that the port speaks; 0 if no node has started. */
+    public int protocol() {
+        return connections.get(0).protocol();
+    }
+}

@@ -1,0 +1,514 @@
+package dev.checkedraft.drive.port;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Message.RequestVote;
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.DrivenNode;
+import dev.checkedraft.drive.DrivenProcess;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.ReportedFields;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.drive.port.PortAdapter.SharedState;
+import dev.checkedraft.port.Answer;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.Messages;
+import dev.checkedraft.port.NodeNames;
+import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.PortText;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Decision.ChangeVoters;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.CrashDuring;
+import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.validate.ServerView;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A node of a port. Sends it inputs, and turns each answer into an event. Since a port need not report its state, that
+ * is taken from the spec as long as the replay lasts.
+ */
+final class PortNode extends DrivenNode {
+    private final PortConnection connection;
+    private final SharedState shared;
+    /** Whether the process was started for this run only. */
+    private final boolean isFresh;
+
+    private final NodeNames names;
+    private final PortState state;
+    private final AnswerChecks checks;
+    private boolean isUp = false;
+
+    // These begin anew at each start.
+    private TimingCheck timing;
+    private OptionChecks options;
+
+    PortNode(ClusterRun run, int number, PortConnection connection, SharedState shared, boolean isFresh) {
+        super(run, number);
+        this.connection = connection;
+        this.shared = shared;
+        this.isFresh = isFresh;
+        this.names = new NodeNames(run.setup().names());
+        this.state = new PortState(run.setup(), shared.applied());
+        this.checks = new AnswerChecks(run, NodeIds.name(number), state, shared.sent());
+        this.timing = new TimingCheck(run, number);
+        this.options = new OptionChecks(run, number);
+    }
+
+    private Answer ask(String input, Map<String, ?> fields) {
+        List<String> servers = NodeIds.names(run.setup().nodes());
+        run.checker.setActiveNode(name);
+        run.counts.inputs++;
+        return connection
+                .ask(PortJson.write(Map.of(input, fields)), names, servers)
+                .withoutOwnMatchIndex(name);
+    }
+
+    // Start and end ---------------------------------------------------------------------------------------------------
+
+    @Override
+    protected void restart() {
+        connection.ensureProcess(false);
+        start();
+    }
+
+    void start() {
+        List<String> with = run.enabledOptions();
+        Map<String, Object> start = DrivenProcess.startFields(run.setup().config(number));
+        start.put("durable", state.durable());
+        if (!with.isEmpty()) {
+            start.put("with", with);
+        }
+        if (run.hasOption(Extra.MEMBERS)) {
+            start.put("voters", run.setup().firstVoters().sets());
+        }
+        Answer answer = ask("start", start);
+        run.answers.add(answer);
+        checks.checkStart(answer, with, connection.protocol());
+        connection.started(answer);
+        run.counts.protocol = Math.max(run.counts.protocol, answer.protocol());
+        isUp = true;
+        timing = new TimingCheck(run, number);
+        options = new OptionChecks(run, number);
+        traceRestart(answer);
+    }
+
+    private void traceRestart(Answer answer) {
+        Map<String, Object> fields = state.restart(answer.state());
+        run.monitor.machines.restarted(number);
+        run.checker.check(() -> shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, fields)));
+    }
+
+    @Override
+    protected void crash() {
+        isUp = false;
+    }
+
+    /** Ends a process that was started for this run only, so that no line can arrive later. */
+    @Override
+    protected void finish() throws InterruptedException {
+        RunAborted unsolicited = isFresh ? connection.unsolicitedLine(null) : null;
+        if (unsolicited != null) {
+            throw unsolicited;
+        }
+    }
+
+    /** Checks that the node's answers belong to its inputs. */
+    @Override
+    protected Failure confirm(Failure failure) throws InterruptedException {
+        RunAborted unsolicited = failure.kind().isOfAnAnswer() ? connection.unsolicitedLine(failure.kind()) : null;
+        return unsolicited == null ? failure : run.checker.failed(unsolicited).failure();
+    }
+
+    // Inputs ----------------------------------------------------------------------------------------------------------
+
+    @Override
+    protected boolean handle(Input input, @Nullable NetworkMessage message, Decision decision) {
+        Voters next = input instanceof ChangeVoters change ? nextVoters(change) : null;
+        if (input instanceof Compact && state.applied() <= state.snapshotIndex()) {
+            return false;
+        }
+        Exchange exchange = exchange(input, message == null ? Map.of() : message.message(), next);
+        int sent = decision instanceof CrashDuring crash ? crash.sent() : Integer.MAX_VALUE;
+        if (sent == CrashDuring.BEFORE_PERSISTING) {
+            return true;
+        }
+        Answer answer = exchange.answer();
+        run.record().add(() -> effects(answer));
+        run.record().acted(checks.startsElection(answer), !answer.messages().isEmpty());
+        check(exchange, sent);
+        isUp = decision instanceof Input;
+        deliverOptionMessages();
+        return true;
+    }
+
+    @Override
+    protected void endFaults() {
+        shared.optionMessages().endFaults();
+    }
+
+    /** Delivers the messages of options that arrive in this step, except to nodes that are down. */
+    private void deliverOptionMessages() {
+        Map<String, Object> message;
+        while ((message = shared.optionMessages().next(run.checker.step() - 1)) != null) {
+            PortNode to = shared.nodes().get(NodeIds.number(String.valueOf(message.get("to"))) - 1);
+            if (to.isUp) {
+                Exchange exchange = to.exchange(new Timeout(to.number), message, null);
+                run.record().add(() -> List.of(describe(exchange)));
+                to.check(exchange, Integer.MAX_VALUE);
+            }
+        }
+    }
+
+    private Exchange exchange(Input input, Map<String, Object> message, @Nullable Voters next) {
+        Answer answer;
+        if (!message.isEmpty()) {
+            answer = ask("message", message);
+        } else if (next != null) {
+            answer = ask("changeVoters", Map.of("voters", next.sets()));
+        } else if (input instanceof Propose propose) {
+            answer = ask("propose", Map.of("value", TestValues.text(propose.value())));
+        } else if (input instanceof Transfer transfer) {
+            answer = ask("transfer", Map.of("to", NodeIds.name(transfer.to())));
+        } else if (input instanceof Read) {
+            answer = ask("read", Map.of("id", run.record().id));
+        } else if (input instanceof Compact) {
+            answer = ask("compact", Map.of("index", state.applied()));
+        } else {
+            answer = ask(
+                    input instanceof Tick ? "tick" : input instanceof Timeout ? "electionTimeout" : "heartbeat",
+                    Map.of());
+        }
+        run.answers.add(answer);
+        return new Exchange(input, message, next, run.record().id, answer);
+    }
+
+    /**
+     * The next configuration on the way to new voters. If quorums of the current and the new voters need not overlap,
+     * first checks that the node refuses a direct change.
+     */
+    private Voters nextVoters(ChangeVoters change) {
+        Voters last = voters();
+        Voters target = Voters.of(change.names());
+        if (!last.overlap(target) && run.checker.isReplaying()) {
+            mustRefuse(
+                    "a direct change of the voters from " + last + " to " + target
+                            + " (their quorums need not overlap)",
+                    "changeVoters",
+                    Map.of("voters", target.sets()));
+        }
+        return last.next(change.names());
+    }
+
+    @Override
+    protected boolean sendSlice(AppendEntries slice) {
+        run.record().add(() -> List.of("AppendEntries " + PortText.fields(slice.fields())));
+        // A port must handle any slice, but its own leader may never send this one.
+        run.findings.limitTo(Grade.UNSAFE);
+        send(slice.fields(), true, Map.of());
+        return true;
+    }
+
+    // Invalid inputs --------------------------------------------------------------------------------------------------
+
+    @Override
+    protected void checkInvalidInputs() {
+        int nodes = run.setup().nodes();
+        mustRefuse("a message from an unknown server", "message", new RequestVote(1, "stranger", name, 0, 0).fields());
+        if (nodes > 2) {
+            Message misdirected = new RequestVote(1, NodeIds.name(nodes), NodeIds.name(2), 0, 0);
+            mustRefuse("a message addressed to another server", "message", misdirected.fields());
+        }
+        if (run.level != Level.ELECTION) {
+            mustRefuse("a proposal while it was not the leader", "propose", Map.of("value", "probe"));
+        }
+    }
+
+    /**
+     * Sends a leader inputs that it must refuse. Ports that speak version 1 of the protocol, and ports in Java, are
+     * exempt, because these rules were added after their release.
+     */
+    @Override
+    protected void checkRecoveredLeader() {
+        if (connection.protocol() < 2 || !connection.process.isOperatingSystemProcess()) {
+            return;
+        }
+        mustRefuse("a proposal of an empty value", "propose", Map.of("value", ""));
+        if (run.setup().nodes() > 1) {
+            Message rival =
+                    new AppendEntries(currentTerm(), NodeIds.name(number == 1 ? 2 : 1), name, 0, 0, List.of(), 0);
+            mustRefuse("an AppendEntries from another leader of its own term", "message", rival.fields());
+        }
+    }
+
+    /** Checks that the node refuses an input, and does nothing else. */
+    private void mustRefuse(String what, String input, Map<String, ?> fields) {
+        String accepted = "accepted " + what + ", which it must refuse with an error";
+        Answer answer;
+        try {
+            answer = ask(input, fields);
+        } catch (RunAborted e) {
+            // The answer may be malformed because the input was invalid.
+            throw e.kind() == Failure.Kind.MALFORMED ? run.checker.failed(e, "likely: it " + accepted) : e;
+        }
+        if (answer.error() == null) {
+            throw RunAborted.misbehaved(accepted);
+        }
+        checks.checkNothingDone(answer, "refused " + what);
+    }
+
+    // Answers ---------------------------------------------------------------------------------------------------------
+
+    /**
+     * Checks an answer against the protocol, the spec, the options and the clock, and sends its messages.
+     *
+     * @param sent how many messages leave before the node crashes; {@link Integer#MAX_VALUE} if it does not
+     */
+    private void check(Exchange exchange, int sent) {
+        ServerView before = view();
+        int committedBefore = shared.applied().size();
+        if (exchange.isRefused()) {
+            checks.checkRefusal(exchange);
+        } else if (exchange.answer().action() == Action.RESTART) {
+            checks.checkAction(exchange);
+            traceRestart(exchange.answer());
+        } else {
+            accept(exchange, sent);
+        }
+        if (run.checker.isReplaying()) {
+            run.checker.check(() -> checkState(exchange, before, committedBefore, sent == Integer.MAX_VALUE));
+        }
+        if (exchange.answer().action() == Action.RESTART) {
+            options = new OptionChecks(run, number);
+        }
+        if (sent == Integer.MAX_VALUE) {
+            for (Map<String, Object> message : exchange.answer().advice()) {
+                shared.optionMessages().send(message, run.checker.step() - 1, run.record().id);
+            }
+        }
+    }
+
+    /** @param survives whether the node is still up after its answer */
+    private void checkState(Exchange exchange, @Nullable ServerView before, int committedBefore, boolean survives) {
+        options.reads.checkResults(exchange, committedBefore, state.applied());
+        ServerView now = view();
+        if (now != null && run.level == Level.ALL) {
+            state.checkPersisted(now);
+        }
+        if (before == null || now == null) {
+            options.stopChecking();
+            return;
+        }
+        options.check(exchange, before, now, connection.mustAcceptProposals());
+        if (survives) {
+            timing.check(exchange, before, now, state.snapshotIndex());
+        }
+    }
+
+    private void accept(Exchange exchange, int sent) {
+        Answer answer = exchange.answer();
+        if (exchange.input() instanceof Read) {
+            run.monitor.machines.readArrives(String.valueOf(exchange.step()));
+        }
+        Action action = run.checker.checked(() -> checks.checkAction(exchange));
+        state.persist(answer.persist());
+        state.report(answer.state());
+        run.checker.check(() -> trace(exchange, action));
+        // A snapshot may include entries that were applied in the step that sends it.
+        LogChange apply = answer.apply();
+        if (apply != null) {
+            apply(apply);
+        }
+        int count = 0;
+        for (Map<String, Object> message : answer.messages()) {
+            send(message, count++ < sent, exchange.received());
+        }
+        answer.reads().forEach(read -> run.monitor.answers(this, String.valueOf(read), state.applied()));
+    }
+
+    private void trace(Exchange exchange, @Nullable Action action) {
+        Map<String, Object> common = checks.checkSent(exchange, action);
+        if (action != null) {
+            Map<String, Object> msg =
+                    exchange.kind() == null ? null : Messages.inSpec(exchange.received(), shared.applied());
+            String value = exchange.input() instanceof Propose propose ? TestValues.text(propose.value()) : null;
+            TraceEvent event = new TraceEvent(action, name, msg, common, value, tracedState(exchange.answer()));
+            Voters next = exchange.voters();
+            shared.trace().feed(next == null ? event : event.withVoters(next));
+        }
+    }
+
+    private void apply(LogChange apply) {
+        run.checker.check(() -> state.checkApplied(apply, run.level == Level.ALL));
+        long index = apply.from();
+        for (Entry entry : apply.entries()) {
+            run.counts.applied++;
+            state.apply(index, entry);
+            run.monitor.applies(this, index++, entry.value());
+        }
+    }
+
+    /** The state fields of an event: those reported and, unless it is among them, the log as persisted. */
+    private Map<String, Object> tracedState(Answer answer) {
+        Map<String, Object> fields = new LinkedHashMap<>(answer.state());
+        LogChange log = answer.persist().snapshot() == null ? answer.persist().log() : state.wholeLog();
+        if (log != null || run.level == Level.ALL) {
+            // Entries that were not persisted are not in the log.
+            fields.putIfAbsent("log", log == null ? new LogChange(state.lastIndex() + 1L, List.of()) : log);
+        }
+        return fields;
+    }
+
+    /**
+     * Traces an AppendEntries, which is a step of its own, and sends any message if it {@code leaves} the node.
+     *
+     * @param handled the message that the node is handling; empty if there is none
+     */
+    private void send(Map<String, Object> message, boolean leaves, Map<String, Object> handled) {
+        MessageKind kind = Messages.kind(message);
+        if (kind == MessageKind.APPEND_ENTRIES) {
+            if (run.level == Level.ELECTION) {
+                return;
+            }
+            state.sentEntries(ReportedFields.number(message, "term"));
+            run.checker.check(() -> traceAppendEntries(message));
+        } else if (leaves) {
+            shared.sent().add(message);
+        }
+        String to = String.valueOf(message.get("to"));
+        if (leaves && !to.equals(name)) {
+            run.monitor.sends(this, to, message, handled);
+            run.send(number, NodeIds.number(to), kind, message, message);
+        }
+    }
+
+    private void traceAppendEntries(Map<String, Object> message) {
+        Snapshot snapshot = Messages.snapshot(message);
+        if (snapshot != null) {
+            checks.checkSentSnapshot(snapshot);
+        }
+        Map<String, Object> append = Messages.inSpec(message, shared.applied());
+        shared.trace().feed(new TraceEvent(Action.SEND_APPEND_ENTRIES, name, append, null, null, Map.of()));
+    }
+
+    /** Describes the arrival of an option's message. */
+    private static String describe(Exchange exchange) {
+        List<String> effects = effects(exchange.answer());
+        Map<String, Object> message = exchange.received();
+        return message.get("to") + " gets " + message.get("type") + " from " + exchange.from() + " "
+                + PortText.fields(message) + (effects.isEmpty() ? "" : ": " + String.join("; ", effects));
+    }
+
+    /** Describes what an answer does. */
+    private static List<String> effects(Answer answer) {
+        if (answer.error() != null) {
+            return List.of("refuses: " + PortText.value(answer.error()));
+        }
+        Answer.Persist persist = answer.persist();
+        StringJoiner stored = new StringJoiner(", ", "persists ", "");
+        Optional.ofNullable(persist.currentTerm()).ifPresent(term -> stored.add("currentTerm " + term));
+        if (persist.saysVote()) {
+            stored.add("votedFor " + PortText.value(Optional.ofNullable(persist.votedFor())));
+        }
+        Optional.ofNullable(persist.log()).ifPresent(log -> stored.add("log " + PortText.value(log)));
+        Optional.ofNullable(persist.snapshot()).ifPresent(snapshot -> stored.add(PortText.value(snapshot)));
+        List<String> effects = new ArrayList<>(persist.isNothing() ? List.of() : List.of(stored.toString()));
+        Map<String, List<String>> sent = new LinkedHashMap<>();
+        for (Map<String, Object> message : answer.send()) {
+            sent.computeIfAbsent(message.get("type") + " " + PortText.fields(message), same -> new ArrayList<>())
+                    .add(String.valueOf(message.get("to")));
+        }
+        sent.forEach((what, to) -> effects.add("sends " + what + " to " + String.join(", ", to)));
+        if (!answer.reads().isEmpty()) {
+            effects.add("answers a read");
+        }
+        return effects;
+    }
+
+    // State -----------------------------------------------------------------------------------------------------------
+
+    /** The node's state in the spec; null if it is down, if the replay has ended, or if several states are possible. */
+    private @Nullable ServerView view() {
+        return isUp && run.checker.isReplaying() ? shared.trace().view(name) : null;
+    }
+
+    /** @param answered what the node's answers say, for use once the replay has ended */
+    private <T> T read(Function<ServerView, T> field, T unknown, Supplier<T> answered) {
+        if (!run.checker.isReplaying()) {
+            return answered.get();
+        }
+        ServerView view = view();
+        return view == null ? unknown : field.apply(view);
+    }
+
+    @Override
+    protected boolean isUp() {
+        return isUp;
+    }
+
+    @Override
+    protected boolean leads() {
+        return read(ServerView::leads, false, () -> isUp && state.likelyLeads());
+    }
+
+    @Override
+    protected long currentTerm() {
+        return read(ServerView::currentTerm, 0L, state::likelyTerm);
+    }
+
+    @Override
+    protected long commitIndex() {
+        return read(view -> (long) view.commitIndex(), 0L, state::likelyCommitIndex);
+    }
+
+    @Override
+    protected int lastIndex() {
+        return read(ServerView::lastIndex, state.lastIndex(), state::lastIndex);
+    }
+
+    @Override
+    protected List<Entry> entries(int after, int count) {
+        return read(
+                view -> view.entries(after, count), List.of(), () -> List.copyOf(log().subList(after, after + count)));
+    }
+
+    @Override
+    protected List<Entry> log() {
+        return state.log();
+    }
+
+    @Override
+    protected Voters voters() {
+        Voters first = run.setup().firstVoters();
+        return read(view -> view.voters(first), first, () -> PortState.voters(log(), first));
+    }
+
+    @Override
+    protected boolean owesRead() {
+        return options.reads.isOpen(run.record().id);
+    }
+}

@@ -1,0 +1,292 @@
+package dev.checkedraft.drive.port;
+
+import static dev.checkedraft.drive.RunAborted.misbehaved;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.port.Answer;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.PortText;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.validate.ServerView;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** What a node has persisted, reported and applied, as its answers say. */
+final class PortState {
+    private final Voters firstVoters;
+    /** The entries applied so far by any node. */
+    private final List<Entry> committed;
+
+    private long currentTerm;
+    private Optional<String> votedFor = Optional.empty();
+    /** All entries that it persisted, including those that a snapshot has replaced since. */
+    private final List<Entry> log;
+    /** The snapshot that replaces the first entries of the log; null if there is none. */
+    private @Nullable Snapshot snapshot = null;
+
+    /** The last reported value of every state field since the node started. */
+    private final Map<String, Object> reported = new HashMap<>();
+    /** Whether it has reported its commit index after its answer to start, which may be out of date. */
+    private boolean hasReportedCommitIndex = false;
+    /** The term of the last AppendEntries that it has sent since it started; 0 if none. */
+    private long ledTerm = 0;
+    /** The last index applied since the node started, or that of its snapshot. */
+    private long applied = 0;
+
+    PortState(Setup setup, List<Entry> committed) {
+        this.firstVoters = setup.firstVoters();
+        this.committed = committed;
+        this.currentTerm = setup.baseTerm();
+        this.log = new ArrayList<>(setup.durableState().log());
+    }
+
+    long currentTerm() {
+        return currentTerm;
+    }
+
+    List<Entry> log() {
+        return log;
+    }
+
+    int lastIndex() {
+        return log.size();
+    }
+
+    /** The last index of its snapshot; 0 if it has none. */
+    long snapshotIndex() {
+        return snapshot == null ? 0 : snapshot.index();
+    }
+
+    long applied() {
+        return applied;
+    }
+
+    // Persisted state -------------------------------------------------------------------------------------------------
+
+    /** The field {@code durable} of the input {@code start}. */
+    Map<String, Object> durable() {
+        Map<String, Object> durable = fields(log.subList((int) snapshotIndex(), log.size()));
+        if (snapshot != null) {
+            durable.put("snapshot", snapshot);
+        }
+        return durable;
+    }
+
+    private Map<String, Object> fields(Object itsLog) {
+        Map<String, Object> fields = new LinkedHashMap<>();
+        fields.put("currentTerm", currentTerm);
+        fields.put("votedFor", votedFor);
+        fields.put("log", itsLog);
+        return fields;
+    }
+
+    LogChange wholeLog() {
+        return new LogChange(1, log);
+    }
+
+    /**
+     * Resets the volatile state: after a start, or when a leader without a quorum steps down.
+     *
+     * @return the state for the trace, in which fields that the port does not report have the persisted values
+     */
+    Map<String, Object> restart(Map<String, Object> state) {
+        hasReportedCommitIndex = false;
+        ledTerm = 0;
+        applied = snapshotIndex();
+        reported.clear();
+        reported.putAll(state);
+        Map<String, Object> fields = fields(wholeLog());
+        fields.putAll(state);
+        return fields;
+    }
+
+    /** Whether persisting this would change anything. Unchanged state may be persisted again. */
+    boolean isChangedBy(Answer.Persist persist) {
+        LogChange change = persist.log();
+        Long term = persist.currentTerm();
+        Snapshot next = persist.snapshot();
+        boolean sameLog = change == null
+                || (change.from() <= log.size() + 1
+                        && log.subList((int) change.from() - 1, log.size()).equals(change.entries()));
+        return !sameLog
+                || (next != null && !Objects.equals(next, snapshot))
+                || (term != null && term != currentTerm)
+                || (persist.saysVote() && !votedFor.equals(Optional.ofNullable(persist.votedFor())));
+    }
+
+    void persist(Answer.Persist persist) {
+        Long term = persist.currentTerm();
+        currentTerm = term == null ? currentTerm : term;
+        votedFor = persist.saysVote() ? Optional.ofNullable(persist.votedFor()) : votedFor;
+        Snapshot next = persist.snapshot();
+        if (next != null) {
+            checkSnapshot("persisted", next);
+            if (next.index() < snapshotIndex()) {
+                throw misbehaved("persisted a snapshot up to index " + next.index()
+                        + ", but already had one up to index " + snapshotIndex());
+            }
+            log.subList(0, Math.min(log.size(), (int) next.index())).clear();
+            log.addAll(0, committed.subList(0, (int) next.index()));
+            snapshot = next;
+            applied = Math.max(applied, next.index());
+        }
+        LogChange change = persist.log();
+        if (change == null) {
+            return;
+        } else if (change.from() <= snapshotIndex() || change.from() > log.size() + 1) {
+            throw misbehaved("persisted log entries from index " + change.from() + " on, but "
+                    + (change.from() <= snapshotIndex()
+                            ? "has a snapshot up to index " + snapshotIndex()
+                            : "its log has only " + log.size() + " entries"));
+        }
+        log.subList((int) change.from() - 1, log.size()).clear();
+        log.addAll(change.entries());
+    }
+
+    /** Compares a snapshot with the committed entries. {@code verb} says what the node did with it. */
+    void checkSnapshot(String verb, Snapshot its) {
+        String what = verb + " " + PortText.value(its) + ", but ";
+        if (its.index() > committed.size()) {
+            throw misbehaved(what + "only " + committed.size() + " entries are committed");
+        }
+        Voters voters = voters(committed.subList(0, (int) its.index()), firstVoters);
+        Snapshot right =
+                new Snapshot(its.index(), committed.get((int) its.index() - 1).term(), voters);
+        if (!its.equals(right)) {
+            throw misbehaved(what + "it must be " + PortText.value(right));
+        }
+    }
+
+    /** Checks that the node has persisted the term and the vote that it has in the spec. */
+    void checkPersisted(ServerView now) {
+        String vote = votedFor.orElse("");
+        if (now.currentTerm() != currentTerm) {
+            throw misbehaved("is in term " + now.currentTerm()
+                    + " and did not persist it: after a crash, it would be back in term " + currentTerm);
+        } else if (!now.hasVoted() && !vote.isEmpty()) {
+            throw misbehaved("has no vote in term " + currentTerm
+                    + " and did not persist this: after a crash, it would again have voted for " + vote);
+        } else if (!now.votedFor().equals(vote)) {
+            throw misbehaved("voted for " + now.votedFor() + " in term " + currentTerm
+                    + " and did not persist it: after a crash, it could vote again");
+        }
+    }
+
+    // Reported state --------------------------------------------------------------------------------------------------
+
+    void report(Map<String, Object> state) {
+        hasReportedCommitIndex |= state.containsKey("commitIndex");
+        state.forEach((field, value) -> reported.put(field, overlay(reported.get(field), value)));
+    }
+
+    /** The new value of a field. A matchIndex may be reported for some servers only. */
+    private static Object overlay(@Nullable Object older, Object newer) {
+        if (!(older instanceof Map<?, ?> before && newer instanceof Map<?, ?> now)) {
+            return newer;
+        }
+        Map<@Nullable Object, @Nullable Object> both = new HashMap<>(before);
+        both.putAll(now);
+        return both;
+    }
+
+    void sentEntries(long term) {
+        ledTerm = term;
+    }
+
+    /** The term that the node has reported, or else persisted. */
+    long likelyTerm() {
+        return reported.get("currentTerm") instanceof Long term ? term : currentTerm;
+    }
+
+    /** Whether the node has reported that it leads, or else has acted as leader in its term. */
+    boolean likelyLeads() {
+        Object role = reported.get("role");
+        return role == null ? ledTerm > 0 && ledTerm >= currentTerm : role.equals("Leader");
+    }
+
+    /** The commit index that the node has reported, or else what it has applied. */
+    long likelyCommitIndex() {
+        return reported.get("commitIndex") instanceof Long index ? Math.max(index, applied) : applied;
+    }
+
+    /** The last configuration in some entries; {@code first} if they have none. */
+    static Voters voters(List<Entry> entries, Voters first) {
+        Voters voters = first;
+        for (Entry entry : entries) {
+            Voters next = entry.voters();
+            voters = next == null ? voters : next;
+        }
+        return voters;
+    }
+
+    /** Whether the node has reported a role other than leader. */
+    boolean isKnownNotToLead() {
+        return !"Leader".equals(reported.getOrDefault("role", "Leader"));
+    }
+
+    /** Checks that no field differs from its last reported value. {@code what} says why, after the node's name. */
+    void checkUnchanged(Map<String, Object> state, String what) {
+        state.forEach((field, now) -> {
+            Object before = reported.get(field);
+            boolean isSame = now instanceof LogChange change
+                    ? change.from() == log.size() + 1L && change.entries().isEmpty()
+                    : before == null || overlay(before, now).equals(overlay(now, before));
+            if (!isSame) {
+                throw misbehaved(what + ", but changed " + field + " from " + PortText.value(before) + " to "
+                        + PortText.value(now));
+            }
+        });
+    }
+
+    // Applied entries -------------------------------------------------------------------------------------------------
+
+    /**
+     * Checks that applied entries directly follow those applied before, are committed, and are the same on all nodes.
+     *
+     * @param isLogKnown whether the node must report its log, which they must then match
+     */
+    void checkApplied(LogChange apply, boolean isLogKnown) {
+        long last = apply.from() + apply.entries().size() - 1;
+        if (apply.from() != applied + 1) {
+            throw applied(
+                    "entries from index " + apply.from() + " on, but the next index to apply is " + (applied + 1));
+        } else if (hasReportedCommitIndex && reported.get("commitIndex") instanceof Long index && last > index) {
+            throw applied("up to index " + last + ", but its commitIndex is " + index);
+        } else if (isLogKnown && last > log.size()) {
+            throw applied("up to index " + last + ", but its persisted log ends at index " + log.size());
+        }
+        int at = (int) applied;
+        for (Entry entry : apply.entries()) {
+            if (isLogKnown && !log.get(at).equals(entry)) {
+                throw applied(PortText.value(entry) + " at index " + (at + 1) + ", but its persisted log has "
+                        + PortText.value(log.get(at)) + " there");
+            } else if (at < committed.size() && !committed.get(at).equals(entry)) {
+                throw applied(PortText.value(entry) + " at index " + (at + 1) + ", where another node applied "
+                        + PortText.value(committed.get(at)));
+            }
+            at++;
+        }
+    }
+
+    /** Records an applied entry. */
+    void apply(long index, Entry entry) {
+        applied = index;
+        if (index == committed.size() + 1) {
+            committed.add(entry);
+        }
+    }
+
+    private static RunAborted applied(String what) {
+        return new RunAborted(Failure.Kind.APPLIED, "applied " + what);
+    }
+}

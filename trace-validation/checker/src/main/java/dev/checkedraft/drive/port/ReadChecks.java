@@ -1,0 +1,95 @@
+package dev.checkedraft.drive.port;
+
+import static dev.checkedraft.drive.port.OptionChecks.broken;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.port.OptionMessages;
+import dev.checkedraft.schedule.Decision.Read;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Checks the reads of a node from its start to its crash. Times are numbers of its inputs. */
+final class ReadChecks {
+    private final String name;
+    private long now = 0;
+
+    /** For each read without an answer, by id: the number of entries that the answer must include. */
+    private final Map<Long, Integer> open = new HashMap<>();
+    /** The arrival times of the reads that no quorum has confirmed yet, by id. */
+    private final Map<Long, Long> unconfirmed = new HashMap<>();
+    /** The time at which each round of Confirm messages was first sent. */
+    private final Map<Object, Long> roundSent = new HashMap<>();
+    /** For each node, the time at which the latest round that it has confirmed was first sent. */
+    private final Map<String, Long> confirmed = new HashMap<>();
+
+    ReadChecks(String name) {
+        this.name = name;
+    }
+
+    boolean isOpen(long id) {
+        return open.containsKey(id);
+    }
+
+    /**
+     * Checks that each answer includes all entries that any node had applied when the read arrived, since other clients
+     * may already have seen their effects.
+     *
+     * @param committed the most entries that any node had applied before this input
+     * @param applied the entries that this node has applied now
+     */
+    void checkResults(Exchange exchange, int committed, long applied) {
+        if (exchange.isRefused() || exchange.answer().action() == Action.RESTART) {
+            return;
+        } else if (exchange.input() instanceof Read) {
+            open.put((long) exchange.step(), committed);
+        }
+        for (long id : exchange.answer().reads()) {
+            Integer needed = open.remove(id);
+            if (needed == null) {
+                throw broken("answered the read " + id + ", which is not pending at this node");
+            } else if (applied < needed) {
+                throw broken("answered a read after applying " + applied + " entries, but another node had applied "
+                        + needed + " when the read arrived: the answer is out of date");
+            }
+        }
+    }
+
+    /**
+     * Checks that a leader answers reads only after a quorum has confirmed its term, and that a node answers Confirm
+     * messages correctly.
+     *
+     * @param term the node's term before the input
+     * @param voters the node's configuration after the input
+     */
+    void checkConfirmations(Exchange exchange, long term, Voters voters) {
+        now++;
+        boolean isOfTerm = exchange.number("term") == term;
+        if (exchange.input() instanceof Read && !exchange.isRefused()) {
+            unconfirmed.put((long) exchange.step(), now);
+        } else if (isOfTerm && exchange.is(OptionMessages.CONFIRM_RESPONSE)) {
+            confirmed.merge(exchange.from(), roundSent.getOrDefault(exchange.number("round"), 0L), Math::max);
+        }
+        exchange.sent(OptionMessages.CONFIRM)
+                .forEach(sent -> roundSent.putIfAbsent(sent.getOrDefault("round", 0L), now));
+        List<Map<String, Object>> responses = exchange.sent(OptionMessages.CONFIRM_RESPONSE);
+        if (!isOfTerm || !exchange.is(OptionMessages.CONFIRM)) {
+            if (!responses.isEmpty()) {
+                throw broken("sent a ConfirmResponse without a Confirm of its term");
+            }
+        } else if (responses.size() != 1 || !exchange.isAnsweredBy(responses.get(0), "term", "round")) {
+            throw broken("did not answer a Confirm of its term with one ConfirmResponse of the same term and round");
+        }
+        // The configuration may change before the answer is given, so remove the reads that are confirmed now.
+        unconfirmed.values().removeIf(arrived -> voters.isQuorum(OptionChecks.since(name, confirmed, arrived)));
+        for (long read : exchange.answer().reads()) {
+            Long arrived = unconfirmed.get(read);
+            if (arrived != null) {
+                throw broken("answered a read, but of " + voters + " only "
+                        + String.join(", ", OptionChecks.since(name, confirmed, arrived))
+                        + " confirmed after it arrived that there is no newer term");
+            }
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.checkedraft.drive.port;
+
+import dev.checkedraft.drive.RunCounts.Waited;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Checks that election timeouts are random, from those of many runs. They usually differ between two nodes, two terms
+ * or two seeds, so a long series of equal ones cannot be chance.
+ */
+public final class TimeoutStatistics {
+    /** With 11 possible lengths, this many are all equal with a probability of 1 in 11^19. */
+    private static final int MIN_COMPARISONS = 20;
+
+    /** The number of comparisons, and whether any values differed. */
+    private static final class Comparisons {
+        private int count = 0;
+        private boolean differ = false;
+
+        void add(int one, int other) {
+            count++;
+            differ |= one != other;
+        }
+
+        boolean areAllEqual() {
+            return count >= MIN_COMPARISONS && !differ;
+        }
+    }
+
+    private final Comparisons all = new Comparisons();
+    private final Comparisons betweenNodes = new Comparisons();
+    private final Comparisons betweenTerms = new Comparisons();
+    private int first = 0;
+
+    /** Adds the timeouts of a run, in the order in which they elapsed. */
+    public void add(List<Waited> run) {
+        Map<Integer, List<Integer>> byNode = new HashMap<>();
+        for (Waited waited : run) {
+            first = first == 0 ? waited.ticks() : first;
+            all.add(first, waited.ticks());
+            byNode.computeIfAbsent(waited.node(), node -> new ArrayList<>()).add(waited.ticks());
+        }
+        byNode.forEach((node, timeouts) -> {
+            for (int k = 1; k < timeouts.size(); k++) {
+                betweenTerms.add(timeouts.get(k - 1), timeouts.get(k));
+            }
+            List<Integer> previousNode = byNode.getOrDefault(node - 1, List.of());
+            for (int k = 0; k < Math.min(timeouts.size(), previousNode.size()); k++) {
+                betweenNodes.add(previousNode.get(k), timeouts.get(k));
+            }
+        });
+    }
+
+    /** Describes what is wrong with the timeouts; null if nothing. */
+    public @Nullable String wrong() {
+        if (all.areAllEqual()) {
+            return "the election timeout is always " + first + " ticks; it must be random (5.2)";
+        } else if (betweenNodes.areAllEqual()) {
+            return "all nodes draw the same election timeouts; they must differ, or votes split again and again (5.2)";
+        } else if (betweenTerms.areAllEqual()) {
+            return "a node's election timeout is the same in every term; it must be drawn anew (5.2)";
+        }
+        return null;
+    }
+}

@@ -1,0 +1,128 @@
+package dev.checkedraft.drive.port;
+
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.drive.RunCounts;
+import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.Messages;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.text.Plurals;
+import dev.checkedraft.validate.ServerView;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Checks that a node's elections and heartbeats happen at the right time, by counting ticks (section 5.2; figure 2,
+ * "Rules for Servers"). A node must reset its election timer when it grants a vote, hears from the leader of its term,
+ * starts an election or restarts. Whether it also does so for a newer term or a lost election is up to the port.
+ */
+final class TimingCheck {
+    private final ClusterRun run;
+    private final Setup setup;
+    private final int node;
+
+    /** Ticks since the last event that must reset the timer. */
+    private int maxElapsed = 0;
+    /** Ticks since the last event that may reset the timer. */
+    private int minElapsed = 0;
+    /** The last event that must reset the timer. */
+    private String lastReset = "its start";
+    /** For a leader: ticks since its last AppendEntries to each receiver. */
+    private final int[] sinceAppendEntries;
+
+    TimingCheck(ClusterRun run, int node) {
+        this.run = run;
+        this.setup = run.setup();
+        this.node = node;
+        this.sinceAppendEntries = new int[setup.nodes() + 1];
+    }
+
+    /**
+     * Checks the node after an input.
+     *
+     * @param snapshotIndex the index of the node's snapshot, up to which it knows that entries are committed
+     */
+    void check(Exchange exchange, ServerView before, ServerView now, long snapshotIndex) {
+        boolean newTerm = now.currentTerm() > before.currentTerm();
+        boolean startsElection = newTerm && (exchange.isTick() || exchange.input() instanceof Timeout);
+        if (before.leads()) {
+            checkHeartbeats(exchange, now.leads());
+        } else if (exchange.isTick()) {
+            // A node need not start an election if it sends PreVotes first, or knows that its removal is committed.
+            boolean hasVote = !run.hasOption(Extra.MEMBERS)
+                    || before.votersIndex() > Math.max(before.commitIndex(), snapshotIndex)
+                    || before.voters(setup.firstVoters()).include(NodeIds.name(node));
+            checkElection(startsElection, hasVote && !run.hasOption(Extra.PRE_VOTE));
+        }
+        MessageKind ofTerm = exchange.number("term") == now.currentTerm() ? exchange.kind() : null;
+        boolean grantsVote = exchange.answer().grantsVote();
+        if (ofTerm == MessageKind.APPEND_ENTRIES) {
+            reset("an AppendEntries from " + exchange.from());
+        } else if (grantsVote && (newTerm || !before.hasVoted())) {
+            reset("its vote");
+        } else if (startsElection) {
+            reset("its own election");
+        } else if (newTerm || grantsVote || ofTerm == MessageKind.REQUEST_VOTE_RESPONSE) {
+            minElapsed = 0; // a response may have ended a candidacy
+        }
+        if (before.leads() && !now.leads()) {
+            // The state of a leader's election timer is unspecified.
+            maxElapsed = setup.minElectionTimeout();
+            minElapsed = 0;
+        } else if (!before.leads() && now.leads()) {
+            Arrays.fill(sinceAppendEntries, 0);
+        }
+    }
+
+    private void reset(String event) {
+        lastReset = event;
+        maxElapsed = 0;
+        minElapsed = 0;
+    }
+
+    private void checkElection(boolean startsElection, boolean isBinding) {
+        maxElapsed++;
+        minElapsed++;
+        boolean isWrong =
+                startsElection ? maxElapsed < setup.minElectionTimeout() : minElapsed >= setup.maxElectionTimeout();
+        if (isWrong && isBinding) {
+            throw run.checker.failed(
+                    Failure.Kind.CLOCK,
+                    NodeIds.name(node)
+                            + (startsElection ? " starts an election " : " starts no election ")
+                            + Plurals.of(startsElection ? maxElapsed : minElapsed, "ticks")
+                            + " after its election timer was reset; its timeout is " + setup.minElectionTimeout()
+                            + " to " + setup.maxElectionTimeout() + " ticks",
+                    List.of("its election timer was last reset by " + lastReset));
+        } else if (!isWrong && startsElection && minElapsed == maxElapsed) {
+            run.counts.timeouts.add(new RunCounts.Waited(node, maxElapsed));
+        }
+    }
+
+    private void checkHeartbeats(Exchange exchange, boolean stillLeads) {
+        boolean isTick = exchange.isTick();
+        Arrays.setAll(sinceAppendEntries, peer -> sinceAppendEntries[peer] + (isTick ? 1 : 0));
+        boolean hasSent = false;
+        for (Map<String, Object> message : exchange.answer().messages()) {
+            if (Messages.kind(message) == MessageKind.APPEND_ENTRIES) {
+                sinceAppendEntries[NodeIds.number(String.valueOf(message.get("to")))] = 0;
+                hasSent = true;
+            }
+        }
+        run.counts.heartbeats += isTick && hasSent ? 1 : 0;
+        for (int peer = 1; peer <= setup.nodes() && isTick && stillLeads && run.level != Level.ELECTION; peer++) {
+            if (peer != node && sinceAppendEntries[peer] >= setup.heartbeatInterval()) {
+                throw new RunAborted(
+                        Failure.Kind.CLOCK,
+                        "leads, but has sent " + NodeIds.name(peer) + " nothing for " + sinceAppendEntries[peer]
+                                + " ticks; a heartbeat is due every " + setup.heartbeatInterval() + " ticks");
+            }
+        }
+    }
+}

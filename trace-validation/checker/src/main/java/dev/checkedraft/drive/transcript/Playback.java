@@ -1,0 +1,146 @@
+package dev.checkedraft.drive.transcript;
+
+import dev.checkedraft.drive.transcript.RunTranscript.Exchange;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Stands in for the processes of a Raft, and gives the answers of a transcript. It never guesses: an input that differs
+ * from the recorded one gets no answer.
+ */
+public final class Playback implements Pipe.Launcher {
+    /** How many characters before a difference are shown. */
+    private static final int CONTEXT = 20;
+
+    private final RunTranscript transcript;
+
+    /** For each input {@code start}, where it is in the transcript. A server may restart with an unchanged disk. */
+    private final Map<String, List<Integer>> starts = new HashMap<>();
+
+    /** How often each input {@code start} was given. A schedule is replayed several times. */
+    private final Map<String, Integer> started = new HashMap<>();
+
+    private @Nullable String mismatch = null;
+
+    public Playback(RunTranscript transcript) {
+        this.transcript = transcript;
+        for (int k = 0; k < transcript.exchanges().size(); k++) {
+            Exchange exchange = transcript.exchanges().get(k);
+            if (exchange.isStart()) {
+                starts.computeIfAbsent(exchange.input(), first -> new ArrayList<>())
+                        .add(k);
+            }
+        }
+    }
+
+    @Override
+    public Pipe launch() {
+        return new Server();
+    }
+
+    /** How the first input that got no answer differs from the transcript; null if all got one. */
+    public synchronized @Nullable String mismatch() {
+        return mismatch;
+    }
+
+    private synchronized String answer(Server server, String input) throws PortException {
+        if (Exchange.isStart(input) && !input.contains("\"disk\":")) {
+            return transcript.capabilities();
+        } else if (Exchange.isStart(input)) {
+            server.next = start(input);
+        }
+        Exchange recorded = server.next < transcript.exchanges().size()
+                ? transcript.exchanges().get(server.next)
+                : null;
+        if (recorded == null || (recorded.isStart() && !Exchange.isStart(input))) {
+            throw differs("a server gets " + JsonFields.shorten(input) + " after its last recorded input");
+        } else if (!recorded.input().equals(input)) {
+            throw differs(difference(input, recorded.input()));
+        }
+        server.next++;
+        Failure.Kind failure = recorded.failure();
+        if (failure != null) {
+            throw new PortException(failure, recorded.answer());
+        }
+        return recorded.answer();
+    }
+
+    /** The position of this start in the transcript; if it has none, that of the most similar one. */
+    private int start(String input) {
+        List<Integer> positions = starts.get(input);
+        if (positions != null) {
+            int earlier = started.getOrDefault(input, 0);
+            started.put(input, earlier + 1);
+            return positions.get(earlier % positions.size());
+        }
+        int closest = 0;
+        int longest = -1;
+        for (int k = 0; k < transcript.exchanges().size(); k++) {
+            int common = commonLength(input, transcript.exchanges().get(k).input());
+            if (common > longest) {
+                closest = k;
+                longest = common;
+            }
+        }
+        return closest;
+    }
+
+    private static int commonLength(String one, String other) {
+        int length = 0;
+        while (length < Math.min(one.length(), other.length()) && one.charAt(length) == other.charAt(length)) {
+            length++;
+        }
+        return length;
+    }
+
+    private static String difference(String input, String recorded) {
+        int from = Math.max(0, commonLength(input, recorded) - CONTEXT);
+        String omitted = from > 0 ? "..." : "";
+        return "a server gets " + omitted + JsonFields.shorten(input.substring(from)) + ", but the transcript has "
+                + omitted + JsonFields.shorten(recorded.substring(from));
+    }
+
+    private PortException differs(String how) {
+        if (mismatch == null) {
+            mismatch = how;
+        }
+        return new PortException(Failure.Kind.UNDECIDED, "gets an input that the transcript does not have");
+    }
+
+    private final class Server implements Pipe {
+        /** The position of the exchange that comes next. */
+        private int next = Integer.MAX_VALUE;
+
+        @Override
+        public String ask(String input, Duration patience) throws PortException {
+            return answer(this, input);
+        }
+
+        @Override
+        public void checkQuiet() {}
+
+        @Override
+        public @Nullable String end(Duration patience) {
+            return null;
+        }
+
+        @Override
+        public List<String> lastWords() {
+            return List.of();
+        }
+
+        @Override
+        public void kill() {}
+
+        @Override
+        public void close() {}
+    }
+}

@@ -1,6 +1,0 @@
-/**
- * Explores every schedule of the Java core within bounds, and checks every state and step against the spec.
- *
- * <p>Internal: see API.md.
- */
-package dev.checkedraft.explore;

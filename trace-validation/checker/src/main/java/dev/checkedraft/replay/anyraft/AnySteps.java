@@ -1,0 +1,398 @@
+package dev.checkedraft.replay.anyraft;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.TraceAction;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Finds steps of {@code AnyRaft.tla} that explain an event. In that spec, an implementation's choices are parameters of
+ * the actions. This class proposes values for them, starting with those that the event makes likely. The spec decides
+ * whether they give a step, and which.
+ *
+ * <p>A trace need not report when a server's log reaches its disk. Steps therefore flush as little as possible, and
+ * whatever an acknowledgement or a commit requires is flushed immediately before it. This loses no behavior: a crash
+ * may lose unflushed entries but need not, so a server that has flushed less can do everything that a server that has
+ * flushed more can do.
+ */
+public final class AnySteps {
+    static final Value TRUE = BoolValue.ValTrue;
+    static final Value FALSE = BoolValue.ValFalse;
+
+    /**
+     * How many entries after a new commit index to search for one of the leader's own term, which it must have flushed
+     * to count itself.
+     */
+    static final int MAX_LOOKAHEAD = 1000;
+
+    private final StepQuery query;
+    private final ParameterCandidates candidates;
+    private final EventValues values;
+    private final Value node;
+
+    /** The state from which the event's step is taken: after the steps that no event reports. */
+    private final TLCState before;
+
+    /** Whether to find all steps, not just one. */
+    private final boolean all;
+
+    private final List<AnyStep> found = new ArrayList<>();
+
+    /** The states after steps that contradict the event. */
+    private final List<TLCState> contradicting = new ArrayList<>();
+
+    private @Nullable AnyAction firstAttempt;
+
+    /** A step that agrees with everything the event reports. */
+    public record AnyStep(TLCState after, List<PackedMessage> sent) {}
+
+    /** An action of {@code AnyRaft.tla} with the arguments tried. */
+    public record AnyAction(String name, List<Value> arguments) {}
+
+    public AnySteps(StepQuery query, boolean all) {
+        this(query, query.before(), all);
+    }
+
+    /** @param from the state after steps that no event reports, from which the event's step is taken */
+    @SuppressWarnings("ReferenceEquality") // only avoids a copy
+    AnySteps(StepQuery query, TLCState from, boolean all) {
+        this.query = query;
+        this.all = all;
+        values = query.values();
+        node = values.node;
+        before = ForgottenMatches.apply(values, query.spec(), from, query.message());
+        candidates = new ParameterCandidates(before == query.before() ? query : query.with(before, query.message()));
+    }
+
+    public List<AnyStep> find() {
+        if (values.handled != null && query.message() == null) {
+            tryUnsolicited();
+            return found;
+        }
+        switch (values.event.action()) {
+            case START_ELECTION -> startElection();
+            case HANDLE_REQUEST_VOTE -> handleRequestVote();
+            case HANDLE_REQUEST_VOTE_RESPONSE -> handleRequestVoteResponse();
+            case PROPOSE -> tryAppending("Propose", candidates.commitIndexes(0), node, candidates.proposedValue());
+            case CHANGE_VOTERS -> changeVoters();
+            case SEND_APPEND_ENTRIES, SEND_HEARTBEAT -> send();
+            case HANDLE_APPEND_ENTRIES -> handleAppendEntries();
+            case HANDLE_APPEND_ENTRIES_RESPONSE -> handleAppendEntriesResponse();
+            case RESTART -> restart();
+            case STEP_DOWN -> tryStep(before, "StepDown", node);
+            case LEAD -> tryElection("Lead", true, node);
+            case ADVANCE_COMMIT_INDEX -> advanceCommitIndex();
+            case FLUSH -> flush();
+            case HANDLE_HEARTBEAT -> handleHeartbeat();
+            // Reads change no variable. ReadSafety checks them.
+            case IGNORE, START_READ, CONFIRM_READ, ANSWER_READ, LEASE_READ -> {}
+        }
+        // An ignored message changes nothing in the spec. An Ignore event without a message only reports state.
+        if (query.message() != null || values.event.action() == TraceAction.IGNORE) {
+            ignore();
+        }
+        if (values.event.action() == TraceAction.IGNORE) {
+            raiseTerm();
+        }
+        return found;
+    }
+
+    /**
+     * The states that the event's action leads to but that contradict the event. Only meaningful if {@link #find} found
+     * no step.
+     */
+    public List<TLCState> others() {
+        return contradicting;
+    }
+
+    /** The first action tried in a search for all steps; null if the event contains too little to try any. */
+    public @Nullable AnyAction first() {
+        return firstAttempt;
+    }
+
+    private boolean isDone() {
+        return !all && !found.isEmpty();
+    }
+
+    // ------------------------------------------------------------------------------------------------------- elections
+
+    private void startElection() {
+        for (Value leads : candidates.becomesLeader()) {
+            tryElection("StartElection", leads.equals(TRUE), node, leads);
+        }
+    }
+
+    /** Tries the steps in which the server acts without having received a message. */
+    private void tryUnsolicited() {
+        if (!values.mayHandleNoMessage()) {
+            return;
+        }
+        if (values.event.action().is(Action.HANDLE_REQUEST_VOTE) && values.event.sent() == null) {
+            raiseTerm();
+        } else if (values.event.action().is(Action.HANDLE_APPEND_ENTRIES) && values.sent != null) {
+            int matches = candidates.reportedIndex();
+            for (Value leader : candidates.receivers()) {
+                Value[] arguments = {node, leader, number(matches)};
+                if (!tryStep(before, "Acknowledge", arguments)) {
+                    tryAfterFlush(matches, "Acknowledge", arguments);
+                }
+            }
+        }
+    }
+
+    private void raiseTerm() {
+        for (Value term : candidates.raisedTerms()) {
+            tryStep(before, "RaiseTerm", node, term);
+        }
+    }
+
+    private void handleRequestVote() {
+        for (Value adopt : candidates.adoptsTerm()) {
+            for (Value granted : candidates.responseFlags()) {
+                tryStep(before, "HandleRequestVote", node, query.handled(), adopt, granted);
+            }
+        }
+    }
+
+    private void handleRequestVoteResponse() {
+        for (Value next : candidates.nextRoles()) {
+            tryElection("HandleRequestVoteResponse", next.equals(Variables.LEADER), node, query.handled(), next);
+        }
+    }
+
+    /**
+     * Tries a step in which a server may become leader, with and without a no-op.
+     *
+     * @param first the arguments before that of the no-op
+     */
+    private void tryElection(String action, boolean leads, Value... first) {
+        for (Value noop : leads ? List.of(TRUE, FALSE) : List.of(TRUE)) {
+            tryAppending(action, leads ? candidates.commitIndexes(0) : List.of(0), concat(first, noop));
+        }
+    }
+
+    // ------------------------------------------------------------------------------------------------------ the leader
+
+    private void changeVoters() {
+        Voters voters = values.event.voters();
+        if (voters != null) {
+            tryAppending("ChangeVoters", candidates.commitIndexes(0), node, Entries.configuration(voters));
+        }
+    }
+
+    private void send() {
+        for (Value[] arguments : candidates.sendArguments()) {
+            tryStep(before, values.event.action().label(), arguments);
+        }
+    }
+
+    private void handleAppendEntriesResponse() {
+        for (Value stays : candidates.staysLeader()) {
+            for (int matches : candidates.matchIndexes(stays)) {
+                for (int commit : candidates.commitIndexes(matches)) {
+                    Value[] arguments = {node, query.handled(), number(matches), number(commit), stays};
+                    if (tryCommitting(commit, "HandleAppendEntriesResponse", arguments)) {
+                        break;
+                    }
+                }
+            }
+        }
+    }
+
+    private void advanceCommitIndex() {
+        for (int commit : candidates.commitIndexes(0)) {
+            if (tryCommitting(commit, "AdvanceCommitIndex", node, number(commit))) {
+                break;
+            }
+        }
+    }
+
+    // ---------------------------------------------------------------------------------------------------- the follower
+
+    private void handleAppendEntries() {
+        for (Value adopt : candidates.becomesFollower()) {
+            for (Value append : candidates.appendsEntries()) {
+                for (Value success : candidates.responseFlags()) {
+                    for (int matches : candidates.acknowledgedIndexes(success)) {
+                        for (int commit : candidates.commitIndexes(0)) {
+                            if (tryAppendEntries(adopt, append, commit, success, matches)) {
+                                break;
+                            }
+                        }
+                    }
+                }
+            }
+        }
+        for (Value[] arguments : candidates.removeConflictArguments()) {
+            if (!tryStep(before, "RemoveConflict", arguments)) {
+                tryFlushingStep(4, "RemoveConflict", arguments);
+            }
+        }
+    }
+
+    /**
+     * Tries HandleAppendEntries. Returns whether there is such a step; then steps with a lower commit index allow
+     * nothing more.
+     */
+    private boolean tryAppendEntries(Value adopt, Value append, int commit, Value success, int matches) {
+        Value[] arguments = {node, query.handled(), adopt, append, FALSE, number(commit), success, number(matches)};
+        if (tryStep(before, "HandleAppendEntries", arguments) || isDone()) {
+            return true;
+        }
+        if (success.equals(FALSE)) {
+            return tryFlushingStep(4, "HandleAppendEntries", arguments);
+        }
+        // The server acknowledges only what is on its disk: it first appends the entries, then flushes up to that
+        // index, then responds.
+        Value[] appendOnly = {node, query.handled(), adopt, append, FALSE, number(commit), FALSE, number(0)};
+        TLCState flushed = query.flushed(query.step("HandleAppendEntries", before, appendOnly), matches);
+        return (flushed != null && tryStep(flushed, "HandleAppendEntries", arguments))
+                || tryFlushingStep(4, "HandleAppendEntries", arguments);
+    }
+
+    private void handleHeartbeat() {
+        for (Value adopt : candidates.becomesFollower()) {
+            for (Value success : candidates.responseFlags()) {
+                for (int matches : candidates.acknowledgedIndexes(success)) {
+                    for (int commit : candidates.commitIndexes(0)) {
+                        Value[] arguments = {node, query.handled(), adopt, number(commit), success, number(matches)};
+                        if (tryStep(before, "HandleHeartbeat", arguments)
+                                || (success.equals(TRUE) && tryAfterFlush(matches, "HandleHeartbeat", arguments))) {
+                            break;
+                        }
+                    }
+                }
+            }
+        }
+    }
+
+    // -------------------------------------------------------------------------------------------------------- the disk
+
+    private void flush() {
+        for (int commit : candidates.commitIndexes(0)) {
+            tryStep(before, "Flush", node, number(candidates.flushedIndex()), number(commit));
+        }
+    }
+
+    private void restart() {
+        for (Value term : candidates.termsAtRestart()) {
+            for (Value entries : candidates.logsAtRestart()) {
+                for (int commit : candidates.commitIndexesAtRestart(entries)) {
+                    tryStep(before, "Restart", node, term, entries, number(commit));
+                }
+            }
+        }
+        if (Variables.role(before, node).equals(Variables.CANDIDATE)) {
+            for (int commit : candidates.commitIndexesAtRestart(Variables.log(before, node))) {
+                tryStep(before, "Resume", node, number(commit));
+            }
+        }
+    }
+
+    // ---------------------------------------------------------------------------------------------------------- trying
+
+    private void ignore() {
+        TLCState after = query.withReportedFlush(before);
+        if (!isDone() && query.agrees(after, List.of())) {
+            found.add(new AnyStep(after, List.of()));
+        }
+    }
+
+    /**
+     * Tries a step that may add entries to the log. It flushes them only if a commit requires that.
+     *
+     * @param first the arguments before the last two, which request a flush and give the commit index
+     */
+    private void tryAppending(String action, Collection<Integer> commits, Value... first) {
+        for (int commit : commits) {
+            Value[] arguments = concat(first, FALSE, number(commit));
+            if (tryCommitting(commit, action, arguments)) {
+                return;
+            }
+            tryFlushingStep(first.length, action, arguments);
+        }
+    }
+
+    /**
+     * Tries a step that flushes the whole log.
+     *
+     * @param flushArgument the position of the argument that requests the flush
+     */
+    private boolean tryFlushingStep(int flushArgument, String action, Value... arguments) {
+        Value[] flushing = arguments.clone();
+        flushing[flushArgument] = TRUE;
+        return tryStep(before, action, flushing);
+    }
+
+    /**
+     * Tries a step in which a leader may commit. If it must count itself, it first has to flush an entry of its own
+     * term at or after the new commit index.
+     *
+     * @return whether there is a step without a flush; then steps with a lower commit index allow nothing more
+     */
+    private boolean tryCommitting(int commit, String action, Value... arguments) {
+        if (tryStep(before, action, arguments)) {
+            return true;
+        }
+        if (commit > Variables.commitIndex(before, node)) {
+            int most = Math.min(LogValue.length(Variables.log(before, node)), commit + MAX_LOOKAHEAD);
+            for (int index = commit; index <= most && !isDone(); index++) {
+                tryAfterFlush(index, action, arguments);
+            }
+        }
+        return false;
+    }
+
+    /** Tries a step after flushing the log up to an index, if necessary. */
+    private boolean tryAfterFlush(int index, String action, Value... arguments) {
+        TLCState flushed = query.flushed(before, index);
+        return flushed != null && flushed != before && tryStep(flushed, action, arguments);
+    }
+
+    /**
+     * Adds a step if the spec allows it and it agrees with everything the event reports. Returns whether there is such
+     * a step.
+     */
+    private boolean tryStep(TLCState from, String action, Value... arguments) {
+        if (isDone()) {
+            return true;
+        }
+        if (all && firstAttempt == null) {
+            firstAttempt = new AnyAction(action, List.of(arguments));
+        }
+        TLCState after = query.step(action, from, arguments);
+        if (after == null) {
+            return false;
+        }
+        AnyStep step = query.agreeing(after);
+        if (step == null) {
+            contradicting.add(query.withReportedFlush(after));
+            return false;
+        }
+        found.add(step);
+        return true;
+    }
+
+    private static Value[] concat(Value[] first, Value... last) {
+        Value[] all = new Value[first.length + last.length];
+        System.arraycopy(first, 0, all, 0, first.length);
+        System.arraycopy(last, 0, all, first.length, last.length);
+        return all;
+    }
+
+    static Value number(int number) {
+        return IntValue.gen(number);
+    }
+}

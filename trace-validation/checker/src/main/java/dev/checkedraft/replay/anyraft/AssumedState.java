@@ -1,0 +1,214 @@
+package dev.checkedraft.replay.anyraft;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/**
+ * The assumed state after an event that no step of the spec explains. Reported fields have their reported values. All
+ * others are as after the spec's step, or unchanged if the spec has no step.
+ *
+ * @param state the servers' variables
+ * @param sent the messages sent, as far as they are known
+ */
+public record AssumedState(TLCState state, List<PackedMessage> sent) {
+    /** The maximum number of unknown entries assumed in a log. A larger reported length is ignored. */
+    private static final int MAX_UNKNOWN_ENTRIES = 1_000_000;
+
+    /**
+     * Assumes that everything the event reports is true.
+     *
+     * @param before a state that explains the events before
+     * @param step the state after the spec's step; {@code before} if it has none
+     * @param handled the message that the event handled, as far as it is known
+     */
+    public static AssumedState of(
+            SpecEvaluator spec,
+            Agreement agreement,
+            EventValues values,
+            TLCState before,
+            TLCState step,
+            @Nullable PackedMessage handled) {
+        TLCState state = Variables.unbind(step.copy());
+        Value node = values.node;
+        for (StateField field : StateField.values()) {
+            // Events report only the changes of log and matchIndex. These are set below.
+            boolean whole = field.type() != StateField.Type.LOG && field.type() != StateField.Type.INDEXES;
+            Value known = whole ? agreement.known(values, before, field.label()) : null;
+            if (known != null) {
+                Variables.set(state, field.label(), node, known);
+            }
+        }
+        if (values.isOfLeader() && !values.event.state().containsKey("role") && !maySendLate(values, state)) {
+            Variables.set(state, "role", node, Variables.LEADER); // the event of its election may be missing
+        }
+        Value role = Variables.role(state, node);
+        if (!role.equals(Variables.FOLLOWER) && Variables.term(state, node) == 0) {
+            Variables.set(state, "currentTerm", node, IntValue.gen(1)); // the first term with an election
+        }
+        if (!role.equals(Variables.CANDIDATE)) {
+            Variables.set(state, "votesGranted", node, SetEnumValue.EmptySet);
+            Variables.set(state, "votesRefused", node, SetEnumValue.EmptySet);
+        }
+        putLog(state, agreement, values, before);
+        putMatches(spec.cluster(), state, values, role.equals(Variables.LEADER));
+        return new AssumedState(state, sent(spec, state, values, handled));
+    }
+
+    /** Whether the event may send a message of an ended leadership, which says nothing about the server's role now. */
+    private static boolean maySendLate(EventValues values, TLCState state) {
+        Map<String, Object> msg = values.event.msg();
+        boolean hasSteppedDown = Variables.role(state, values.node).equals(Variables.FOLLOWER)
+                && Variables.valueAt(state, "votedFor", values.node).equals(values.node);
+        return msg != null
+                && (hasSteppedDown
+                        || (msg.get("term") instanceof Long term && term < Variables.term(state, values.node)));
+    }
+
+    private static void putMatches(TlcValues cluster, TLCState state, EventValues values, boolean leads) {
+        Map<?, ?> reported = values.event.state().get("matchIndex") instanceof Map<?, ?> map ? map : Map.of();
+        for (String server : cluster.servers()) {
+            if (!leads) {
+                Variables.setMatchIndex(state, values.node, cluster.name(server), 0);
+            } else if (reported.get(server) instanceof Long index) {
+                Variables.setMatchIndex(state, values.node, cluster.name(server), index.intValue());
+            }
+        }
+    }
+
+    private static void putLog(TLCState state, Agreement agreement, EventValues values, TLCState before) {
+        Value node = values.node;
+        Value old = Variables.log(before, node);
+        Value log = Variables.log(state, node);
+        Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
+        Object reported = values.event.state().get("log");
+        if (reported instanceof LogChange change && entries != null) {
+            Value kept = withSize(old, new LogSize(change.from() - 1, LogSize.UNKNOWN), state, node);
+            log = LogValue.concat(kept, entries);
+        } else if (reported instanceof LogSize size) {
+            log = Entries.have(log, size) ? log : withSize(Entries.have(old, size) ? old : log, size, state, node);
+        } else if (agreement.determines(values, "log")) {
+            log = old;
+        }
+        Value disk = Variables.stored(state, node);
+        int stored = values.event.state().get(TraceEvent.STORED) instanceof Long index
+                ? (int) Math.min(index, LogValue.length(log))
+                : LogValue.commonPrefix(log, disk);
+        Variables.set(state, "log", node, log);
+        Variables.set(state, TraceEvent.STORED, node, LogValue.prefix(log, stored));
+        int commit = Math.min(Variables.commitIndex(state, node), LogValue.length(log));
+        Variables.set(state, "commitIndex", node, IntValue.gen(commit));
+    }
+
+    /** A log of this size, truncated or extended with unknown entries; the same log if the size is not credible. */
+    private static Value withSize(Value log, LogSize size, TLCState state, Value node) {
+        int length = (int) size.length();
+        int term =
+                size.lastTerm() == LogSize.UNKNOWN ? Math.max(1, Variables.term(state, node)) : (int) size.lastTerm();
+        int kept = Math.min(length, LogValue.length(log));
+        if (kept == length
+                && kept > 0
+                && size.lastTerm() != LogSize.UNKNOWN
+                && Entries.get(log, kept).term() != term) {
+            kept--;
+        }
+        return length - kept > MAX_UNKNOWN_ENTRIES
+                ? log
+                : LogValue.extended(LogValue.prefix(log, kept), Entries.omitted(term), length - kept);
+    }
+
+    // -------------------------------------------------------------------------------------------------------- messages
+
+    private static List<PackedMessage> sent(
+            SpecEvaluator spec, TLCState state, EventValues values, @Nullable PackedMessage handled) {
+        TlcValues cluster = spec.cluster();
+        TraceAction action = values.event.action();
+        TraceMessage kind = action.isSend() ? action.told() : action.sends();
+        Map<String, Object> reported = action.isSend() ? values.event.msg() : values.event.sent();
+        if (reported == null && kind == TraceMessage.REQUEST_VOTE) {
+            reported = Map.of(); // the fields follow from the state
+        }
+        if (kind == null || reported == null) {
+            return List.of();
+        }
+        Map<String, Object> fields = derivedFields(kind, state, values);
+        fields.putAll(reported);
+        if (kind == TraceMessage.APPEND_ENTRIES) {
+            addEntries(fields, Variables.log(state, values.node));
+        }
+        List<PackedMessage> sent = new ArrayList<>();
+        for (String server : cluster.servers()) {
+            boolean isAddressed = fields.containsKey("to")
+                    ? server.equals(fields.get("to"))
+                    : handled == null
+                            ? kind == TraceMessage.REQUEST_VOTE && !server.equals(values.event.node())
+                            : handled.get(PackedMessage.FROM) == cluster.indexOf(server);
+            if (isAddressed) {
+                PackedMessage message =
+                        cluster.pattern(PackedMessage.Kind.of(kind), fields).to(cluster.indexOf(server));
+                boolean isPossible = kind != TraceMessage.APPEND_ENTRIES_RESPONSE
+                        || message.get(PackedMessage.MATCH_INDEX)
+                                <= LogValue.length(Variables.log(state, cluster.name(server)));
+                if (message.isComplete() && isPossible) {
+                    sent.add(message);
+                }
+            }
+        }
+        return sent;
+    }
+
+    private static Map<String, Object> derivedFields(TraceMessage kind, TLCState state, EventValues values) {
+        Value node = values.node;
+        Value log = Variables.log(state, node);
+        Map<String, Object> fields = new HashMap<>();
+        fields.put("term", (long) Variables.term(state, node));
+        fields.put("from", values.event.node());
+        switch (kind) {
+            case REQUEST_VOTE -> {
+                fields.put("lastLogIndex", (long) LogValue.length(log));
+                fields.put("lastLogTerm", (long) Entries.lastTerm(log));
+            }
+            case REQUEST_VOTE_RESPONSE -> fields.put("voteGranted", false);
+            case APPEND_ENTRIES_RESPONSE -> {
+                fields.put("success", false);
+                fields.put("matchIndex", 0L);
+            }
+            case APPEND_ENTRIES, HEARTBEAT -> fields.put("leaderCommit", (long) Variables.commitIndex(state, node));
+        }
+        return fields;
+    }
+
+    /** Adds unreported fields of an AppendEntries, taken from the leader's log. */
+    private static void addEntries(Map<String, Object> fields, Value log) {
+        int length = LogValue.length(log);
+        if (!(fields.get("prevLogIndex") instanceof Long previous) || previous > length) {
+            return;
+        }
+        fields.putIfAbsent("prevLogTerm", (long) Entries.lastTerm(LogValue.prefix(log, previous.intValue())));
+        long count = fields.get("entries") instanceof LogSize size ? size.length() : length - previous;
+        if (!(fields.get("entries") instanceof List<?>) && previous + count <= length) {
+            Value slice = LogValue.subSeq(log, previous.intValue() + 1, (int) (previous + count));
+            fields.put("entries", Entries.list(slice));
+        }
+    }
+}

@@ -1,0 +1,69 @@
+package dev.checkedraft.replay.anyraft;
+
+import dev.checkedraft.replay.tlc.Variables;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.Value;
+
+/**
+ * The last states in which servers were still in a term or role that they have left since. A message sent in such a
+ * state may leave or arrive much later. Immutable.
+ */
+public final class EarlierStates {
+    public static final EarlierStates NONE = new EarlierStates(Map.of());
+
+    /** The maximum number of states remembered for each server as leader, and in other roles. */
+    private static final int MAX_STATES = 64;
+
+    /** By server, most recent first. */
+    private final Map<Value, List<TLCState>> states;
+
+    private EarlierStates(Map<Value, List<TLCState>> states) {
+        this.states = states;
+    }
+
+    /** Whether a server can send the same messages in both states. It can flush its log at any time. */
+    public static boolean sendsSame(Value node, TLCState one, TLCState other) {
+        return Stream.of("currentTerm", "votedFor", "role", "commitIndex", "log")
+                .allMatch(name -> Variables.valueAt(one, name, node).equals(Variables.valueAt(other, name, node)));
+    }
+
+    /** The earlier states after a step of {@code node}. */
+    public EarlierStates afterStep(Value node, TLCState before, TLCState after) {
+        if (Variables.term(before, node) == Variables.term(after, node)
+                && Variables.role(before, node).equals(Variables.role(after, node))) {
+            return this;
+        }
+        List<TLCState> known = new ArrayList<>(List.of(withLastCommit(node, before, after)));
+        int sameRole = 1;
+        for (TLCState state : of(node)) {
+            boolean isSameRole = Variables.leads(state, node) == Variables.leads(before, node);
+            sameRole += isSameRole ? 1 : 0;
+            if (!isSameRole || sameRole <= MAX_STATES) {
+                known.add(state);
+            }
+        }
+        Map<Value, List<TLCState>> all = new HashMap<>(states);
+        all.put(node, List.copyOf(known));
+        return new EarlierStates(all);
+    }
+
+    /** A leader that commits and steps down in one step could have stepped down after it, and sent its commit index. */
+    private static TLCState withLastCommit(Value node, TLCState before, TLCState after) {
+        boolean commitsLast = Variables.leads(before, node)
+                && Variables.term(before, node) == Variables.term(after, node)
+                && Variables.commitIndex(after, node) > Variables.commitIndex(before, node);
+        return commitsLast
+                ? Variables.set(before.copy(), "commitIndex", node, Variables.valueAt(after, "commitIndex", node))
+                : before;
+    }
+
+    /** A server's earlier states, most recent first. */
+    List<TLCState> of(Value node) {
+        return states.getOrDefault(node, List.of());
+    }
+}

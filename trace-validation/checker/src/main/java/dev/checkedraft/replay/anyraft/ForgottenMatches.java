@@ -1,0 +1,53 @@
+package dev.checkedraft.replay.anyraft;
+
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Applies ForgetMatch of {@code AnyRaft.tla} when an event reports a lower {@code matchIndex} than before: the leader
+ * must have forgotten the higher one first. The reply that an event handles never lowers its sender's {@code
+ * matchIndex}.
+ */
+public final class ForgottenMatches {
+    private ForgottenMatches() {}
+
+    /** The state before an event, with every {@code matchIndex} lowered that the event reports as lower. */
+    static TLCState apply(EventValues values, SpecEvaluator spec, TLCState before, @Nullable RecordValue message) {
+        // A server that steps down resets matchIndex anyway.
+        return "Leader".equals(values.event.state().getOrDefault("role", "Leader"))
+                ? lower(
+                        values,
+                        spec,
+                        before,
+                        server -> message == null
+                                || !Variables.field(message, "from").equals(server))
+                : before;
+    }
+
+    /** The same for these servers only. */
+    public static TLCState lower(EventValues values, SpecEvaluator spec, TLCState before, Predicate<Value> servers) {
+        if (!(values.event.state().get("matchIndex") instanceof Map<?, ?> reported)) {
+            return before;
+        }
+        TLCState state = before;
+        for (Map.Entry<?, ?> entry : reported.entrySet()) {
+            Value server = spec.cluster().name(String.valueOf(entry.getKey()));
+            if (entry.getValue() instanceof Long index
+                    && index < Variables.matchIndex(before, values.node, server)
+                    && servers.test(server)) {
+                TLCState after = spec.anyRaftStep(
+                        "ForgetMatch", state, null, values.node, server, IntValue.gen(index.intValue()));
+                state = after == null ? state : Variables.unbind(after);
+            }
+        }
+        return state;
+    }
+}

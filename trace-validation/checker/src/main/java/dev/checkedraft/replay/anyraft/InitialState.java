@@ -1,0 +1,173 @@
+package dev.checkedraft.replay.anyraft;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+
+/** Creates the initial state of a trace: that of the spec, changed as the trace's header says. */
+public final class InitialState {
+    private InitialState() {}
+
+    public static TLCState of(SpecEvaluator spec, TraceHeader header) {
+        TLCState state = Variables.unbind(spec.initial().copy());
+        Map<String, Value> logs = logs(header);
+        header.initial().forEach((server, fields) -> {
+            Value name = spec.cluster().name(server);
+            for (Map.Entry<String, Object> field : fields.entrySet()) {
+                if (field.getKey().equals("log")) {
+                    Value log = logs.getOrDefault(server, TupleValue.EmptyTuple);
+                    Variables.set(state, "log", name, log);
+                    Variables.set(state, TraceEvent.STORED, name, prefix(log, stored(header, server)));
+                } else if (!Set.of("matchIndex", TraceEvent.STORED).contains(field.getKey())) {
+                    Variables.set(state, field.getKey(), name, spec.cluster().value(field.getKey(), field.getValue()));
+                }
+            }
+        });
+        TLCState initial = state;
+        for (Map.Entry<String, Map<String, Object>> server : header.initial().entrySet()) {
+            if ("Leader".equals(server.getValue().get("role"))) {
+                initial = leading(spec, header, initial, server.getKey());
+            }
+        }
+        return initial;
+    }
+
+    /**
+     * How many entries of a server's initial log are on its disk: as reported; otherwise those that it knows to be
+     * committed, and those that a leader knows it to hold. If the trace observes {@code stored}, all are by default.
+     */
+    private static int stored(TraceHeader header, String server) {
+        if (reported(header, server, TraceEvent.STORED) instanceof Long reported) {
+            return reported.intValue();
+        }
+        if (header.observes().contains(TraceEvent.STORED)) {
+            return Integer.MAX_VALUE;
+        }
+        long known = reported(header, server, "commitIndex") instanceof Long commit ? commit : 0;
+        for (Map<String, Object> leader : header.initial().values()) {
+            if (leader.get("matchIndex") instanceof Map<?, ?> indexes && indexes.get(server) instanceof Long match) {
+                known = Math.max(known, match);
+            }
+        }
+        return (int) known;
+    }
+
+    private static Value prefix(Value log, int length) {
+        return length >= LogValue.length(log) ? log : LogValue.prefix(log, length);
+    }
+
+    /**
+     * A state in which a server is leader. For servers whose {@code matchIndex} the header does not report, the highest
+     * possible one is assumed: the length of the prefix that their log shares with the leader's. That prefix is then on
+     * their disk, unless the header reports what is.
+     */
+    public static TLCState leading(SpecEvaluator spec, TraceHeader header, TLCState before, String leader) {
+        Map<?, ?> reported = reported(header, leader, "matchIndex") instanceof Map<?, ?> indexes ? indexes : Map.of();
+        TLCState state = before.copy();
+        Value name = spec.cluster().name(leader);
+        Value log = Variables.log(state, name);
+        for (String server : spec.cluster().servers()) {
+            Value other = spec.cluster().name(server);
+            if (server.equals(leader)) {
+                continue;
+            }
+            if (reported.get(server) instanceof Long match) {
+                Variables.setMatchIndex(state, name, other, match.intValue());
+                continue;
+            }
+            Value theirs = Variables.log(state, other);
+            Value disk = Variables.stored(state, other);
+            if (reported(header, server, TraceEvent.STORED) == null
+                    && LogValue.commonPrefix(theirs, disk) == LogValue.length(disk)) {
+                disk = prefix(theirs, Math.max(LogValue.commonPrefix(log, theirs), LogValue.length(disk)));
+                Variables.flush(state, other, disk);
+            }
+            Variables.setMatchIndex(state, name, other, LogValue.commonPrefix(log, disk));
+        }
+        return Variables.set(state, "role", name, Variables.LEADER);
+    }
+
+    /** A state in which a server is a candidate, which has counted the votes of these servers. */
+    public static TLCState standing(TLCState before, Value candidate, List<Value> voters) {
+        TLCState state = before.copy();
+        Value granted = new SetEnumValue(voters.toArray(Value[]::new), false);
+        granted.deepNormalize();
+        Variables.set(state, "votesGranted", candidate, granted);
+        return Variables.set(state, "role", candidate, Variables.CANDIDATE);
+    }
+
+    /**
+     * The servers' logs. If the header gives only the length and the last term of a log, its other terms are unknown. It
+     * is then assumed to continue the log with the next lower last term. If entries of that one are committed, this is
+     * true, because the leader of a later term has them.
+     */
+    private static Map<String, Value> logs(TraceHeader header) {
+        List<String> servers = new ArrayList<>(header.initial().keySet());
+        servers.sort(Comparator.<String>comparingInt(server -> isKnown(header, server) ? 0 : 1)
+                .thenComparingLong(server -> size(header, server).lastTerm())
+                .thenComparingLong(server -> size(header, server).length()));
+        Map<String, Value> logs = new LinkedHashMap<>();
+        for (String server : servers) {
+            logs.put(
+                    server,
+                    reported(header, server, "log") instanceof LogChange change
+                            ? LogValue.concat(TupleValue.EmptyTuple, Entries.of(change.entries()))
+                            : assumed(size(header, server), logs.values()));
+        }
+        return logs;
+    }
+
+    private static @Nullable Object reported(TraceHeader header, String server, String field) {
+        return header.initial().getOrDefault(server, Map.of()).get(field);
+    }
+
+    private static boolean isKnown(TraceHeader header, String server) {
+        return reported(header, server, "log") instanceof LogChange;
+    }
+
+    private static LogSize size(TraceHeader header, String server) {
+        return reported(header, server, "log") instanceof LogSize size ? size : new LogSize(0, 0);
+    }
+
+    /** A log of this size that continues one of the others with entries of its last term. */
+    private static Value assumed(LogSize size, Collection<Value> others) {
+        int length = (int) size.length();
+        int term = (int) size.lastTerm();
+        Value best = TupleValue.EmptyTuple;
+        int shared = 0;
+        int sharedTerm = 0;
+        for (Value other : others) {
+            int same = Math.min(length, LogValue.length(other));
+            while (same > 0 && Entries.get(other, same).term() > term) {
+                same--;
+            }
+            if (same > 0 && same == length && Entries.get(other, same).term() < term) {
+                same--;
+            }
+            int itsTerm = same == 0 ? 0 : (int) Entries.get(other, same).term();
+            if (itsTerm > sharedTerm || (itsTerm == sharedTerm && same > shared)) {
+                best = other;
+                shared = same;
+                sharedTerm = itsTerm;
+            }
+        }
+        return LogValue.extended(prefix(best, shared), Entries.omitted(term), length - shared);
+    }
+}

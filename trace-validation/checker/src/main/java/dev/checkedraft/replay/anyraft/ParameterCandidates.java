@@ -1,0 +1,345 @@
+package dev.checkedraft.replay.anyraft;
+
+import static dev.checkedraft.replay.anyraft.AnySteps.FALSE;
+import static dev.checkedraft.replay.anyraft.AnySteps.TRUE;
+import static dev.checkedraft.replay.anyraft.AnySteps.number;
+import static dev.checkedraft.replay.tlc.PackedMessage.UNKNOWN;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Proposes values for the parameters of an action of {@code AnyRaft.tla}. If the event determines a parameter, there is
+ * a single value; otherwise there are several, and those that restrict later events least come first. The spec alone
+ * decides whether a value gives a step.
+ */
+final class ParameterCandidates {
+    private static final List<Value> YES = List.of(TRUE);
+    private static final List<Value> NO = List.of(FALSE);
+    private static final List<Value> YES_FIRST = List.of(TRUE, FALSE);
+    private static final List<Value> NO_FIRST = List.of(FALSE, TRUE);
+
+    /** Stands for a proposed value that the trace omits. */
+    private static final Value UNKNOWN_VALUE = Entries.omitted();
+
+    private static final Value NO_OP = Entries.text(Entry.NO_OP);
+
+    private final StepQuery query;
+    private final EventValues values;
+    private final TLCState before;
+    private final Value node;
+
+    ParameterCandidates(StepQuery query) {
+        this.query = query;
+        values = query.values();
+        before = query.before();
+        node = values.node;
+    }
+
+    // ------------------------------------------------------------------------------------------------------- elections
+
+    /** Possible values of {@code voteGranted} or {@code success} in the response. */
+    List<Value> responseFlags() {
+        int flag = sent(PackedMessage.FLAG, UNKNOWN);
+        return flag == UNKNOWN ? YES_FIRST : flag == 1 ? YES : NO;
+    }
+
+    /** Whether the follower appends the entries. It is tried last if the response refuses them. */
+    List<Value> appendsEntries() {
+        return sent(PackedMessage.FLAG, UNKNOWN) == 0 ? NO_FIRST : YES_FIRST;
+    }
+
+    List<Value> adoptsTerm() {
+        return query.field("term") > query.term() ? YES_FIRST : YES;
+    }
+
+    List<Value> becomesLeader() {
+        Value role = query.known("role");
+        return role == null ? YES_FIRST : role.equals(Variables.LEADER) ? YES : NO;
+    }
+
+    List<Value> nextRoles() {
+        Value role = query.known("role");
+        return role == null ? List.of(Variables.LEADER, Variables.CANDIDATE, Variables.FOLLOWER) : List.of(role);
+    }
+
+    /**
+     * Whether the server becomes a follower of the sender. A candidate may refuse the leader of its own term and remain
+     * a candidate.
+     */
+    List<Value> becomesFollower() {
+        boolean remains = query.field("term") == query.term()
+                && query.isKnownAs("role", Variables.CANDIDATE)
+                && Variables.role(before, node).equals(Variables.CANDIDATE);
+        return remains ? YES_FIRST : adoptsTerm();
+    }
+
+    // -------------------------------------------------------------------------------------------------- commit index
+
+    /**
+     * Possible commit indexes after the event, highest first.
+     *
+     * @param matches an index up to which another server's log is known to match after the event
+     */
+    Collection<Integer> commitIndexes(int matches) {
+        if (query.known("commitIndex") instanceof IntValue known) {
+            return List.of(known.val);
+        }
+        int length = query.logLength();
+        int least = query.commitIndex();
+        Set<Integer> all = new TreeSet<>(Comparator.reverseOrder());
+        all.add(least);
+        if (query.message() != null && values.handled != null && has("leaderCommit")) {
+            int reported = query.field("leaderCommit");
+            all.add(Math.min(reported, length));
+            if (has("entries")) {
+                all.add(Math.min(reported, lastCovered()));
+            }
+        } else {
+            all.add(length);
+            all.add(length + 1);
+            all.add(matches);
+            for (Value server : query.spec().cluster().names()) {
+                all.add(Variables.matchIndex(before, node, server));
+            }
+        }
+        int most = Math.max(least, values.mostCommit);
+        if (all.removeIf(index -> index > most)) {
+            all.add(most);
+        }
+        all.removeIf(index -> index < least);
+        return all;
+    }
+
+    Collection<Integer> commitIndexesAtRestart(Value entries) {
+        if (query.known("commitIndex") instanceof IntValue known) {
+            return List.of(known.val);
+        }
+        int most = Math.min(query.commitIndex(), values.mostCommit);
+        return new LinkedHashSet<>(List.of(0, most, Math.min(most, LogValue.length(entries))));
+    }
+
+    // ----------------------------------------------------------------------------------------------------------- logs
+
+    /** The proposed value. An empty one is a no-op: a leader may append it at any time. */
+    Value proposedValue() {
+        Value reported = values.proposed;
+        return reported != null ? reported : values.event.value() == null ? UNKNOWN_VALUE : NO_OP;
+    }
+
+    /** Possible arguments of the event's SendAppendEntries or SendHeartbeat; one list if the trace determines them. */
+    List<Value[]> sendArguments() {
+        List<Value[]> all = new ArrayList<>();
+        if (values.event.action() == TraceAction.SEND_APPEND_ENTRIES) {
+            int previous = sent(PackedMessage.PREV_LOG_INDEX, UNKNOWN);
+            // If unknown, assume the highest, which lets the receiver commit as much as possible.
+            Value commit = number(sent(PackedMessage.LEADER_COMMIT, query.commitIndex()));
+            for (Value to : receivers()) {
+                for (int prev : previous == UNKNOWN ? downFrom(query.logLength()) : List.of(previous)) {
+                    for (int count : entryCounts(query.logLength() - prev)) {
+                        all.add(new Value[] {node, to, number(prev), number(count), commit});
+                    }
+                }
+            }
+        } else if (sent(PackedMessage.TO, UNKNOWN) != UNKNOWN) {
+            Value to = receivers().get(0);
+            int highest = Math.min(Variables.matchIndex(before, node, to), query.commitIndex());
+            all.add(new Value[] {node, to, number(sent(PackedMessage.LEADER_COMMIT, highest))});
+        }
+        return all;
+    }
+
+    private List<Integer> entryCounts(int most) {
+        int count = values.sent == null ? UNKNOWN : entryCount(values.sent);
+        return count == UNKNOWN ? downFrom(most) : List.of(count);
+    }
+
+    /** The number of entries in a message; {@link PackedMessage#UNKNOWN} if the trace does not report it. */
+    static int entryCount(PackedMessage message) {
+        Value entries = message.entries;
+        LogSize size = message.size();
+        return entries != null ? LogValue.length(entries) : size != null ? (int) size.length() : UNKNOWN;
+    }
+
+    /** The numbers from the highest down to 0. */
+    private static List<Integer> downFrom(int most) {
+        return IntStream.rangeClosed(0, most).mapToObj(k -> most - k).toList();
+    }
+
+    private List<Value> others() {
+        return query.spec().cluster().names().stream()
+                .filter(server -> !server.equals(node))
+                .toList();
+    }
+
+    /** Whether a leader remains one after an acknowledgement or, at a newer term, steps down only after adopting it. */
+    List<Value> staysLeader() {
+        if (!Variables.leads(before, node)) {
+            return YES;
+        }
+        Value role = query.known("role");
+        if (role == null || query.field("term") > query.term()) {
+            return YES_FIRST;
+        }
+        return role.equals(Variables.FOLLOWER) ? NO : YES;
+    }
+
+    /**
+     * Possible values of the leader's new matchIndex for the sender. A leader that steps down first accepts the
+     * acknowledged index.
+     */
+    Collection<Integer> matchIndexes(Value stays) {
+        Value from = Variables.field(query.handled(), "from");
+        int known = Variables.matchIndex(before, node, from);
+        int highest = Math.max(known, query.field("matchIndex"));
+        if (stays.equals(FALSE)) {
+            return List.of(highest);
+        }
+        if (values.event.state().get("matchIndex") instanceof Map<?, ?> reported
+                && reported.get(Variables.text(from)) instanceof Long index) {
+            return List.of(index.intValue());
+        }
+        return highest == known || query.agreement().knowsOmittedMatches(values)
+                ? List.of(known)
+                : List.of(highest, known);
+    }
+
+    /** Possible values of matchIndex in a response. */
+    Collection<Integer> acknowledgedIndexes(Value success) {
+        if (success.equals(FALSE) || sent(PackedMessage.MATCH_INDEX, UNKNOWN) != UNKNOWN) {
+            return List.of(sent(PackedMessage.MATCH_INDEX, 0));
+        }
+        Set<Integer> all = new LinkedHashSet<>();
+        if (has("entries")) {
+            all.add(lastCovered());
+            all.add(query.field("prevLogIndex"));
+        }
+        all.add(query.commitIndex());
+        all.add(query.logLength());
+        return all;
+    }
+
+    /**
+     * The terms that a server may have entered: the reported one; otherwise the next term of its own, or the current or
+     * next term of another server.
+     */
+    Collection<Value> raisedTerms() {
+        Value known = query.known("currentTerm");
+        if (known != null) {
+            return List.of(known);
+        }
+        Set<Value> terms = new LinkedHashSet<>(List.of(number(query.term() + 1)));
+        for (Value server : others()) {
+            int term = Variables.term(before, server);
+            terms.add(number(term));
+            terms.add(number(term + 1));
+        }
+        return terms;
+    }
+
+    /** The servers to which the event may have sent its message. */
+    List<Value> receivers() {
+        int to = sent(PackedMessage.TO, UNKNOWN);
+        return to == UNKNOWN ? others() : List.of(query.spec().cluster().name(to));
+    }
+
+    /** The index up to which a follower reports its log without a request. */
+    int reportedIndex() {
+        return sent(PackedMessage.MATCH_INDEX, query.logLength());
+    }
+
+    /**
+     * Possible arguments of RemoveConflict, if the event reports a shorter log: the conflict is at prevLogIndex or at
+     * the first entry that differs.
+     */
+    List<Value[]> removeConflictArguments() {
+        Integer left = values.logLength();
+        if (left == null || left >= query.logLength()) {
+            return List.of();
+        }
+        Value matches = number(sent(PackedMessage.MATCH_INDEX, 0));
+        int previous = query.field("prevLogIndex");
+        Value here =
+                LogValue.subSeq(Variables.log(before, node), previous + 1, Math.min(query.logLength(), lastCovered()));
+        int conflict = previous + LogValue.commonPrefix(here, Variables.field(query.handled(), "entries")) + 1;
+        return Stream.of(previous, conflict)
+                .map(index -> new Value[] {node, query.handled(), number(index), number(left), FALSE, matches})
+                .toList();
+    }
+
+    // ----------------------------------------------------------------------------------------------------------- disk
+
+    int flushedIndex() {
+        long reported = values.event.state().get(TraceEvent.STORED) instanceof Long index ? index : query.logLength();
+        return (int) Math.min(reported, query.logLength());
+    }
+
+    Collection<Value> termsAtRestart() {
+        Value known = query.known("currentTerm");
+        return known == null ? List.of(number(query.term()), number(query.term() + 1)) : List.of(known);
+    }
+
+    /** Possible logs after a restart. */
+    Collection<Value> logsAtRestart() {
+        Value log = Variables.log(before, node);
+        Value disk = Variables.stored(before, node);
+        Object reported = values.event.state().get("log");
+        List<Value> all = new ArrayList<>();
+        if (reported instanceof LogChange change) {
+            Value entries = values.state[TraceEvent.STATE_FIELDS.indexOf("log")];
+            if (entries != null && change.from() <= LogValue.length(log) + 1) {
+                all.add(LogValue.concat(LogValue.prefix(log, (int) change.from() - 1), entries));
+            }
+        } else if (reported instanceof LogSize size) {
+            for (Value whole : List.of(log, disk)) {
+                if (size.length() <= LogValue.length(whole)) {
+                    all.add(LogValue.prefix(whole, (int) size.length()));
+                }
+            }
+        } else {
+            all.add(log);
+            if (!query.agreement().determines(values, "log")) {
+                all.add(disk);
+            }
+        }
+        return all;
+    }
+
+    // ------------------------------------------------------------------------------------------------------- messages
+
+    /** A field of the message sent, or {@code ifUnknown} if the event does not report it. */
+    private int sent(int slot, int ifUnknown) {
+        PackedMessage sent = values.sent;
+        return sent == null || sent.get(slot) == UNKNOWN ? ifUnknown : sent.get(slot);
+    }
+
+    private boolean has(String field) {
+        return Variables.hasField(query.handled(), field);
+    }
+
+    /** The last index that the AppendEntries handled covers. */
+    private int lastCovered() {
+        return query.field("prevLogIndex") + LogValue.length(Variables.field(query.handled(), "entries"));
+    }
+}

@@ -1,0 +1,459 @@
+package dev.checkedraft.replay.anyraft;
+
+import static dev.checkedraft.replay.anyraft.AnySteps.FALSE;
+import static dev.checkedraft.replay.anyraft.AnySteps.TRUE;
+import static dev.checkedraft.replay.anyraft.AnySteps.number;
+
+import dev.checkedraft.replay.anyraft.AnySteps.AnyStep;
+import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Finds steps of {@code AnyRaft.tla} that only few Rafts take, for an event that no other step explains. Most of them
+ * have no event of their own: the state that the next event reports shows that the server took them just before.
+ */
+public final class RareSteps {
+    /** The events of votes, and those that a message outside the spec, such as a PreVote, may lead to. */
+    private static final Set<TraceAction> LEARNS_COMMIT_INDEX = Set.of(
+            TraceAction.HANDLE_REQUEST_VOTE,
+            TraceAction.HANDLE_REQUEST_VOTE_RESPONSE,
+            TraceAction.IGNORE,
+            TraceAction.STEP_DOWN);
+
+    private final StepQuery query;
+    private final ParameterCandidates candidates;
+    private final SpecEvaluator spec;
+    private final EventValues values;
+    private final TLCState before;
+    private final @Nullable RecordValue message;
+    private final EarlierStates earlier;
+    private final Acknowledgements acknowledgements;
+    private final Value node;
+    private final List<RareStep> found = new ArrayList<>();
+
+    /**
+     * A step that agrees with everything the event reports.
+     *
+     * @param choice how it differs from {@code Raft.tla}
+     */
+    public record RareStep(AnyStep step, String choice) {}
+
+    /** Finds acknowledgements in the trace so far. */
+    public interface Acknowledgements {
+        /** The highest that each server has sent to a leader in a term, as records of the spec. */
+        List<RecordValue> to(String leader, int term);
+    }
+
+    /**
+     * Prepares to find an event's steps from one state.
+     *
+     * @param earlier the servers' earlier states
+     */
+    public RareSteps(StepQuery query, EarlierStates earlier, Acknowledgements acknowledgements) {
+        this.query = query;
+        this.earlier = earlier;
+        this.acknowledgements = acknowledgements;
+        candidates = new ParameterCandidates(query);
+        spec = query.spec();
+        values = query.values();
+        before = query.before();
+        message = query.message();
+        node = values.node;
+    }
+
+    public List<RareStep> find() {
+        changeVote();
+        learnCommitIndex();
+        respondLate();
+        switch (values.event.action()) {
+            case START_ELECTION -> {
+                standWithoutVote();
+                leadWithoutVote();
+            }
+            case HANDLE_APPEND_ENTRIES -> {
+                storeFirstEntries();
+                removeExtraEntries();
+                commitAcknowledged();
+            }
+            case HANDLE_APPEND_ENTRIES_RESPONSE -> {
+                countNamedEntry();
+                commitLate();
+                commitByFormerVoters();
+            }
+            case ADVANCE_COMMIT_INDEX -> {
+                commitLate();
+                commitByFormerVoters();
+            }
+            case SEND_APPEND_ENTRIES, SEND_HEARTBEAT -> sendLate();
+            default -> {}
+        }
+        return found;
+    }
+
+    // ---------------------------------------------------------------------------------------------------------- votes
+
+    private void changeVote() {
+        Value vote = query.known("votedFor");
+        if (vote == null || vote.equals(Variables.valueAt(before, "votedFor", node))) {
+            return;
+        }
+        TLCState forgotten = query.step("ForgetVote", before, node);
+        if (forgotten != null) {
+            tryAfter(forgotten, "a candidate steps down and forgets its vote for itself");
+        } else if (vote.equals(node)) {
+            tryAfter(query.step("WithdrawVote", before, node), "a follower replaces its vote by one for itself");
+        }
+    }
+
+    /**
+     * Tries an election in which a server that is not a voter gives itself no vote. The spec allows that for a voter,
+     * too. But a voter that stores no vote almost always counts it, and this event shows that bug best.
+     */
+    private void standWithoutVote() {
+        if (isRemoved()) {
+            accept(
+                    query.step("StartElectionWithoutVote", before, node),
+                    "a server that is not a voter becomes a candidate without a vote for itself");
+        }
+    }
+
+    /** Tries an election that a sole voter wins at once, and in which it stores a no-op instead of its vote. */
+    private void leadWithoutVote() {
+        for (int commit : candidates.commitIndexes(0)) {
+            TLCState elected = query.step("StartElection", before, node, TRUE, TRUE, TRUE, number(commit));
+            if (elected == null) {
+                continue;
+            }
+            Value requests = Variables.messages(elected);
+            TLCState forgotten = query.step("ForgetVoteAsLeader", Variables.unbind(elected), node);
+            accept(
+                    forgotten == null ? null : Variables.bind(forgotten, Variables.NO_EVENT, requests),
+                    "a sole voter stores a no-op instead of its vote");
+        }
+    }
+
+    // --------------------------------------------------------------------------------------------------- commit index
+
+    /**
+     * Tries to learn the commit index from the sender of a vote or, if the event handles no message, from any server. A
+     * leader can do so once it has stepped down.
+     */
+    private void learnCommitIndex() {
+        TraceAction action = values.event.action();
+        if (!LEARNS_COMMIT_INDEX.contains(action)
+                || !(query.known("commitIndex") instanceof IntValue commit)
+                || commit.val <= query.commitIndex()) {
+            return;
+        }
+        Value term = message != null ? Variables.field(message, "term") : query.known("currentTerm");
+        TLCState reached = before;
+        if (action == TraceAction.STEP_DOWN) {
+            reached = query.step("StepDown", before, node);
+        } else if (term instanceof IntValue next && next.val > query.term()) {
+            reached = query.step("RaiseTerm", before, node, term);
+        }
+        List<Value> senders = message != null
+                ? List.of(Variables.field(message, "from"))
+                : spec.cluster().names();
+        for (Value sender : senders) {
+            learnCommitIndex(reached, sender, commit.val, "a server learns the commit index from a vote");
+        }
+    }
+
+    private void learnCommitIndex(@Nullable TLCState from, Value sender, int commit, String choice) {
+        for (TLCState then : statesOf(sender)) {
+            RecordValue sent = sentBy("SendCommitIndex", then, sender, node, number(commit));
+            if (from != null && sent != null && found.isEmpty()) {
+                tryAfter(spec.anyRaftStep("HandleCommitIndex", from, sent, node, sent), choice);
+            }
+        }
+    }
+
+    /**
+     * Tries to commit entries that the message does not cover, but that the follower has acknowledged to the same leader
+     * before. The spec only requires that they are the leader's; a follower that has not acknowledged them cannot know.
+     */
+    private void commitAcknowledged() {
+        Integer commit = raisedCommitIndex();
+        if (message == null
+                || commit == null
+                || commit > query.field("leaderCommit")
+                || query.field("term") != query.term()) {
+            return;
+        }
+        Value leader = Variables.field(message, "from");
+        boolean isAcknowledged = acknowledgements.to(Variables.text(leader), query.term()).stream()
+                .anyMatch(each -> Variables.field(each, "from").equals(node)
+                        && ((IntValue) Variables.field(each, "matchIndex")).val >= commit);
+        if (isAcknowledged) {
+            learnCommitIndex(before, leader, commit, "a follower commits entries that it has acknowledged before");
+        }
+    }
+
+    /** Tries to commit what a quorum acknowledged to this server in a term that it led before. */
+    private void commitLate() {
+        Integer commit = raisedCommitIndex();
+        if (commit == null) {
+            return;
+        }
+        for (TLCState then : earlier.of(node)) {
+            int term = Variables.term(then, node);
+            if (!Variables.leads(then, node) || (message != null && query.field("term") != term)) {
+                continue;
+            }
+            int most = Math.min(query.logLength(), commit + AnySteps.MAX_LOOKAHEAD);
+            for (int index = commit; index <= most && found.isEmpty(); index++) {
+                commitLate(then, term, index, commit);
+            }
+        }
+    }
+
+    private void commitLate(TLCState then, int term, int index, int commit) {
+        List<Value> counted = new ArrayList<>(acknowledgements.to(values.event.node(), term));
+        // The server counts itself if it flushed the entry while it led. A trace need not report that.
+        TLCState flushedThen = query.flushed(then, index);
+        TLCState flushedNow = query.flushed(before, index);
+        RecordValue own = sentBy("Acknowledge", flushedThen, node, node, number(index));
+        if (own != null && flushedNow != null) {
+            counted.add(own);
+        }
+        TLCState committed = spec.anyRaftStepGiven(
+                "CommitLate",
+                own == null || flushedNow == null ? before : flushedNow,
+                new SetEnumValue(counted.toArray(Value[]::new), false),
+                node,
+                number(term),
+                number(index),
+                number(commit));
+        if (committed != null) {
+            accept(Variables.unbind(committed), "a former leader counts late acknowledgements");
+        }
+    }
+
+    /** Tries to commit by the voters before a leader removed itself, after any acknowledgement that the event handles. */
+    private void commitByFormerVoters() {
+        if (!(query.known("commitIndex") instanceof IntValue commit) || !isRemoved()) {
+            return;
+        }
+        boolean stepsDown = query.isKnownAs("role", Variables.FOLLOWER);
+        for (TLCState counted : withAcknowledgement(stepsDown)) {
+            TLCState flushed = query.flushed(counted, commit.val);
+            TLCState committed = query.step("CommitByFormerVoters", flushed, node, commit, commit);
+            accept(
+                    stepsDown ? query.step("StepDown", committed, node) : committed,
+                    "a leader that has removed itself commits by the former voters");
+        }
+    }
+
+    /** The states in which a leader has counted the acknowledgement that the event handles, and committed nothing. */
+    private List<TLCState> withAcknowledgement(boolean stepsDown) {
+        if (message == null) {
+            return List.of(before);
+        }
+        Value commit = Variables.valueAt(before, "commitIndex", node);
+        List<TLCState> states = new ArrayList<>();
+        for (int matches : candidates.matchIndexes(stepsDown ? FALSE : TRUE)) {
+            TLCState after =
+                    query.step("HandleAppendEntriesResponse", before, node, message, number(matches), commit, TRUE);
+            if (after != null) {
+                states.add(after);
+            }
+        }
+        return states;
+    }
+
+    /** The commit index that the event reports, if it is higher than before and the server does not lead; or null. */
+    private @Nullable Integer raisedCommitIndex() {
+        return query.known("commitIndex") instanceof IntValue commit
+                        && commit.val > query.commitIndex()
+                        && !Variables.leads(before, node)
+                ? commit.val
+                : null;
+    }
+
+    // ----------------------------------------------------------------------------------------------------------- logs
+
+    private void storeFirstEntries() {
+        Integer length = values.logLength();
+        if (message == null || length == null) {
+            return;
+        }
+        Value count = number(length - query.field("prevLogIndex"));
+        for (Value success : candidates.responseFlags()) {
+            for (int matches : candidates.acknowledgedIndexes(success)) {
+                for (int commit : candidates.commitIndexes(0)) {
+                    Value[] stored = {node, message, count, FALSE, number(commit), FALSE, number(0)};
+                    TLCState flushed = query.flushed(query.step("HandleFirstEntries", before, stored), matches);
+                    if (flushed != null && found.isEmpty()) {
+                        Value[] answered = {node, message, count, FALSE, number(commit), success, number(matches)};
+                        accept(
+                                query.step("HandleFirstEntries", flushed, answered),
+                                "a follower stores only the first entries of a message");
+                    }
+                }
+            }
+        }
+    }
+
+    private void removeExtraEntries() {
+        Integer length = values.logLength();
+        if (message == null || length == null || length >= query.logLength()) {
+            return;
+        }
+        Value commit = Variables.valueAt(before, "commitIndex", node);
+        Value[] follow = {node, message, TRUE, FALSE, FALSE, commit, FALSE, number(0)};
+        TLCState follows = query.step("HandleAppendEntries", before, follow);
+        Value leader = Variables.field(message, "from");
+        tryAfter(
+                query.step("RemoveExtra", follows, node, leader, number(length), FALSE),
+                "a follower removes entries that its leader lacks");
+    }
+
+    /** Tries to count the entry that a refusal names as acknowledged, if the leader has the same entry. */
+    private void countNamedEntry() {
+        if (message == null
+                || !Variables.leads(before, node)
+                || Variables.field(message, "success").equals(TRUE)) {
+            return;
+        }
+        Value from = Variables.field(message, "from");
+        int named = query.field("matchIndex");
+        for (TLCState then : statesOf(from)) {
+            // What the follower acknowledges was on its disk, and still is.
+            TLCState flushedThen = DiskVariables.flushed(spec, then, from, named);
+            TLCState flushedNow = DiskVariables.flushed(spec, before, from, named);
+            RecordValue acknowledged = sentBy("AcknowledgeByTerm", flushedThen, from, node, number(named));
+            if (acknowledged != null && found.isEmpty()) {
+                tryHandling(
+                        acknowledged,
+                        flushedNow == null ? before : flushedNow,
+                        "a leader counts an entry that a refusal names");
+            }
+        }
+    }
+
+    // ------------------------------------------------------------------------------------------------------- messages
+
+    /** Tries to send a message of a term that the server led before. */
+    private void sendLate() {
+        PackedMessage reported = values.sent;
+        if (reported == null || reported.get(PackedMessage.TERM) == PackedMessage.UNKNOWN) {
+            return;
+        }
+        for (TLCState then : earlier.of(node)) {
+            if (Variables.leads(then, node) && found.isEmpty()) {
+                for (Value[] arguments : new ParameterCandidates(query.with(then, null)).sendArguments()) {
+                    TLCState late = query.step(values.event.action().label(), then, arguments);
+                    if (late != null) {
+                        accept(
+                                Variables.bind(before, Variables.NO_EVENT, Variables.messages(late)),
+                                "a message of an ended leadership is sent late");
+                    }
+                }
+            }
+        }
+    }
+
+    /**
+     * Tries to send the response to a request that the server handled in an earlier term, and answers only now. It must
+     * be one that the server could have sent at the end of that term, without any other change.
+     */
+    private void respondLate() {
+        PackedMessage reported = values.sent;
+        if (message == null || reported == null || values.event.action().isSend()) {
+            return;
+        }
+        int term = reported.get(PackedMessage.TERM);
+        if (term == PackedMessage.UNKNOWN || term >= query.term()) {
+            return;
+        }
+        TraceEvent event = values.event;
+        EventValues response = new EventValues(
+                new TraceEvent(event.action(), event.node(), event.msg(), event.sent(), null, Map.of()),
+                spec.cluster());
+        Agreement unchanged = new Agreement(spec.cluster(), Set.copyOf(StateField.NAMES));
+        for (TLCState then : earlier.of(node)) {
+            if (Variables.term(then, node) != term) {
+                continue;
+            }
+            StepQuery earlierQuery = new StepQuery(spec, unchanged, response, then, message, query.sent());
+            for (AnyStep step : new AnySteps(earlierQuery, false).find()) {
+                // What the response acknowledges is on the disk, as far as the log still has it.
+                int stored = LogValue.commonPrefix(Variables.stored(step.after(), node), Variables.log(before, node));
+                TLCState flushed = query.flushed(before, stored);
+                Value[] responses =
+                        step.sent().stream().map(spec.cluster()::message).toArray(Value[]::new);
+                accept(
+                        flushed == null
+                                ? null
+                                : Variables.bind(flushed, Variables.NO_EVENT, new SetEnumValue(responses, false)),
+                        "a response of an earlier term is sent late");
+            }
+        }
+    }
+
+    // --------------------------------------------------------------------------------------------------------- trying
+
+    /** The current state, and the earlier states of a server. */
+    private List<TLCState> statesOf(Value server) {
+        return Stream.concat(Stream.of(before), earlier.of(server).stream()).toList();
+    }
+
+    /** Whether the server is missing from a configuration that it may be using. */
+    private boolean isRemoved() {
+        return !spec.isFixed()
+                && spec.votersInUse(before, node).stream().anyMatch(voters -> !voters.include(values.event.node()));
+    }
+
+    /** The message that an action without input sends; null if it is not enabled, or there is no state before it. */
+    private @Nullable RecordValue sentBy(String action, @Nullable TLCState from, Value... arguments) {
+        TLCState after = from == null ? null : spec.anyRaftStep(action, from, null, arguments);
+        return after == null
+                ? null
+                : (RecordValue) Variables.messages(after).elems.elementAt(0);
+    }
+
+    /** Tries to explain the event by any step after one that no event reports. */
+    private void tryAfter(@Nullable TLCState first, String choice) {
+        if (first == null || !found.isEmpty()) {
+            return;
+        }
+        TLCState then = Variables.unbind(first);
+        if (values.event.action() == TraceAction.STEP_DOWN) {
+            accept(then, choice);
+        } else {
+            tryHandling(message, then, choice);
+        }
+    }
+
+    private void tryHandling(@Nullable RecordValue handled, TLCState from, String choice) {
+        for (AnyStep step : new AnySteps(query.with(before, handled), from, false).find()) {
+            found.add(new RareStep(step, choice));
+        }
+    }
+
+    private void accept(@Nullable TLCState after, String choice) {
+        AnyStep step = after == null || !found.isEmpty() ? null : query.agreeing(after);
+        if (step != null) {
+            found.add(new RareStep(step, choice));
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.checkedraft.replay.eval;
+
+import java.util.Map;
+import java.util.Optional;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.OpDefNode;
+import tlc2.tool.TLCState;
+import tlc2.tool.impl.ReplayTool;
+import tlc2.value.impl.Value;
+
+/**
+ * A compiled action that is deterministic once its arguments are given: it defines the primed variables with
+ * conjunctions, IF, CASE and LET, and has no disjunctions or {@code \E} that choose between steps. Immutable and
+ * thread-safe.
+ */
+public final class CompiledAction {
+    private final ExpressionTree tree;
+    private final CompiledExpression body;
+    /** The number of parameters. */
+    private final int parameters;
+    /** The number of slots that an evaluation needs. */
+    private final int slots;
+
+    CompiledAction(ExpressionTree tree, int parameters, int slots, Map<String, Value> constants) {
+        this.tree = tree;
+        this.parameters = parameters;
+        this.slots = slots;
+        body = new Linker(constants, slots).link(tree);
+    }
+
+    /** Creates an action from its text, as written by {@link #toString}. */
+    public static CompiledAction parse(String text, Map<String, Value> constants) {
+        ExpressionTree action = ExpressionTree.parse(text);
+        return new CompiledAction(action.argument(2), action.number(0), action.number(1), constants);
+    }
+
+    /** The action as text, for {@link #parse}. */
+    @Override
+    public String toString() {
+        return ExpressionTree.of("action", ExpressionTree.of(parameters), ExpressionTree.of(slots), tree)
+                .toString();
+    }
+
+    /**
+     * Compiles a definition; empty if it contains an unsupported expression, so that TLC has to evaluate it.
+     *
+     * @param guards whether disjunctions in its guards do not choose between steps
+     */
+    public static Optional<CompiledAction> of(ReplayTool tool, OpDefNode definition, boolean guards) {
+        try {
+            return Optional.of(new Compiler(tool, guards, false).action(definition));
+        } catch (NotCompiled e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Compiles the definition of the initial state. */
+    public static CompiledAction ofInitial(ReplayTool tool, OpDefNode definition) {
+        return new Compiler(tool, false, true).action(definition);
+    }
+
+    /**
+     * The state after the action; null if it is not enabled. Variables that the action does not mention are null.
+     *
+     * @param visits records the marked expressions evaluated
+     */
+    public @Nullable TLCState successor(TLCState before, ReplayTool.Visits visits, Value... arguments) {
+        if (arguments.length != parameters) {
+            throw new IllegalArgumentException("expected " + parameters + " arguments, not " + arguments.length);
+        }
+        TLCState after = TLCState.Empty.createEmpty();
+        EvaluationFrame frame = new EvaluationFrame(before, after, visits, slots);
+        System.arraycopy(arguments, 0, frame.slots, 0, arguments.length);
+        return body.holds(frame) ? after : null;
+    }
+
+    /** The initial state, if this is what defines it. */
+    public TLCState initial() {
+        TLCState state = TLCState.Empty.createEmpty();
+        if (!body.holds(new EvaluationFrame(state, state, new ReplayTool.Visits(0), slots))) {
+            throw new IllegalStateException("there is no initial state");
+        }
+        return state;
+    }
+
+    /** Thrown for a part of a definition that only TLC can evaluate. */
+    static final class NotCompiled extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        NotCompiled(String message) {
+            super(message);
+        }
+    }
+}

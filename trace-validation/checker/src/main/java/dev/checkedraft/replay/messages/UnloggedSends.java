@@ -1,0 +1,265 @@
+package dev.checkedraft.replay.messages;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.tlc.PackedMessage;
+import dev.checkedraft.replay.tlc.ServerState;
+import dev.checkedraft.replay.tlc.SpecEvaluator;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Finds AppendEntries that leaders may have sent without an event in the trace. Sends need not be guessed in advance:
+ * sending does not change a server's state, and a leader's log and commit index only grow, so a leader can still send
+ * in its last state of a term everything that it could send earlier in that term. When an event needs a message, this
+ * class determines which leader could have sent it.
+ */
+public final class UnloggedSends {
+    /** The maximum number of past leaderships remembered in a spec state. */
+    private static final int MAX_LEADERSHIPS = 64;
+
+    /** The maximum number of messages listed for one state of a leader. */
+    private static final long MAX_MESSAGES = 20_000;
+
+    /** The maximum total number of their entries. */
+    private static final long MAX_ENTRIES = 2_000_000;
+
+    /**
+     * The maximum memory of the messages listed for all leaders and past leaderships, and of those cached for the next
+     * state.
+     */
+    private static final long MAX_BYTES = 16L << 20;
+
+    /** The memory returned for a list that was omitted because it would be too long. */
+    private static final long TOO_MANY = -1;
+
+    /** The overhead of a cached list, in bytes. */
+    private static final int LISTING_OVERHEAD = 1000;
+
+    private final SpecEvaluator spec;
+    private final TlcValues cluster;
+    private final boolean omitsAllSends;
+    private final boolean omitsHeartbeats;
+    private final boolean onlyHighestCommit;
+    private final Value nothingObserved;
+
+    /** Recent lists. They are cached because the states of a frontier share most leaders. */
+    private final Map<Listing, List<PackedMessage>> listed = new HashMap<>();
+
+    private long listedBytes;
+
+    /** The key of a list: a leader's state, and what is known of the message. */
+    private record Listing(ServerState leader, PackedMessage pattern) {}
+
+    /**
+     * @param omits the events that the trace omits, from its header
+     * @param onlyHighestCommit whether, of messages that differ only in their commit index, the one with the highest
+     *     suffices
+     */
+    public UnloggedSends(SpecEvaluator spec, Set<String> omits, boolean onlyHighestCommit) {
+        this.onlyHighestCommit = onlyHighestCommit;
+        this.spec = spec;
+        this.cluster = spec.cluster();
+        this.omitsAllSends = omits.contains("SendAppendEntries");
+        this.omitsHeartbeats = omitsAllSends || omits.contains("Heartbeat");
+        this.nothingObserved = cluster.observes(Set.of());
+    }
+
+    /** Whether the trace may omit sends. */
+    public boolean arePossible() {
+        return omitsHeartbeats;
+    }
+
+    /**
+     * The messages that match a partly known one.
+     *
+     * @param isComplete false if some are missing, because there were too many or an old leadership was dropped
+     */
+    public record Matches(List<PackedMessage> messages, boolean isComplete) {
+        static final Matches NONE = new Matches(List.of(), true);
+    }
+
+    /** A server's leadership in a term. The server is given by its index. */
+    public record Leadership(int leader, int term) {}
+
+    /** The past leaderships after a step of {@code node}, each with its last state. */
+    public Map<Leadership, TLCState> leadershipsAfter(
+            Map<Leadership, TLCState> past, Value node, TLCState before, TLCState after) {
+        if (!omitsHeartbeats
+                || !Variables.leads(before, node)
+                || (Variables.leads(after, node) && Variables.term(before, node) == Variables.term(after, node))) {
+            return past;
+        }
+        Map<Leadership, TLCState> longer = new LinkedHashMap<>(past);
+        longer.put(new Leadership(cluster.indexOf(node), Variables.term(before, node)), before);
+        if (longer.size() > MAX_LEADERSHIPS) {
+            longer.remove(longer.keySet().iterator().next());
+        }
+        return Collections.unmodifiableMap(longer);
+    }
+
+    /**
+     * The messages matching {@code pattern} that some leader could have sent up to this state.
+     *
+     * @param leaderships the leaderships that ended before it
+     */
+    public Matches matching(TLCState vars, Map<Leadership, TLCState> leaderships, PackedMessage pattern) {
+        if (!omitsHeartbeats || pattern.kind != PackedMessage.Kind.APPEND_ENTRIES) {
+            return Matches.NONE;
+        }
+        if (!omitsAllSends && pattern.entries != null && pattern.entries.size() > 0) {
+            return Matches.NONE;
+        }
+        boolean isComplete = leaderships.size() < MAX_LEADERSHIPS;
+        Set<PackedMessage> found = new LinkedHashSet<>();
+        long bytes = 0;
+        for (Value server : cluster.names()) {
+            if (Variables.leads(vars, server)) {
+                long added = addSendable(found, vars, server, pattern);
+                isComplete &= added != TOO_MANY;
+                bytes += added;
+            }
+        }
+        for (Map.Entry<Leadership, TLCState> past : leaderships.entrySet()) {
+            if (bytes > MAX_BYTES) {
+                isComplete = false;
+                break;
+            }
+            long added = addSendable(
+                    found, past.getValue(), cluster.name(past.getKey().leader()), pattern);
+            isComplete &= added != TOO_MANY;
+            bytes += added;
+        }
+        return new Matches(new ArrayList<>(found), isComplete);
+    }
+
+    /** Adds the messages that a leader could have sent in a state; returns their memory, or {@link #TOO_MANY}. */
+    private long addSendable(Set<PackedMessage> found, TLCState state, Value leader, PackedMessage pattern) {
+        int index = cluster.indexOf(leader);
+        if (!isUnknownOr(pattern.get(PackedMessage.FROM), index)
+                || !isUnknownOr(pattern.get(PackedMessage.TERM), Variables.term(state, leader))
+                || pattern.get(PackedMessage.TO) == index) {
+            return 0;
+        }
+        PackedMessage only = onlyHighestCommit ? sendWithHighestCommit(state, leader, pattern) : null;
+        if (only != null) {
+            found.add(only);
+            return MemoryEstimates.of(only);
+        }
+        Map<String, Object> known = cluster.known(pattern);
+        if (!omitsAllSends) {
+            known.put("entries", List.of());
+        }
+        if (!canList(state, leader, known)) {
+            return TOO_MANY;
+        }
+        Listing listing = new Listing(ServerState.of(state, leader), pattern);
+        List<PackedMessage> sendable = listed.get(listing);
+        if (sendable == null) {
+            sendable = sendable(state, leader, known, pattern);
+            cache(listing, sendable);
+        }
+        found.addAll(sendable);
+        return bytes(sendable);
+    }
+
+    /** The message that the leader could have sent, if only its commit index is unknown; otherwise null. */
+    private @Nullable PackedMessage sendWithHighestCommit(TLCState state, Value leader, PackedMessage pattern) {
+        Value entries = pattern.entries;
+        LogSize size = pattern.size();
+        int previous = pattern.get(PackedMessage.PREV_LOG_INDEX);
+        int commit = pattern.get(PackedMessage.LEADER_COMMIT);
+        if (previous == PackedMessage.UNKNOWN || (entries == null && size == null)) {
+            return null;
+        }
+        long count = size != null ? size.length() : entries == null ? 0 : LogValue.length(entries);
+        Value[] arguments = {
+            leader,
+            cluster.name(pattern.get(PackedMessage.TO)),
+            IntValue.gen(previous),
+            IntValue.gen((int) count),
+            IntValue.gen(commit == PackedMessage.UNKNOWN ? Variables.commitIndex(state, leader) : commit)
+        };
+        TLCState after = spec.anyRaftStep(Action.SEND_APPEND_ENTRIES.label(), state, null, arguments);
+        if (after == null) {
+            return null;
+        }
+        PackedMessage sent = cluster.packets(after).get(0);
+        return sent.agreesWith(pattern) ? sent : null;
+    }
+
+    private void cache(Listing listing, List<PackedMessage> sendable) {
+        if (listedBytes > MAX_BYTES) {
+            listed.clear();
+            listedBytes = 0;
+        }
+        listed.put(listing, sendable);
+        listedBytes += LISTING_OVERHEAD + bytes(sendable);
+    }
+
+    private static long bytes(List<PackedMessage> messages) {
+        long bytes = 0;
+        for (PackedMessage message : messages) {
+            bytes += MemoryEstimates.of(message);
+        }
+        return bytes;
+    }
+
+    private List<PackedMessage> sendable(
+            TLCState state, Value leader, Map<String, Object> known, PackedMessage pattern) {
+        List<PackedMessage> sendable = new ArrayList<>();
+        TraceEvent send =
+                new TraceEvent(Action.SEND_APPEND_ENTRIES, Variables.text(leader), known, null, null, Map.of());
+        TLCState before = Variables.bind(state, cluster.event(send, nothingObserved, true), SetEnumValue.EmptySet);
+        for (TLCState after : spec.enumeratedSteps(Action.SEND_APPEND_ENTRIES.label(), before)) {
+            for (PackedMessage packet : cluster.packets(after)) {
+                if (packet.agreesWith(pattern)) {
+                    sendable.add(packet);
+                }
+            }
+        }
+        return sendable;
+    }
+
+    private static boolean isUnknownOr(int known, int actual) {
+        return known == PackedMessage.UNKNOWN || known == actual;
+    }
+
+    /** Whether a partly known AppendEntries has few enough possibilities to list them all. */
+    public boolean canList(TLCState state, TraceEvent send) {
+        Map<String, Object> known = send.msg();
+        return canList(state, cluster.name(send.node()), known == null ? Map.of() : known);
+    }
+
+    /** Whether the number of messages that TLC would list is within the limits. */
+    private boolean canList(TLCState state, Value leader, Map<String, Object> known) {
+        long length = 1L + LogValue.length(Variables.log(state, leader));
+        long choices = known.containsKey("to") ? 1 : cluster.servers().size();
+        if (!known.containsKey("prevLogIndex")) {
+            choices *= length;
+        }
+        if (!known.containsKey("entries")) {
+            choices *= length;
+        }
+        if (!known.containsKey("leaderCommit")) {
+            choices *= 1L + Variables.commitIndex(state, leader);
+        }
+        long entries = known.get("entries") instanceof List<?> list ? list.size() : length / 2;
+        return choices <= MAX_MESSAGES && choices * entries <= MAX_ENTRIES;
+    }
+}

@@ -1,0 +1,115 @@
+package dev.checkedraft.replay.safety;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.safety.Property;
+import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Checks that the initial states in a trace's header can belong to one cluster. Logs of which the header gives only the
+ * length are not compared.
+ */
+public final class InitialStateCheck {
+    private final TraceHeader header;
+
+    private InitialStateCheck(TraceHeader header) {
+        this.header = header;
+    }
+
+    /** The first contradiction between two servers; null if there is none. */
+    public static @Nullable SafetyViolation contradiction(TraceHeader header) {
+        InitialStateCheck check = new InitialStateCheck(header);
+        List<String> servers = List.copyOf(header.initial().keySet());
+        for (int k = 0; k < servers.size(); k++) {
+            for (String other : servers.subList(k + 1, servers.size())) {
+                SafetyViolation found = check.compare(servers.get(k), other);
+                if (found != null) {
+                    return found;
+                }
+            }
+        }
+        return null;
+    }
+
+    private @Nullable SafetyViolation compare(String a, String b) {
+        if (leads(a) && leads(b) && number(a, "currentTerm") == number(b, "currentTerm")) {
+            return violation(Property.ELECTION_SAFETY, a + " and " + b + " both lead term " + number(a, "currentTerm"));
+        }
+        List<Entry> mine = log(a);
+        List<Entry> theirs = log(b);
+        if (mine == null || theirs == null) {
+            return null;
+        }
+        int both = Math.min(mine.size(), theirs.size());
+        int same = 0;
+        while (same < both && mine.get(same).equals(theirs.get(same))) {
+            same++;
+        }
+        if (same < Math.min(number(a, "commitIndex"), number(b, "commitIndex"))) {
+            return violation(
+                    Property.STATE_MACHINE_SAFETY,
+                    a + " and " + b + " have committed different entries at index " + (same + 1) + ": "
+                            + text(mine.get(same)) + " and " + text(theirs.get(same)));
+        }
+        for (int k = same; k < both; k++) {
+            if (mine.get(k).term() == theirs.get(k).term()) {
+                return violation(
+                        Property.LOG_MATCHING,
+                        a + " and " + b + " both hold an entry of term "
+                                + mine.get(k).term() + " at index " + (k + 1)
+                                + ", but differ at index " + (same + 1) + ": " + text(mine.get(same)) + " and "
+                                + text(theirs.get(same)));
+            }
+        }
+        SafetyViolation ofA = checkMatchIndex(a, b, same);
+        return ofA == null ? checkMatchIndex(b, a, same) : ofA;
+    }
+
+    /**
+     * A violation if a leader's {@code matchIndex} for another server lies beyond the index up to which their logs are
+     * equal.
+     */
+    private @Nullable SafetyViolation checkMatchIndex(String leader, String other, int same) {
+        boolean isTooHigh = leads(leader)
+                && state(leader).get("matchIndex") instanceof Map<?, ?> reported
+                && reported.get(other) instanceof Long index
+                && index > same;
+        return !isTooHigh
+                ? null
+                : violation(
+                        Property.MATCH_INDEX_IS_TRUE,
+                        leader + " takes " + other + "'s log to equal its own beyond index " + same
+                                + ", where they differ");
+    }
+
+    private static SafetyViolation violation(Property property, String what) {
+        return new SafetyViolation(property, 0, what, null);
+    }
+
+    private static String text(Entry entry) {
+        return (entry.voters() != null ? entry.voters() : entry.value().isEmpty() ? "no-op" : entry.value()) + "@"
+                + entry.term();
+    }
+
+    private Map<String, Object> state(String server) {
+        return header.initial().getOrDefault(server, Map.of());
+    }
+
+    private boolean leads(String server) {
+        return "Leader".equals(state(server).get("role"));
+    }
+
+    private long number(String server, String field) {
+        return state(server).get(field) instanceof Long reported ? reported : 0;
+    }
+
+    /** A server's log; null if the header gives only its length and last term. */
+    private @Nullable List<Entry> log(String server) {
+        Object reported = state(server).get("log");
+        return reported == null ? List.of() : reported instanceof LogChange whole ? whole.entries() : null;
+    }
+}

@@ -1,0 +1,205 @@
+package dev.checkedraft.replay.safety;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.safety.Observation;
+import dev.checkedraft.safety.Property;
+import dev.checkedraft.safety.SafetyChecker;
+import dev.checkedraft.safety.SafetyViolation;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Checks the safety properties of {@code spec/RaftProperties.tla} after each step of a replay. The model checker has
+ * verified them only within bounds, which traces exceed. The cost of a check does not grow with the length of the logs.
+ */
+public final class TraceSafety {
+    /** All properties that the simulator checks, except those specific to the Java core. */
+    public static final Set<Property> PROPERTIES = Collections.unmodifiableSet(
+            EnumSet.complementOf(EnumSet.of(Property.PERSISTED, Property.NO_EXCEPTION, Property.DETERMINISM)));
+
+    private final TlcValues cluster;
+    private final SafetyChecker checker;
+    private final CommonStart start;
+
+    /**
+     * By term, the longest initial log whose last entry is of that term, although its server had not reached the term.
+     * A later leader of the term contradicts it.
+     */
+    private final Map<Long, EarlyEntries> entriesBeforeTerm = new HashMap<>();
+
+    private record EarlyEntries(String server, int length) {}
+
+    /**
+     * The properties that hold for every step of AnyRaft.tla. There a server may commit an entry before it is on its
+     * own disk, and a leader may lower a {@code matchIndex}. A vote may change in two ways, which AnyRaft.tla checks.
+     */
+    public static final Set<Property> OF_ANY = Collections.unmodifiableSet(EnumSet.complementOf(EnumSet.of(
+            Property.PERSISTED,
+            Property.NO_EXCEPTION,
+            Property.DETERMINISM,
+            Property.ONE_VOTE_A_TERM,
+            Property.COMMITTED_ENTRIES_SURVIVE,
+            Property.MATCH_INDEX_NEVER_GOES_BACK)));
+
+    private TraceSafety(TlcValues cluster, Set<Property> properties, CommonStart start) {
+        this.cluster = cluster;
+        this.start = start;
+        List<String> servers = cluster.servers();
+        checker = new SafetyChecker(servers.size(), properties, node -> servers.get(node - 1), start.length);
+    }
+
+    /**
+     * Creates checks that begin in a state.
+     *
+     * @param entries how many log entries they may store at the beginning
+     * @return null if they would have to store more
+     * @throws SafetyViolation if the properties do not hold in the state
+     */
+    public static @Nullable TraceSafety from(
+            TLCState state, TlcValues cluster, Set<Property> properties, long entries) {
+        CommonStart start = new CommonStart(cluster, state);
+        if (start.others > entries) {
+            return null;
+        }
+        TraceSafety checks = new TraceSafety(cluster, properties, start);
+        checks.checkInitial(state);
+        return checks;
+    }
+
+    /** Checks the initial state. All logs are added before the first commit index is. */
+    private void checkInitial(TLCState state) {
+        for (boolean commits : new boolean[] {false, true}) {
+            for (String server : cluster.servers()) {
+                checkInitial(state, server, commits);
+            }
+        }
+        for (String server : cluster.servers()) {
+            SafetyViolation atStart = start.check(cluster.name(server), state);
+            if (atStart != null) {
+                throw atStart;
+            }
+        }
+    }
+
+    private void checkInitial(TLCState state, String server, boolean commits) {
+        Value name = cluster.name(server);
+        String vote = Variables.text(Variables.valueAt(state, "votedFor", name));
+        long term = Variables.term(state, name);
+        Value log = Variables.log(state, name);
+        long lastTerm = Entries.lastTerm(log);
+        if (lastTerm > term) {
+            entriesBeforeTerm.merge(
+                    lastTerm, new EarlyEntries(server, LogValue.length(log)), (a, b) -> a.length < b.length ? b : a);
+        }
+        List<Entry> entries = start.isBehind(name, state) ? List.of() : entriesAfter(log, start.length);
+        checker.check(
+                0,
+                new Observation(
+                        cluster.indexOf(server) + 1,
+                        !commits,
+                        term,
+                        vote.isEmpty() ? null : vote,
+                        false,
+                        commits ? Variables.commitIndex(state, name) : 0,
+                        List.of(),
+                        commits || entries.isEmpty() ? null : new LogChange(start.length + 1L, entries),
+                        null));
+    }
+
+    /**
+     * Checks the step of an event.
+     *
+     * @return the property violated, with a description; null if all hold
+     */
+    public @Nullable SafetyViolation check(EventValues values, TLCState before, TLCState after) {
+        if (values.event.action().is(Action.SEND_APPEND_ENTRIES)) {
+            return null; // changes no server
+        }
+        boolean leads = Variables.leads(after, values.node);
+        String vote = Variables.text(Variables.valueAt(after, "votedFor", values.node));
+        Observation seen = new Observation(
+                values.nodeIndex + 1,
+                values.event.action().is(Action.RESTART),
+                Variables.term(after, values.node),
+                vote.isEmpty() ? null : vote,
+                leads,
+                Variables.commitIndex(after, values.node),
+                leads ? matchIndexes(after, values.node) : List.of(),
+                change(values, before, after),
+                null);
+        start.record(values.node, after);
+        SafetyViolation atStart = start.check(values.node, after);
+        if (atStart != null) {
+            return atStart;
+        }
+        try {
+            checker.check(0, seen);
+            return null;
+        } catch (SafetyViolation e) {
+            EarlyEntries initial = entriesBeforeTerm.get(seen.term());
+            return initial == null ? e : withHeaderContradiction(initial, seen.term(), e);
+        }
+    }
+
+    /**
+     * Adds the reason to a violation that the header causes: it gives a server entries of a term that only starts later
+     * in the trace.
+     */
+    private static SafetyViolation withHeaderContradiction(EarlyEntries initial, long term, SafetyViolation violation) {
+        String why = ". The trace contradicts itself: by \"initial\" in its header, " + initial.server + " began with "
+                + initial.length + " entries, the last of term " + term + ", before any server led that term";
+        return new SafetyViolation(violation.property(), violation.step(), violation.what() + why, violation);
+    }
+
+    private List<Long> matchIndexes(TLCState state, Value leader) {
+        Long[] indexes = new Long[cluster.servers().size()];
+        for (int k = 0; k < indexes.length; k++) {
+            indexes[k] = (long) Variables.matchIndex(state, leader, cluster.name(k));
+        }
+        return Arrays.asList(indexes);
+    }
+
+    /**
+     * Whether the checks must begin anew after a step, because it committed other entries than those with which the logs
+     * began.
+     */
+    public boolean isOutdated(EventValues values, TLCState after) {
+        return start.isReplaced(values.node, after);
+    }
+
+    private @Nullable LogChange change(EventValues values, TLCState before, TLCState after) {
+        if (start.length == 0 && values.event.state().get("log") instanceof LogChange reported) {
+            return reported;
+        }
+        Value old = Variables.log(before, values.node);
+        Value now = Variables.log(after, values.node);
+        if (now.equals(old)) {
+            return null;
+        }
+        boolean wasBehind = start.isBehind(values.node, before);
+        if (start.isBehind(values.node, after)) {
+            return new LogChange(start.length + 1L, List.of());
+        }
+        int same = wasBehind ? start.length : Math.max(start.length, LogValue.commonPrefix(old, now));
+        return new LogChange(same + 1L, entriesAfter(now, same));
+    }
+
+    private static List<Entry> entriesAfter(Value log, int index) {
+        return Entries.list(LogValue.subSeq(log, index + 1, LogValue.length(log)));
+    }
+}

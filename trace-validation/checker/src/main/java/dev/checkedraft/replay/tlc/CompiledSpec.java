@@ -1,0 +1,171 @@
+package dev.checkedraft.replay.tlc;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.trace.Membership;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.zip.CRC32;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.parser.SyntaxTreeNode;
+import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.OpDeclNode;
+import tlc2.tool.TLCState;
+import tlc2.tool.TLCStateMut;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.UniqueString;
+
+/**
+ * The spec in compiled form, loaded from a file. It suffices to replay a trace. Parsing the spec with TLC takes longer,
+ * and is needed only to explain a divergence.
+ *
+ * <p>{@code Raft.compiled} is for clusters in which all servers always vote, {@code RaftMembership.compiled} for those
+ * with membership changes. CompiledSpecTest writes both files, and compares them with what TLC parses. A file has the
+ * checksum of the spec, a line with the variables, one for each branch, and one for each action.
+ *
+ * @param branches the branches of the spec, indexed by their marks
+ * @param actions the actions of Raft.tla that could be compiled
+ * @param any compiles an action of AnyRaft.tla, by its name; few traces need more than one
+ */
+record CompiledSpec(
+        List<Branch> branches,
+        Map<Action, CompiledAction> actions,
+        Function<String, CompiledAction> any,
+        TLCState initial) {
+    /** The prefix of the names of AnyRaft.tla's actions in RaftTrace.tla. */
+    static final String ANY = "AnyRaft!";
+
+    /** The name of the line with the initial state. */
+    static final String INITIAL = "TraceInit";
+
+    private static final List<String> MODULES = List.of("RaftTrace", "AnyRaft", "RaftMembership", "RaftTraceMembers");
+
+    /**
+     * Loads the compiled spec for these servers; null if the file was compiled from another version of the spec.
+     *
+     * @param isFixed whether all servers vote from the beginning to the end
+     */
+    static @Nullable CompiledSpec load(TlcValues cluster, Membership membership, boolean isFixed, String raft) {
+        String file = file(isFixed);
+        List<String> lines =
+                SpecEvaluator.resource("replay/tlc/" + file).lines().toList();
+        if (lines.isEmpty() || !lines.get(0).equals(checksum(raft))) {
+            return null;
+        }
+        declare(lines.get(1).split(" "));
+        Map<String, Value> constants = constants(cluster, membership);
+        List<Branch> branches = new ArrayList<>();
+        Map<String, String> texts = new HashMap<>();
+        for (String line : lines.subList(2, lines.size())) {
+            String[] parts = line.split("\t", -1);
+            if (parts.length == 2) {
+                texts.put(parts[0], parts[1]);
+            } else {
+                branches.add(new Branch(parts[0], parts[1], parts[2], parts[3]));
+            }
+        }
+        Function<String, CompiledAction> actions = name -> {
+            String text = texts.get(name);
+            if (text == null) {
+                throw new IllegalStateException("no " + name + " in " + file);
+            }
+            return CompiledAction.parse(text, constants);
+        };
+        Map<Action, CompiledAction> raftActions = new EnumMap<>(Action.class);
+        for (Action action : isFixed ? Action.OF_RAFT : List.of(Action.values())) {
+            raftActions.put(action, actions.apply(action.label()));
+        }
+        return new CompiledSpec(
+                List.copyOf(branches),
+                raftActions,
+                name -> actions.apply(ANY + name),
+                actions.apply(INITIAL).initial());
+    }
+
+    /** Whether the files were compiled from this spec. */
+    static boolean isOf(String raft) {
+        return SpecEvaluator.resource("replay/tlc/" + file(true))
+                .lines()
+                .limit(1)
+                .anyMatch(checksum(raft)::equals);
+    }
+
+    /** The name of the file with the compiled spec. */
+    static String file(boolean isFixed) {
+        return isFixed ? "Raft.compiled" : "RaftMembership.compiled";
+    }
+
+    /**
+     * The checksum of all modules that TLC parses. All are included because the numbers that TLC gives to variables
+     * depend on every definition.
+     */
+    static String checksum(String raft) {
+        CRC32 sum = new CRC32();
+        sum.update(raft.getBytes(StandardCharsets.UTF_8));
+        for (String module : MODULES) {
+            for (String line : SpecEvaluator.source(module)) {
+                sum.update(line.getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        return Long.toHexString(sum.getValue());
+    }
+
+    /** The constants of RaftTrace.cfg. */
+    private static Map<String, Value> constants(TlcValues cluster, Membership membership) {
+        List<String> servers = cluster.servers();
+        Value empty = new StringValue("");
+        Map<String, Value> constants = new ConcurrentHashMap<>();
+        constants.put("Server", cluster.serverSet(servers).normalize());
+        constants.put("NoOp", empty);
+        constants.put("Nil", empty);
+        constants.put("TRUE", BoolValue.ValTrue);
+        constants.put("FALSE", BoolValue.ValFalse);
+        constants.put("Configurations", SetEnumValue.EmptySet);
+        constants.put("OnAppend", TlcValues.bool(membership.onAppend()));
+        constants.put("Initial", Entries.voterSets(membership.voters()));
+        Value[] election = new Value[servers.size()];
+        Value[] commit = new Value[servers.size()];
+        for (int size = 1; size <= servers.size(); size++) {
+            election[size - 1] = IntValue.gen(membership.quorums(size).election());
+            commit[size - 1] = IntValue.gen(membership.quorums(size).commit());
+        }
+        constants.put("ElectionQuorum", new TupleValue(election));
+        constants.put("CommitQuorum", new TupleValue(commit));
+        return constants;
+    }
+
+    /** Declares the variables, numbered as TLC does when it parses the spec. */
+    @SuppressWarnings("nullness:argument") // replay never asks a variable for its module
+    private static void declare(String... names) {
+        if (TLCState.Empty != null) {
+            return;
+        }
+        OpDeclNode[] variables = new OpDeclNode[names.length];
+        UniqueString.setVariableCount(names.length);
+        for (int k = 0; k < names.length; k++) {
+            UniqueString name = UniqueString.uniqueStringOf(names[k]);
+            name.setLoc(k);
+            variables[k] = new OpDeclNode(
+                    name,
+                    ASTConstants.VariableDeclKind,
+                    LevelConstants.VariableLevel,
+                    0,
+                    null,
+                    null,
+                    SyntaxTreeNode.nullSTN);
+        }
+        TLCStateMut.setVariables(variables);
+    }
+}

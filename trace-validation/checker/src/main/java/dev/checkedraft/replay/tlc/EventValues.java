@@ -1,0 +1,192 @@
+package dev.checkedraft.replay.tlc;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.Value;
+
+/**
+ * The contents of an event as TLC values. They depend only on the event and on the servers' names, so any thread can
+ * create them.
+ */
+public final class EventValues {
+    private static final int COMMIT_INDEX = TraceEvent.STATE_FIELDS.indexOf("commitIndex");
+
+    public final TraceEvent event;
+    public final Value node;
+    public final int nodeIndex;
+
+    /** The known fields of the message handled; null if the event handles none. */
+    public final @Nullable PackedMessage handled;
+
+    /** The message handled, as a record of the spec; null if it is not completely known. */
+    public final @Nullable RecordValue handledRecord;
+
+    /** The known fields common to all messages sent; null if the trace does not contain any. */
+    public final @Nullable PackedMessage sent;
+
+    /** The only message sent; null if there are several or it is not completely known. */
+    public final @Nullable PackedMessage completeSent;
+
+    /** The arguments of SendAppendEntries if the event determines them; otherwise null. */
+    final Value @Nullable [] sendArguments;
+
+    /** The message of a SendAppendEntries if the event determines it; otherwise null. */
+    final @Nullable PackedMessage determinedSend;
+
+    /**
+     * The value proposed; null if the event is not a Propose, or if the value is that of a no-op, which clients cannot
+     * propose.
+     */
+    public final @Nullable Value proposed;
+
+    /**
+     * The variable {@code event} of RaftTrace.tla, for events whose action's arguments RaftTrace.tla has to enumerate.
+     */
+    final Value value;
+
+    /** The state fields, indexed as in {@link TraceEvent#STATE_FIELDS}; null if not reported. */
+    public final @Nullable Value[] state;
+
+    /** The highest commit index that the server can have after this event, given what it reports later. */
+    public final int mostCommit;
+
+    public EventValues(TraceEvent event, TlcValues cluster) {
+        this.event = event;
+        nodeIndex = cluster.indexOf(event.node());
+        node = cluster.name(event.node());
+        PackedMessage.Kind kind = handledBy(event);
+        handled = kind == null ? null : cluster.pattern(kind, event.msg()).to(nodeIndex);
+        TraceMessage type = event.action().told();
+        TraceMessage sends = event.action().sends();
+        if (event.action().isSend() && type != null) {
+            sent = cluster.pattern(PackedMessage.Kind.of(type), event.msg());
+        } else if (sends != null && event.sent() != null) {
+            sent = cluster.pattern(PackedMessage.Kind.of(sends), event.sent());
+        } else {
+            sent = null;
+        }
+        determinedSend =
+                event.action().is(Action.SEND_APPEND_ENTRIES) && sent != null && sent.isOneSlice() ? sent : null;
+        handledRecord = handled != null && handled.isComplete() ? cluster.message(handled) : null;
+        PackedMessage message =
+                sent == null || handled == null ? sent : sent.between(nodeIndex, handled.get(PackedMessage.FROM));
+        completeSent = message != null && message.isComplete() ? message : null;
+        sendArguments = determinedSend == null ? null : cluster.sendArguments(node, determinedSend);
+        String proposedText = event.value();
+        proposed = proposedText == null || proposedText.equals(Entry.NO_OP) ? null : Entries.text(proposedText);
+        boolean hasArguments = determinedSend != null || proposed != null;
+        value = !hasArguments
+                        && (event.action().is(Action.SEND_APPEND_ENTRIES)
+                                || event.action().is(Action.PROPOSE))
+                ? cluster.event(event, SetEnumValue.EmptySet, true)
+                : Variables.NO_EVENT;
+        state = cluster.state(event.state());
+        mostCommit = Integer.MAX_VALUE;
+    }
+
+    private EventValues(EventValues event, int mostCommit) {
+        this.event = event.event;
+        node = event.node;
+        nodeIndex = event.nodeIndex;
+        handled = event.handled;
+        handledRecord = event.handledRecord;
+        completeSent = event.completeSent;
+        sendArguments = event.sendArguments;
+        sent = event.sent;
+        determinedSend = event.determinedSend;
+        proposed = event.proposed;
+        value = event.value;
+        state = event.state;
+        this.mostCommit = mostCommit;
+    }
+
+    /** A copy for which the commit index after the event is at most {@code index}. */
+    public EventValues committingAtMost(int index) {
+        return new EventValues(this, index);
+    }
+
+    /** A copy that reports only these fields of the server's state. */
+    public EventValues reporting(Map<String, Object> fields, TlcValues cluster) {
+        TraceEvent changed = new TraceEvent(
+                event.action(),
+                event.node(),
+                event.msg(),
+                event.sent(),
+                event.value(),
+                event.voters(),
+                fields,
+                event.unknown());
+        return new EventValues(changed, cluster).committingAtMost(mostCommit);
+    }
+
+    /** Whether the event does not name the message that it handled. The server may have acted without one. */
+    public boolean mayHandleNoMessage() {
+        return handled != null && event.msg() == null;
+    }
+
+    /** The length of the server's log after the event; null if the event does not report it. */
+    public @Nullable Integer logLength() {
+        Object log = event.state().get("log");
+        if (log instanceof LogChange change) {
+            return (int) change.from() - 1 + change.entries().size();
+        }
+        return log instanceof LogSize size ? Integer.valueOf((int) size.length()) : null;
+    }
+
+    /** Whether only a leader has such an event. */
+    public boolean isOfLeader() {
+        return switch (event.action()) {
+            case PROPOSE, CHANGE_VOTERS, SEND_APPEND_ENTRIES, SEND_HEARTBEAT, ADVANCE_COMMIT_INDEX -> true;
+            default -> false;
+        };
+    }
+
+    public boolean reportsCommit() {
+        return state[COMMIT_INDEX] != null;
+    }
+
+    /**
+     * Whether the event reports every field in which the possible responses to one message, or the possible messages
+     * sent, can differ.
+     */
+    public boolean determinesSentMessages() {
+        PackedMessage response = sent;
+        return switch (event.action()) {
+            case HANDLE_APPEND_ENTRIES, HANDLE_HEARTBEAT ->
+                response != null
+                        && response.get(PackedMessage.FLAG) != PackedMessage.UNKNOWN
+                        && response.get(PackedMessage.MATCH_INDEX) != PackedMessage.UNKNOWN;
+            default -> !isAmbiguousSend();
+        };
+    }
+
+    /** Whether several messages agree with what the event reports of the message it sent. */
+    public boolean isAmbiguousSend() {
+        return event.action().is(Action.SEND_APPEND_ENTRIES) && determinedSend == null;
+    }
+
+    /** The kind of message that an event handles; null if none. */
+    private static PackedMessage.@Nullable Kind handledBy(TraceEvent event) {
+        Map<String, Object> msg = event.msg();
+        TraceMessage kind = event.action() == TraceAction.IGNORE && msg != null
+                ? TraceMessage.named(String.valueOf(msg.get("type")))
+                : event.action().told();
+        return kind == null || event.action().isSend() ? null : PackedMessage.Kind.of(kind);
+    }
+
+    /** The kind of message that an action of Raft.tla handles; null if none. */
+    public static PackedMessage.@Nullable Kind handledBy(Action action) {
+        MessageKind handles = action.handles();
+        return handles == null ? null : PackedMessage.Kind.of(TraceMessage.of(handles));
+    }
+}

@@ -1,0 +1,131 @@
+package dev.checkedraft.replay.tlc;
+
+import static dev.checkedraft.core.Action.CHANGE_VOTERS;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.eval.CompiledAction;
+import dev.checkedraft.trace.StateField;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.st.Location;
+import tlc2.tool.EvalControl;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
+import tlc2.tool.impl.ReplayTool;
+import tlc2.util.Context;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Value;
+
+/**
+ * {@code RaftTrace.tla} as TLC parses it. It evaluates actions that are not compiled, and explains why a step does not
+ * agree with an event.
+ */
+final class ParsedSpec {
+    /**
+     * The fields that are compared after a step. RaftTrace.tla has a definition for each, such as {@code SameRole} for
+     * {@code role}.
+     */
+    private static final List<String> COMPARED =
+            Stream.concat(StateField.NAMES.stream(), Stream.of("sent")).toList();
+
+    private final ReplayTool tool;
+
+    /** The steps of RaftTrace.tla, which enumerate the arguments of an action, by event. */
+    private final Map<String, tlc2.tool.Action> steps = new HashMap<>();
+
+    private final Map<Action, OpDefNode> actions = new EnumMap<>(Action.class);
+
+    /**
+     * The definitions {@code SameCurrentTerm} and so on, by the field that they compare, in the order of RaftTrace.tla.
+     */
+    private final Map<String, SemanticNode> comparisons = new LinkedHashMap<>();
+
+    private final List<Branch> branches;
+    private final OpDefNode next;
+
+    /**
+     * @param isFixed whether all servers vote from the beginning to the end
+     * @param texts returns the spec's text at a location
+     */
+    ParsedSpec(ReplayTool tool, boolean isFixed, Function<Location, String> texts) {
+        this.tool = tool;
+        List<OpDefNode> definitions = new ArrayList<>();
+        for (Action action : Action.OF_RAFT) {
+            OpDefNode step = tool.definition(action.label() + "Step");
+            definitions.add(step);
+            steps.put(action.label(), new tlc2.tool.Action(step.getBody(), Context.Empty, step));
+            boolean isRedefined = !isFixed && tool.defines("Member" + action.label());
+            actions.put(action, tool.definition((isRedefined ? "Membership!" : "") + action.label()));
+        }
+        if (!isFixed) {
+            actions.put(CHANGE_VOTERS, tool.definition("Membership!ChangeVoters"));
+        }
+        for (String compared : COMPARED) {
+            String comparison = "Same" + compared.substring(0, 1).toUpperCase(Locale.ROOT) + compared.substring(1);
+            comparisons.put(compared, tool.definition(comparison).getBody());
+        }
+        branches = Branches.mark(tool, definitions, texts);
+        next = tool.definition("TraceNext");
+    }
+
+    /** Compiles all actions that can be compiled. */
+    CompiledSpec compiled() {
+        Map<Action, CompiledAction> compiled = new EnumMap<>(Action.class);
+        actions.forEach((action, definition) -> CompiledAction.of(tool, definition, action == CHANGE_VOTERS)
+                .ifPresent(code -> compiled.put(action, code)));
+        return new CompiledSpec(
+                branches, compiled, this::any, tool.getInitStates().elementAt(0));
+    }
+
+    private CompiledAction any(String action) {
+        return CompiledAction.of(tool, tool.definition(CompiledSpec.ANY + action), true)
+                .orElseThrow(() -> new IllegalStateException("cannot compile " + action + " of AnyRaft.tla"));
+    }
+
+    ReplayTool tool() {
+        return tool;
+    }
+
+    OpDefNode definition(Action action) {
+        OpDefNode definition = actions.get(action);
+        if (definition == null) {
+            throw new AssertionError(action);
+        }
+        return definition;
+    }
+
+    /** The states after the step of RaftTrace.tla for an event. */
+    List<TLCState> enumeratedSteps(String event, TLCState before, CostModel visits) {
+        tlc2.tool.Action step = steps.get(event);
+        if (step == null) {
+            throw new IllegalArgumentException("the spec has no action " + event);
+        }
+        return tool.successors(step, before, visits);
+    }
+
+    /** The states after {@code TraceNext}. */
+    List<TLCState> next(TLCState before) {
+        return tool.successors(next, before, CostModel.DO_NOT_RECORD);
+    }
+
+    /** The names of the fields that differ between a step and its event: state fields, and {@code sent}. */
+    List<String> disagreements(TLCState before, TLCState after) {
+        List<String> names = new ArrayList<>();
+        comparisons.forEach((name, body) -> {
+            Value isSame = tool.eval(body, Context.Empty, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD);
+            if (!((BoolValue) isSame).val) {
+                names.add(name);
+            }
+        });
+        return names;
+    }
+}

@@ -1,0 +1,90 @@
+package dev.checkedraft.safety.rules;
+
+import dev.checkedraft.core.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * The terms in the log of each term's leader: {@code base} of RaftMessages.tla. A leader has the log with which it was
+ * elected, and after it only entries of its own term, so the end of that first part determines all.
+ */
+final class LeaderLogs {
+    /** For each term that has a leader, the end of the log with which it was elected. */
+    private final NavigableMap<Long, Position> bases = new TreeMap<>();
+
+    boolean hasLeader(long term) {
+        return bases.containsKey(term);
+    }
+
+    /** The terms from this one on that have a leader, in ascending order. */
+    List<Long> termsFrom(long first) {
+        return new ArrayList<Long>(bases.tailMap(first, true).keySet());
+    }
+
+    Position base(long term) {
+        return bases.getOrDefault(term, Position.EMPTY);
+    }
+
+    /** Whether a leader may have written an entry at this position, or it is the end of an empty log. */
+    boolean isWritten(Position position) {
+        return position.equals(Position.EMPTY)
+                || (hasLeader(position.term())
+                        && position.index() > base(position.term()).index());
+    }
+
+    /** Records a leader's log. Returns false if that contradicts what is known, and records nothing then. */
+    boolean add(long term, Position base) {
+        if (!isWritten(base) || base.term() >= term) {
+            return false;
+        }
+        Position known = bases.putIfAbsent(term, base);
+        return known == null || known.equals(base);
+    }
+
+    /** Records the leaders of those terms in a log that have none yet. Returns false if the log is impossible. */
+    boolean learn(List<Entry> log) {
+        if (log.isEmpty() || hasLeader(log.get(log.size() - 1).term())) {
+            return true;
+        }
+        for (int index = 1; index <= log.size(); index++) {
+            long term = log.get(index - 1).term();
+            if (!hasLeader(term) && !add(term, Position.in(log, index - 1))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** The position at an index in the log of a term's leader. */
+    Position at(long leaderTerm, long index) {
+        long term = leaderTerm;
+        while (term > 0 && index <= base(term).index()) {
+            term = base(term).term();
+        }
+        return new Position(term, index);
+    }
+
+    /** Whether the leader of a term has the entry at a position. */
+    boolean has(long leaderTerm, Position position) {
+        return at(leaderTerm, position.index()).equals(position);
+    }
+
+    /**
+     * The last entry up to a position that all leaders have between its term and a later one; {@link Position#EMPTY} if
+     * they lack all entries of its term.
+     */
+    Position keptByLeadersBefore(long laterTerm, Position position) {
+        long index = position.index();
+        for (Position base :
+                bases.subMap(position.term(), false, laterTerm, false).values()) {
+            Position last = base;
+            while (last.term() > position.term()) {
+                last = base(last.term());
+            }
+            index = last.term() == position.term() ? Math.min(index, last.index()) : 0;
+        }
+        return index > base(position.term()).index() ? new Position(position.term(), index) : Position.EMPTY;
+    }
+}

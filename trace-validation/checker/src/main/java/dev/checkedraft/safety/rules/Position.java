@@ -1,0 +1,25 @@
+package dev.checkedraft.safety.rules;
+
+import dev.checkedraft.core.Entry;
+import java.util.List;
+
+/** The term and the index of an entry. They determine the whole log up to it. */
+public record Position(long term, long index) {
+    /** The end of an empty log. */
+    public static final Position EMPTY = new Position(0, 0);
+
+    /** The position of a log's entry at an index, or {@link #EMPTY} at index 0. */
+    public static Position in(List<Entry> log, int index) {
+        return index == 0 ? EMPTY : new Position(log.get(index - 1).term(), index);
+    }
+
+    /** Whether a log that ends here is at least as up to date as one that ends at the other position (5.4.1). */
+    public boolean isAtLeast(Position other) {
+        return term == other.term ? index >= other.index : term > other.term;
+    }
+
+    @Override
+    public String toString() {
+        return "index " + index + " of term " + term;
+    }
+}

@@ -1,0 +1,77 @@
+package dev.checkedraft.report.picture;
+
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLimits;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.validate.TraceValidator;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * A run found by a command, which can be drawn like a trace file.
+ *
+ * @param title the title of the page
+ * @param findings the command's findings, one per line: first the failure, then its reasons
+ * @param trace the trace of the run
+ * @param focus where the page opens, if every event is a step of Raft
+ */
+public record FoundRun(String title, List<String> findings, AtomicFile.Content trace, Focus focus) {
+    /** The event at which the page opens. */
+    public enum Focus {
+        START,
+        /** The last event, where the run failed. */
+        END,
+        /** The first event after the last commit or election: from there on, the cluster makes no progress. */
+        STALL
+    }
+
+    /** The trace's name in the verdict, which is not shown. */
+    private static final String NAME = "run";
+
+    /** A run whose page opens at the start. */
+    public FoundRun(String title, List<String> findings, AtomicFile.Content trace) {
+        this(title, findings, trace, Focus.START);
+    }
+
+    public FoundRun {
+        findings = List.copyOf(findings);
+    }
+
+    /** Writes the page atomically. */
+    public void draw(Path page) throws IOException {
+        AtomicFile.write(page, this::writeTo);
+    }
+
+    /** The page's HTML, for embedding in another page. */
+    public String page() throws IOException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        writeTo(out);
+        return out.toString(StandardCharsets.UTF_8);
+    }
+
+    private void writeTo(OutputStream out) throws IOException {
+        Path file = Files.createTempFile("run", ".ndjson");
+        try {
+            try (OutputStream into = Files.newOutputStream(file)) {
+                trace.writeTo(into);
+            }
+            Verdict verdict;
+            try (TraceReader reader = TraceReader.open(Files.newInputStream(file), NAME, TraceLimits.DEFAULT)) {
+                ValidatorOptions options = ValidatorOptions.DEFAULT;
+                boolean isOurs = reader.header().version() == TraceHeader.VERSION;
+                verdict = TraceValidator.validate(reader, isOurs ? options : options.anyRaft());
+            }
+            new Page(new Picture(file, verdict, title, this)).writeTo(out);
+        } finally {
+            Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package dev.checkedraft.report.picture;
+
+import java.util.Locale;
+
+/**
+ * Highlights an event.
+ *
+ * @param kind the kind of highlight, which determines its colour
+ * @param words the reason, for people to read
+ */
+record Mark(Kind kind, String words) {
+    /** The kinds, named as in the style sheet. */
+    enum Kind {
+        ELECTED,
+        COMMIT,
+        CUT,
+        CRASH,
+        CHOICE,
+        DECISIVE;
+
+        String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+}

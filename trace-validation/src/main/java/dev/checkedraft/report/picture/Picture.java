@@ -1,0 +1,147 @@
+package dev.checkedraft.report.picture;
+
+import dev.checkedraft.judge.Choice;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceFormatException;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A validated trace prepared for drawing: events as rows, messages as arrows, and the event that decided the verdict.
+ */
+public final class Picture {
+    /** The maximum number of events drawn. Browsers can still open a page of this size. */
+    public static final int MAX_EVENTS = 200_000;
+
+    final Path trace;
+    final Verdict verdict;
+    final String title;
+
+    /** The findings of the command that found the run, one per line; empty for a trace file. */
+    final List<String> findings;
+
+    final TraceHeader header;
+    final List<Row> rows;
+    final List<Arrow> arrows;
+
+    /** The number of the event that decided the verdict, starting at 0; {@link Arrow#NONE} if there is none. */
+    final int decisive;
+
+    /** Whether {@link #decisive} is the event from which on the cluster makes no progress. */
+    final boolean isStalled;
+
+    /** Describes the part of the trace that is not drawn; empty if there is none. */
+    final String leftOut;
+
+    /**
+     * Reads a validated trace.
+     *
+     * @throws IOException if it cannot be read up to the event that decided the verdict
+     */
+    public Picture(Path trace, Verdict verdict, TraceReport report) throws IOException {
+        this(trace, verdict, trace.getFileName() + ": " + report.kind().name().toLowerCase(Locale.ROOT), null);
+    }
+
+    /** @param found the run that the trace was written from; null for a trace file */
+    Picture(Path trace, Verdict verdict, String name, @Nullable FoundRun found) throws IOException {
+        findings = found == null ? List.of() : found.findings();
+        FoundRun.Focus focus = found == null ? FoundRun.Focus.START : found.focus();
+        this.trace = trace;
+        this.verdict = verdict;
+        TraceLocation where = where(verdict);
+        Map<Long, List<Mark>> marks = marks(verdict, where);
+        int decides = Arrow.NONE;
+        String left = "";
+        try (TraceReader reader = TraceReader.open(trace)) {
+            header = reader.header();
+            Rows drawn = new Rows(header);
+            Arrows messages = new Arrows(header);
+            try {
+                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+                    int number = drawn.all().size();
+                    if (number == MAX_EVENTS) {
+                        left = "Only the first " + MAX_EVENTS + " events are drawn.";
+                        break;
+                    }
+                    if (where != null && where.line() == reader.line()) {
+                        decides = number;
+                    }
+                    messages.add(number, event);
+                    drawn.add(reader.line(), event, marks.getOrDefault(reader.line(), List.of()));
+                }
+            } catch (TraceFormatException e) {
+                if (decides == Arrow.NONE) {
+                    throw e;
+                }
+                left = "The rest of the trace cannot be read: " + e.getMessage();
+            }
+            rows = drawn.all();
+            arrows = messages.all();
+        }
+        isStalled = focus == FoundRun.Focus.STALL && decides == Arrow.NONE;
+        if (decides == Arrow.NONE && focus != FoundRun.Focus.START && !rows.isEmpty()) {
+            decides = isStalled ? afterLastSuccess(rows) : rows.size() - 1;
+            String words = isStalled ? "no progress from here on" : "the run failed here";
+            rows.set(decides, rows.get(decides).with(new Mark(Mark.Kind.DECISIVE, words)));
+        }
+        decisive = decides;
+        title = found != null || decides == Arrow.NONE ? name : name + " at event " + (decides + 1);
+        leftOut = left;
+    }
+
+    private static int afterLastSuccess(List<Row> rows) {
+        int last = rows.size() - 1;
+        while (last >= 0
+                && !rows.get(last).has(Mark.Kind.COMMIT)
+                && !rows.get(last).has(Mark.Kind.ELECTED)) {
+            last--;
+        }
+        return Math.min(last + 1, rows.size() - 1);
+    }
+
+    private static @Nullable TraceLocation where(Verdict verdict) {
+        if (verdict instanceof Verdict.Diverged diverged) {
+            return diverged.divergence().where();
+        }
+        if (verdict instanceof Verdict.Unsafe unsafe) {
+            return unsafe.where();
+        }
+        return verdict instanceof Verdict.Undecided open ? open.where() : null;
+    }
+
+    /** Returns the marks of single events that follow from the verdict, by line. */
+    private static Map<Long, List<Mark>> marks(Verdict verdict, @Nullable TraceLocation where) {
+        Map<Long, List<Mark>> marks = new LinkedHashMap<>();
+        for (Map.Entry<String, Choice> choice : verdict.evidence().choices().entrySet()) {
+            long count = choice.getValue().count();
+            String words = "choice: " + choice.getKey().replaceFirst("^\\w+: ", "")
+                    + (count == 1 ? "" : ", the first of " + count);
+            marks.computeIfAbsent(choice.getValue().first().line(), line -> new ArrayList<>())
+                    .add(new Mark(Mark.Kind.CHOICE, words));
+        }
+        if (where != null) {
+            String word = verdict instanceof Verdict.Diverged
+                    ? "diverges"
+                    : verdict instanceof Verdict.Unsafe ? "unsafe" : "undecided from here";
+            marks.computeIfAbsent(where.line(), line -> new ArrayList<>()).add(new Mark(Mark.Kind.DECISIVE, word));
+        }
+        return marks;
+    }
+
+    /** Writes the page atomically. */
+    public void write(Path file) throws IOException {
+        AtomicFile.write(file, out -> new Page(this).writeTo(out));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.checkedraft.report.picture;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.text.PrintableText;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/** Converts events to rows, and tracks the known part of each server's state. */
+final class Rows {
+    /** The maximum length of a value in a row. */
+    private static final int MAX_VALUE = 24;
+
+    private final List<String> lanes;
+    private final List<ServerState> servers = new ArrayList<>();
+    private final List<Row> rows = new ArrayList<>();
+
+    private static final class ServerState {
+        String role = "Follower";
+        long term;
+        long commit;
+        long length;
+        boolean hasStarted;
+    }
+
+    Rows(TraceHeader header) {
+        lanes = header.servers();
+        for (String name : header.servers()) {
+            ServerState server = new ServerState();
+            take(server, header.initial().getOrDefault(name, Map.of()), new ArrayList<>());
+            servers.add(server);
+        }
+    }
+
+    /** Adds the next event, with marks that come from the verdict. */
+    void add(long line, TraceEvent event, List<Mark> fromVerdict) {
+        int lane = lanes.indexOf(event.node());
+        ServerState server = servers.get(lane);
+        List<Mark> marks = new ArrayList<>(fromVerdict);
+        TraceAction action = event.action();
+        if (action == TraceAction.RESTART) {
+            // A Restart as a server's first event is its start, not a crash.
+            if (server.hasStarted) {
+                marks.add(new Mark(Mark.Kind.CRASH, "after a crash"));
+            }
+            server.role = "Follower";
+            server.commit = 0;
+            if (event.state().get("log") instanceof LogChange log
+                    && log.from() - 1 + log.entries().size() >= server.length) {
+                // The event reports the server's whole log, of which nothing was lost.
+                server.length = 0;
+            }
+        } else if (action == TraceAction.START_ELECTION) {
+            server.role = "Candidate";
+        }
+        server.hasStarted = true;
+        take(server, event.state(), marks);
+        if (action.raft() == null
+                && !action.isRead()
+                && action != TraceAction.CHANGE_VOTERS
+                && marks.stream().noneMatch(mark -> mark.kind() == Mark.Kind.CHOICE)) {
+            marks.add(new Mark(Mark.Kind.CHOICE, "a step of AnyRaft.tla, but not of Raft.tla"));
+        }
+        rows.add(new Row(line, lane, action.label(), words(event), server.role, server.term, List.copyOf(marks)));
+    }
+
+    private static void take(ServerState server, Map<String, Object> state, List<Mark> marks) {
+        if (state.get("currentTerm") instanceof Long term) {
+            server.term = term;
+        }
+        if (state.get("role") instanceof String role) {
+            if (role.equals("Leader") && !server.role.equals("Leader")) {
+                marks.add(new Mark(Mark.Kind.ELECTED, "elected"));
+            }
+            server.role = role;
+        }
+        if (state.get("log") instanceof LogChange log) {
+            if (log.from() <= server.length) {
+                marks.add(new Mark(Mark.Kind.CUT, "log cut from " + log.from()));
+            }
+            server.length = log.from() - 1 + log.entries().size();
+        } else if (state.get("log") instanceof LogSize log) {
+            if (log.length() < server.length) {
+                marks.add(new Mark(Mark.Kind.CUT, "log cut to " + log.length()));
+            }
+            server.length = log.length();
+        }
+        if (state.get("commitIndex") instanceof Long commit) {
+            if (commit > server.commit) {
+                marks.add(new Mark(Mark.Kind.COMMIT, "commit " + commit));
+            }
+            server.commit = commit;
+        }
+    }
+
+    private static String words(TraceEvent event) {
+        String value = event.value();
+        if (value != null) {
+            boolean all = value.codePointCount(0, value.length()) <= MAX_VALUE;
+            return PrintableText.of(all ? value : value.substring(0, value.offsetByCodePoints(0, MAX_VALUE)) + "…");
+        }
+        if (event.voters() != null) {
+            return "to " + event.voters();
+        }
+        Map<String, Object> msg = event.msg();
+        if (msg == null) {
+            return "";
+        }
+        Object other = msg.get(event.action().isSend() ? "to" : "from");
+        return other == null ? "" : (event.action().isSend() ? "to " : "from ") + other;
+    }
+
+    List<Row> all() {
+        return rows;
+    }
+}

@@ -1,0 +1,68 @@
+package dev.checkedraft.report.tlaexport;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Collectors;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.StringValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+
+/** Formats values as TLA+ expressions that any TLA+ parser accepts. */
+final class TlaText {
+    private TlaText() {}
+
+    /** Formats a value. */
+    static String of(Value value) {
+        if (value instanceof StringValue string) {
+            return quoted(string.getVal().toString());
+        }
+        if (value instanceof IntValue || value instanceof BoolValue) {
+            return value.toString();
+        }
+        if (value instanceof TupleValue tuple) {
+            return "<<" + list(tuple.elems) + ">>";
+        }
+        if (value instanceof SetEnumValue set) {
+            return "{" + list(set.elems.toArray()) + "}";
+        }
+        if (value instanceof RecordValue record) {
+            // A record without fields is the function with an empty domain, and so is the empty sequence.
+            if (record.names.length == 0) {
+                return "<<>>";
+            }
+            List<String> fields = new ArrayList<>();
+            for (int k = 0; k < record.names.length; k++) {
+                fields.add(record.names[k] + " |-> " + of(record.values[k]));
+            }
+            return "[" + String.join(", ", fields) + "]";
+        }
+        throw new IllegalArgumentException("no expression for a " + value.getKindString());
+    }
+
+    /**
+     * Formats a string. Characters that TLA+ parsers reject become codes such as {@code \}{@code u00fc}. A backslash
+     * before a u becomes a code, too, so that different strings stay different.
+     */
+    static String quoted(String text) {
+        StringBuilder quoted = new StringBuilder("\"");
+        for (int k = 0; k < text.length(); k++) {
+            char c = text.charAt(k);
+            boolean hasCode = c < ' ' || c > '~' || (c == '\\' && text.startsWith("u", k + 1));
+            if (hasCode) {
+                quoted.append(String.format("\\\\u%04x", (int) c));
+            } else {
+                quoted.append(c == '"' || c == '\\' ? "\\" : "").append(c);
+            }
+        }
+        return quoted.append('"').toString();
+    }
+
+    private static String list(Value[] elements) {
+        return Arrays.stream(elements).map(TlaText::of).collect(Collectors.joining(", "));
+    }
+}

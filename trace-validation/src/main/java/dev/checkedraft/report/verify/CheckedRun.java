@@ -1,0 +1,86 @@
+package dev.checkedraft.report.verify;
+
+import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.RunOutcome;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.trace.TraceSink;
+import dev.checkedraft.validate.TraceValidator;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The result of a run of the Java core whose safety properties were checked after every step, and whose events were
+ * checked against the spec.
+ *
+ * @param outcome the outcome of the run and its safety checks
+ * @param verdict the verdict on its trace
+ * @param failure the failure; null if the run is correct
+ */
+public record CheckedRun(
+        RunOutcome outcome, Verdict verdict, @Nullable Failure failure) {
+    /**
+     * A failure of a run.
+     *
+     * @param kind identifies failures with the same cause: the property violated, or the action that is not a step of
+     *     the spec
+     * @param what a one-line description
+     */
+    public record Failure(String kind, String what) {}
+
+    /** The number of events that conform to the spec. */
+    public long events() {
+        return verdict.evidence().events();
+    }
+
+    /** Runs a plan. */
+    public static CheckedRun of(Plan plan) {
+        return of(plan.setup(), plan::run);
+    }
+
+    /** Runs a schedule. */
+    public static CheckedRun of(Schedule schedule) {
+        return of(schedule.setup(), sink -> RunOutcome.of(schedule, sink));
+    }
+
+    /** Replays the events of a simulation against the spec while it runs. */
+    private static CheckedRun of(Setup setup, Function<TraceSink, RunOutcome> simulation) {
+        TraceValidator validator = TraceValidator.open(setup.traceHeader(Map.of()));
+        AtomicBoolean isDecided = new AtomicBoolean();
+        RunOutcome outcome = simulation.apply(event -> {
+            if (!isDecided.get() && !validator.feed(event)) {
+                isDecided.set(true);
+            }
+        });
+        Verdict verdict = validator.verdict();
+        return new CheckedRun(outcome, verdict, failureOf(outcome, verdict));
+    }
+
+    /** Whether a schedule fails in the same way, for minimization. */
+    public static boolean failsLike(Failure failure, Schedule schedule) {
+        Failure other = of(schedule).failure();
+        return other != null && other.kind().equals(failure.kind());
+    }
+
+    private static @Nullable Failure failureOf(RunOutcome outcome, Verdict verdict) {
+        SafetyViolation violation = outcome.failure();
+        if (violation != null) {
+            return new Failure(violation.property().label(), String.valueOf(violation.getMessage()));
+        } else if (verdict instanceof Verdict.Diverged diverged) {
+            Divergence at = diverged.divergence();
+            String action = at.event().action().label();
+            return new Failure(
+                    "no step of the spec: " + action,
+                    "event " + (at.where().line() - 1) + " of the trace is not a step of the spec: " + action + " of "
+                            + at.event().node());
+        } else if (verdict instanceof Verdict.Unsafe unsafe) {
+            return new Failure(unsafe.property(), unsafe.headline());
+        }
+        return verdict instanceof Verdict.Undecided undecided ? new Failure("undecided", undecided.limit()) : null;
+    }
+}

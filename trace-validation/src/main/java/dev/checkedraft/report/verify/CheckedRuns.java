@@ -1,0 +1,118 @@
+package dev.checkedraft.report.verify;
+
+import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.report.Workers;
+import dev.checkedraft.sim.Milestones;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.sim.search.RunPart;
+import dev.checkedraft.trace.TraceWriter;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.IntConsumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The random runs of one part of {@code raft verify}. Each trace is replayed against the spec during the run. Run k has
+ * the seed {@code seed + k}, which determines its cluster and faults.
+ *
+ * @param seed the seed of the first run
+ * @param runs the number of runs
+ * @param failed the failed runs by seed
+ * @param evidence the evidence from all traces
+ * @param reached the milestones reached; null if there were no runs
+ * @param missing the milestones not reached often enough. Not checked after a failure, because failed runs end early
+ * @param slowest the traced run that took the longest; null if there were none
+ * @param seconds the total duration
+ */
+public record CheckedRuns(
+        RunPart part,
+        long seed,
+        int runs,
+        SortedMap<Long, CheckedRun> failed,
+        Evidence evidence,
+        @Nullable Milestones reached,
+        List<String> missing,
+        @Nullable Slow slowest,
+        double seconds) {
+    /** The run that took the longest. */
+    public record Slow(long seed, Plan plan, long events, double seconds) {}
+
+    /**
+     * Carries out the runs, using all processors.
+     *
+     * @param steps the number of decisions in each run of {@link RunPart#FAULTS}; 0 for the default. If it is set, the
+     *     runs need not reach the milestones
+     */
+    public static CheckedRuns run(RunPart part, long seed, int runs, int steps, IntConsumer progress)
+            throws InterruptedException {
+        boolean hasSteps = part == RunPart.FAULTS && steps > 0;
+        long start = System.nanoTime();
+        Totals all = new Totals();
+        Workers.forEach(Runtime.getRuntime().availableProcessors(), runs, k -> {
+            long began = System.nanoTime();
+            Plan plan = hasSteps ? Plan.of(seed + k, steps) : part.plan(seed + k);
+            CheckedRun run = CheckedRun.of(plan);
+            all.add(seed + k, plan, run, (System.nanoTime() - began) / 1e9);
+            progress.accept(k);
+        });
+        double seconds = (System.nanoTime() - start) / 1e9;
+        Milestones reached = all.reached;
+        List<String> missing =
+                reached == null || !all.failed.isEmpty() || hasSteps ? List.of() : part.missing(reached, runs);
+        return new CheckedRuns(part, seed, runs, all.failed, all.evidence, reached, missing, all.slowest, seconds);
+    }
+
+    /** The results of the runs so far. */
+    private static final class Totals {
+        private final SortedMap<Long, CheckedRun> failed = new TreeMap<>();
+        private Evidence evidence = Evidence.NONE;
+
+        private @Nullable Milestones reached;
+        private @Nullable Slow slowest;
+
+        synchronized void add(long seed, Plan plan, CheckedRun run, double seconds) {
+            boolean hasTrace = run.events() > 0;
+            if (hasTrace && (slowest == null || seconds > slowest.seconds())) {
+                slowest = new Slow(seed, plan, run.events(), seconds);
+            }
+            evidence = evidence.plus(run.verdict().evidence());
+            if (reached == null) {
+                reached = run.outcome().reached();
+            } else {
+                reached.addAll(run.outcome().reached());
+            }
+            if (run.failure() != null) {
+                failed.put(seed, run);
+            }
+        }
+    }
+
+    /** Whether no run failed, and the runs reached all required milestones. */
+    public boolean allHold() {
+        return failed.isEmpty() && missing.isEmpty();
+    }
+
+    /** Repeats a run, and writes its trace. */
+    static void writeTrace(Plan plan, OutputStream out) {
+        try (TraceWriter writer = new TraceWriter(out, plan.setup().traceHeader(Map.of()))) {
+            plan.run(writer);
+        }
+    }
+
+    /** The number of runs and events, on one line. */
+    public String summary() {
+        return String.format(
+                Locale.ROOT,
+                "%-8s %,6d with seeds from %d on: %,9d events replayed, %,d runs diverged or unsafe (%.1f s)",
+                part.label(),
+                runs,
+                seed,
+                evidence.events(),
+                failed.size(),
+                seconds);
+    }
+}

@@ -1,0 +1,103 @@
+package dev.checkedraft.report.verify;
+
+import dev.checkedraft.explain.Explanation;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.report.ShellCommand;
+import dev.checkedraft.report.picture.FoundRun;
+import dev.checkedraft.report.verify.CheckedRun.Failure;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.sim.RunOutcome;
+import dev.checkedraft.sim.Transcript;
+import dev.checkedraft.sim.search.Minimizer;
+import dev.checkedraft.sim.search.Minimizer.Minimal;
+import dev.checkedraft.trace.TraceWriter;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * A failed run with a minimized schedule, which has been saved.
+ *
+ * @param decisions the length of the original schedule
+ * @param minimal the minimized schedule
+ * @param isCutShort whether minimization reached its limit before it was finished
+ * @param run the run under that schedule
+ * @param what a one-line description of the failure
+ * @param file the file to which the schedule was saved
+ */
+public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, CheckedRun run, String what, Path file) {
+    /** The maximum number of schedules to try during minimization. */
+    private static final int MAX_TRIES = 20_000;
+
+    /** The maximum time for minimization. */
+    private static final Duration MAX_TIME = Duration.ofMinutes(1);
+
+    /**
+     * Minimizes and saves the schedule of a failed run.
+     *
+     * @param failure the failure
+     * @param folder the directory in which to save the schedule
+     * @param foundBy the command that found the run, as a comment for the file
+     */
+    public static FailingRun of(CheckedRun run, Failure failure, Path folder, String foundBy) throws IOException {
+        Schedule found = run.outcome().schedule();
+        long start = System.nanoTime();
+        boolean repeats = CheckedRun.failsLike(failure, found);
+        Minimal shortest = !repeats
+                ? new Minimal(found, true)
+                : Minimizer.minimize(
+                        found,
+                        schedule -> CheckedRun.failsLike(failure, schedule),
+                        MAX_TRIES,
+                        () -> System.nanoTime() - start > MAX_TIME.toNanos());
+        Schedule minimal = shortest.schedule();
+        CheckedRun again = repeats ? CheckedRun.of(minimal) : run;
+        Failure minimalFailure = again.failure() == null ? failure : again.failure();
+        String what = minimalFailure.what()
+                + (repeats ? "" : "; it does not fail again, so the core depends on more than its inputs and its seed");
+        Path file = folder.resolve(String.format(
+                Locale.ROOT, "failure-%08x.schedule", minimal.text().hashCode()));
+        minimal.save(file, what + "\nFound by " + foundBy);
+        return new FailingRun(found.size(), minimal, !shortest.isReduced(), again, what, file);
+    }
+
+    /** The shell command that runs a saved schedule. */
+    static String command(Path schedule) {
+        return ShellCommand.raft() + " simulate --schedule " + ShellCommand.quoted(schedule.toString()) + " -o -";
+    }
+
+    /** Explains the first event that is not a step of the spec; empty if there is none. */
+    private String explanation() {
+        return run.verdict() instanceof Verdict.Diverged diverged
+                ? Explanation.of(diverged.divergence()).text(false)
+                : "";
+    }
+
+    /** Describes the run for people to read. */
+    public String text() {
+        return String.format(
+                Locale.ROOT,
+                "FAILED: %s%nA schedule of %d decisions, reduced to %d%s, saved as %s (run it with %s):%n%s%n%s",
+                what,
+                decisions,
+                minimal.size(),
+                isCutShort ? " (a shorter one may exist: minimization reached its limit)" : "",
+                file,
+                command(file),
+                Transcript.of(minimal),
+                explanation());
+    }
+
+    /** The run as a picture. */
+    public FoundRun picture() {
+        List<String> findings = List.of("FAILED: " + what, "To run it again: " + command(file));
+        return new FoundRun(String.valueOf(file.getFileName()), findings, out -> {
+            try (TraceWriter writer = new TraceWriter(out, minimal.setup().traceHeader(Map.of()))) {
+                RunOutcome.of(minimal, writer);
+            }
+        });
+    }
+}

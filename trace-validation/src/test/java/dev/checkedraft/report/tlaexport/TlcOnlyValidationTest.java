@@ -1,0 +1,119 @@
+package dev.checkedraft.report.tlaexport;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.Corruptions;
+import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.report.tlaexport.TlcVerdict.Explained;
+import dev.checkedraft.report.tlaexport.TlcVerdict.NoStep;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceWriter;
+import dev.checkedraft.validate.TraceValidator;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that {@code validate --by-the-book} has the same verdict as the validator, at the same line. */
+class TlcOnlyValidationTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void explainsWholeRun() throws Exception {
+        List<TraceEvent> events = new ArrayList<>(TestRuns.events(7, 3, 80));
+        events.add(new TraceEvent(TraceAction.START_READ, "n1", null, null, "r1", Map.of()));
+        Path trace = write(TestRuns.header(3), events);
+        assertEquals(new Explained(81), TraceModule.validate(trace));
+        assertEquals(new Explained(81), new Behavior(TraceModule.read(trace, 81)).verdict());
+    }
+
+    @Test
+    @Tag("long") // several runs of TLC
+    void findsSameDivergenceAsValidator() throws Exception {
+        int diverged = 0;
+        for (int seed = 1; seed <= 3; seed++) {
+            Corruptions.Corrupted corrupted = new Corruptions(seed).corrupt(TestRuns.events(seed, 2, 60));
+            Path trace = write(TestRuns.header(2), corrupted.events());
+            TlcVerdict verdict = TraceModule.validate(trace);
+            assertEquals(verdict, new Behavior(TraceModule.read(trace, 60)).verdict(), corrupted.what());
+            if (engine(trace) instanceof Verdict.Diverged found) {
+                NoStep missing = assertInstanceOf(NoStep.class, verdict, corrupted.what());
+                assertEquals(found.divergence().where().toString(), trace + ":" + missing.line());
+                assertEquals(found.evidence().events() + 1, missing.number());
+                diverged++;
+            } else {
+                assertEquals(new Explained(60), verdict, corrupted.what());
+            }
+        }
+        assertTrue(diverged >= 2, diverged + " of the traces diverged");
+    }
+
+    @Test
+    void explainsTraceWithoutEvents() throws Exception {
+        assertEquals(new Explained(0), TraceModule.validate(write(TestRuns.header(1), List.of())));
+    }
+
+    /** Values may be JSON or text in any language. Different values must stay different. */
+    @Test
+    @Tag("long") // several runs of TLC
+    void acceptsAnyCharactersInValues() throws Exception {
+        List<String> values = List.of("{\"op\":\"a\\\\b\"}", "gr\u00fcn", "gr\\u00fcn", "\u65e5\u672c\ud83d\ude00\n\t");
+        List<TraceEvent> events = new ArrayList<>();
+        events.add(new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of()));
+        for (int k = 0; k < values.size(); k++) {
+            Entry entry = new Entry(1, values.get(k));
+            LogChange log = new LogChange(k + 2L, List.of(entry));
+            events.add(new TraceEvent(Action.PROPOSE, "n1", null, null, entry.value(), Map.of("log", log)));
+        }
+        TraceHeader header = new TraceHeader(List.of("n1"), Set.of(), Map.of());
+        assertEquals(new Explained(5), TraceModule.validate(write(header, events)));
+        LogChange other = new LogChange(3, List.of(new Entry(1, values.get(2))));
+        events.set(2, new TraceEvent(Action.PROPOSE, "n1", null, null, values.get(1), Map.of("log", other)));
+        assertEquals(
+                3,
+                assertInstanceOf(NoStep.class, TraceModule.validate(write(header, events)))
+                        .number());
+    }
+
+    @Test
+    void rejectsLongTrace() throws IOException {
+        Path trace = write(TestRuns.header(1), TestRuns.events(1, 1, TraceModule.MAX_EVENTS + 1));
+        String problem = assertThrows(IllegalArgumentException.class, () -> TraceModule.validate(trace))
+                .getMessage();
+        assertTrue(problem.contains("expected at most 2000 events"), problem);
+    }
+
+    private Verdict engine(Path trace) throws IOException {
+        try (TraceReader reader = TraceReader.open(trace)) {
+            return TraceValidator.validate(reader, ValidatorOptions.DEFAULT);
+        }
+    }
+
+    private Path write(TraceHeader header, List<TraceEvent> events) throws IOException {
+        Path trace = folder.resolve("trace.ndjson");
+        try (OutputStream out = Files.newOutputStream(trace);
+                TraceWriter writer = new TraceWriter(out, header)) {
+            events.forEach(writer::accept);
+        }
+        return trace;
+    }
+}
