@@ -218,7 +218,10 @@ record ConformOutput(
     private void draw(ConformReport report) throws IOException {
         Schedule schedule = report.replayable();
         Path page = html;
-        if (page == null || schedule == null || report.events().isEmpty()) {
+        if (page == null || schedule == null) {
+            return;
+        } else if (report.events().isEmpty()) {
+            System.err.println("conform: " + page + " was not written: the run has no checked steps to draw");
             return;
         }
         List<String> findings = new ArrayList<>(List.of(report.text()));

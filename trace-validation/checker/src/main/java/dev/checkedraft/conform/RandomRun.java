@@ -89,6 +89,7 @@ record RandomRun(ConformOptions options, int number) {
             can.remove(PortCapabilities.MEMBERS);
         }
         boolean mayShrinkToOne = can.remove(PortCapabilities.ONE_VOTER);
+        boolean hasLearners = can.remove(PortCapabilities.LEARNERS);
         List<String> with = new ArrayList<>(options.extras().isEmpty() ? can : Extra.names(options.extras()));
         if (options.extras().isEmpty() && !is(0, 3)) {
             with.remove(PortCapabilities.MEMBERS);
@@ -100,6 +101,9 @@ record RandomRun(ConformOptions options, int number) {
         if (with.remove(PortCapabilities.MEMBERS)) {
             if (mayShrinkToOne) {
                 with.add(PortCapabilities.ONE_VOTER);
+            }
+            if (hasLearners && is(0, 2)) {
+                with.add(PortCapabilities.LEARNERS);
             }
             // Without slices, since a server cannot create its own entry from a description of voters.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
@@ -115,14 +119,24 @@ record RandomRun(ConformOptions options, int number) {
 
     /** @param isPort whether the nodes speak version 1 or 2 of the protocol */
     Scheduler steps(Setup setup, boolean isPort) {
+        // Without the check of steps, a bug only shows by its harm, which scenes bring about much sooner.
+        return run -> (hasScenes() || (!run.checker.hasStates() && setup.nodes() > 2 && !is(1, 5))
+                        ? scenes()
+                        : withoutScenes(setup, isPort))
+                .decide(run);
+    }
+
+    private Scheduler scenes() {
+        return run -> {
+            new SceneSteps(run, seed()).playRandom(Math.max(1, options.steps() / STEPS_OF_SCENE));
+            run.recover();
+        };
+    }
+
+    private Scheduler withoutScenes(Setup setup, boolean isPort) {
         boolean hasMembers = setup.voters() > 0;
         boolean hasOptions = !Set.of(Extra.MEMBERS).containsAll(options.extras());
-        if (hasScenes()) {
-            return run -> {
-                new SceneSteps(run, seed()).playRandom(Math.max(1, options.steps() / STEPS_OF_SCENE));
-                run.recover();
-            };
-        } else if (isPort && is(FIRST_BY_CLOCK, 20)) {
+        if (isPort && is(FIRST_BY_CLOCK, 20)) {
             return new ClockSteps();
         } else if (isPort ? hasOptions && is(3, 4) : !hasMembers && is(4, 5)) {
             return new PartitionSteps(seed(), !isPort && setup.options().contains(Extra.SNAPSHOTS.label()));

@@ -15,6 +15,7 @@ import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Puts the findings of a test into words: first what is lost, then which rule is broken, then where to look. */
@@ -58,7 +59,8 @@ record Reports(ConformOptions options, RunTotals totals) {
                 verdict,
                 failed.run(),
                 prefix + headline(failed),
-                details(failed),
+                Stream.concat(details(failed).stream(), totals.unchecked().stream())
+                        .toList(),
                 result.stepTexts(),
                 result.checker().events(),
                 schedule(result),
@@ -75,7 +77,7 @@ record Reports(ConformOptions options, RunTotals totals) {
                 Verdict.CONFORMS,
                 0,
                 "conforms in this schedule of " + result.steps().size() + " steps",
-                notes,
+                Stream.concat(notes.stream(), totals.unchecked().stream()).toList(),
                 result.stepTexts(),
                 result.checker().events(),
                 schedule,

@@ -152,6 +152,9 @@ final class RunTotals {
 
     /** The actions and uses of options that should occur in every test, but did not. */
     private List<String> neverOccurred() {
+        if (counts.lacksStates) {
+            return counts.applied == 0 ? List.of("applied value") : List.of();
+        }
         List<Action> due = new ArrayList<>(List.of(Action.START_ELECTION));
         // An existing Raft may use other actions of AnyRaft.tla for its messages.
         boolean hasMessages = options.nodes() != 1 && !isExisting();
@@ -192,6 +195,9 @@ final class RunTotals {
 
     /** What the runs have tested, and what they have not. */
     private List<String> evidence() {
+        if (counts.lacksStates) {
+            return Stream.concat(Stream.of(faults()), unchecked().stream()).toList();
+        }
         String spec = isExisting() && !options.strict()
                 ? "AnyRaft.tla"
                 : optionRuns.containsKey(PortCapabilities.MEMBERS) ? "RaftMembership.tla" : "Raft.tla";
@@ -216,9 +222,7 @@ final class RunTotals {
                         .limit(MOST_CHOICES)
                         .map(choice -> choice.getKey() + " ("
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
-        lines.add(format(
-                "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
-                counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times")));
+        lines.add(faults());
         if (isExisting()) {
             add(
                     lines,
@@ -246,6 +250,30 @@ final class RunTotals {
         } else {
             addEvidenceOfPort(lines, spec);
         }
+        return lines;
+    }
+
+    private String faults() {
+        return format(
+                "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
+                counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
+    }
+
+    /** What could not be checked because the servers report no states, and what more descriptions would add. */
+    synchronized List<String> unchecked() {
+        if (!counts.lacksStates) {
+            return List.of();
+        }
+        List<String> lines = new ArrayList<>();
+        if (counts.describedMessages == 0) {
+            lines.add(
+                    "checked: only what clients see. Describe messages and writes with \"is\" to check the rules of safety, which find rarer bugs");
+        } else if (counts.describedLogs == 0) {
+            lines.add(
+                    "checked: what clients see, and the rules on votes and leaders. Describe the log in the \"is\" of writes to check the other three rules");
+        }
+        lines.add(
+                "not checked: single steps, which show where a bug begins. They need \"is\", and a \"state\" with currentTerm, role and commitIndex");
         return lines;
     }
 

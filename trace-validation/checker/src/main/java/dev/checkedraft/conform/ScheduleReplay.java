@@ -6,7 +6,6 @@ import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Schedule;
-import dev.checkedraft.trace.TraceEvent;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,7 +22,7 @@ final class ScheduleReplay {
 
     private final Schedule schedule;
     private final boolean needsAll;
-    private final Set<List<TraceEvent>> traces = new HashSet<>();
+    private final Set<List<?>> traces = new HashSet<>();
     private int replays = 1;
     private RunResult result;
 
@@ -37,7 +36,7 @@ final class ScheduleReplay {
         this.schedule = schedule;
         this.needsAll = needsAll;
         result = cluster.replay(LinkedSchedule.of(schedule), true);
-        traces.add(List.copyOf(result.checker().events()));
+        traces.add(trace(result));
     }
 
     void repeat(TestCluster cluster) throws InterruptedException {
@@ -48,11 +47,15 @@ final class ScheduleReplay {
             RunResult next =
                     isExisting ? cluster.replay(LinkedSchedule.of(schedule), true) : cluster.repeat(result, true);
             replays++;
-            traces.add(List.copyOf(next.checker().events()));
+            traces.add(trace(next));
             if (next.failure() != null || (failure() != null && firstMissing(next) == null)) {
                 result = next;
             }
         }
+    }
+
+    private static List<?> trace(RunResult run) {
+        return run.checker().hasStates() ? List.copyOf(run.checker().events()) : run.stepTexts();
     }
 
     private boolean isRandom() {

@@ -2,6 +2,7 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.ProgressCheck;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Drop;
@@ -73,7 +74,9 @@ final class RecoveryCheck {
         firstTerm = highestTerm();
         firstMessage = run.messages().size();
         String missing = isExact ? progress.settle(ticks, "after the last fault") : null;
-        missing = missing == null ? commitProposal(progress, ticks) : missing;
+        if (missing == null) {
+            missing = run.checker.hasStates() ? commitProposal(progress, ticks) : applyProposal(progress, ticks);
+        }
         missing = missing == null && isExact ? progress.settle(ticks, "after a proposal") : missing;
         missing = missing == null ? progress.endlessMessages() : missing;
         return missing == null && isExact && run.hasOption(Extra.READS) ? answerRead(progress, ticks) : missing;
@@ -81,6 +84,9 @@ final class RecoveryCheck {
 
     /** The likely cause of a failed recovery, if it is clear, and the last state of an existing Raft's servers. */
     List<String> why() {
+        if (!run.checker.hasStates()) {
+            return repeatedMessages();
+        }
         // The diagnosis does not understand these options in an existing Raft's own messages.
         boolean isOpaque =
                 Stream.of(Extra.PRE_VOTE, Extra.SNAPSHOTS, Extra.MEMBERS).anyMatch(run::hasOption);
@@ -152,9 +158,8 @@ final class RecoveryCheck {
             if (missing == null) {
                 return null;
             }
-            if (!isExact && leader() == 0 && tick > ticks / 3 && tick % 3 == 0) {
-                // Real clocks drift, which ends split votes even if a Raft keeps the same election timeout.
-                steps.accept(new Tick(1 + tick / (4 * patience) % run.setup().nodes()));
+            if (!isExact && leader() == 0) {
+                drift(tick, ticks);
             }
             progress.round();
             String flood = progress.flood();
@@ -163,6 +168,57 @@ final class RecoveryCheck {
             }
         }
         return missing + ", " + ticks + " ticks after the last fault";
+    }
+
+    /** Real clocks drift, which ends split votes even if a Raft keeps the same election timeout. */
+    private void drift(int tick, int ticks) {
+        if (tick > ticks / 3 && tick % 3 == 0) {
+            steps.accept(new Tick(1
+                    + tick
+                            / (4 * run.setup().maxElectionTimeout())
+                            % run.setup().nodes()));
+        }
+    }
+
+    /** For nodes that report no state: proposes to all of them from time to time, until all have applied such a value. */
+    private @Nullable String applyProposal(ProgressCheck progress, int ticks) {
+        StateMachineCheck machines = run.monitor.machines;
+        long before = machines.lastValueIndex();
+        long index = 0;
+        String missing = "";
+        for (int tick = 0; tick < ticks; tick++) {
+            for (int node = 1;
+                    tick % run.setup().minElectionTimeout() == 0
+                            && node <= run.setup().nodes();
+                    node++) {
+                steps.accept(new Propose(node, VALUE));
+            }
+            if (index == 0) {
+                drift(tick, ticks);
+            }
+            progress.round();
+            if (index == 0 && machines.lastValueIndex() > before && machines.isLastValue(VALUE)) {
+                index = machines.lastValueIndex();
+            }
+            String lagging = index == 0 ? "no server applies a new value" : missingValue(index);
+            String flood = progress.flood();
+            if (lagging == null || flood != null) {
+                return flood;
+            }
+            missing = lagging;
+        }
+        return missing + ", " + ticks + " ticks after the last fault";
+    }
+
+    private @Nullable String missingValue(long index) {
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            long last = run.monitor.machines.lastApplied(node);
+            if (last < index) {
+                return "a new value is applied at index " + index + ", but " + NodeIds.name(node) + " has applied "
+                        + (last == 0 ? "nothing" : "only up to index " + last);
+            }
+        }
+        return null;
     }
 
     /** The index at which a leader has appended the proposal; 0 if it has not. */
@@ -184,13 +240,15 @@ final class RecoveryCheck {
         }
         for (int node = 1; node <= run.setup().nodes(); node++) {
             String name = NodeIds.name(node);
-            if (leader.voters().include(name) && Math.min(run.commitIndex(node), run.lastIndex(node)) < index) {
+            boolean isVoter = leader.voters().include(name);
+            boolean isMember = isVoter || run.setup().options().contains(PortCapabilities.LEARNERS);
+            if (isMember && Math.min(run.commitIndex(node), run.lastIndex(node)) < index) {
                 return leader.name + " leads with a log of " + Plurals.of(leader.lastIndex(), "entries") + ", but "
                         + name
                         + (run.isUp(node)
                                 ? " has " + Plurals.of(run.lastIndex(node), "entries") + " and commitIndex "
                                         + run.commitIndex(node)
-                                : ", one of its voters, has stopped");
+                                : ", one of its " + (isVoter ? "voters" : "learners") + ", has stopped");
             }
         }
         return null;

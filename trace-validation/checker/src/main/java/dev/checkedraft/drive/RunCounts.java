@@ -22,6 +22,12 @@ public final class RunCounts {
     public long heartbeats = 0;
     /** The version of the protocol that the nodes speak; 0 if none has started. */
     public int protocol = 0;
+    /** Whether the nodes of an existing Raft report no states, so that no step is checked. */
+    public boolean lacksStates = false;
+    /** The messages of an existing Raft that had a description, and the changes of its logs. */
+    public long describedMessages = 0;
+
+    public long describedLogs = 0;
     /** How often each option was used. */
     public final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
     /** The election timeouts that elapsed through ticks alone, in order. */
@@ -42,6 +48,9 @@ public final class RunCounts {
         recoveries += other.recoveries;
         applied += other.applied;
         heartbeats += other.heartbeats;
+        lacksStates |= other.lacksStates;
+        describedMessages += other.describedMessages;
+        describedLogs += other.describedLogs;
         protocol = Math.max(protocol, other.protocol);
         other.optionUses.forEach((option, count) -> optionUses.merge(option, count, Integer::sum));
     }

@@ -11,11 +11,14 @@ import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.RuleMonitor;
 import dev.checkedraft.safety.rules.RuleViolation;
+import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Quorums;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -39,6 +42,9 @@ public final class RunMonitor {
 
     /** The highest index that any AppendEntries of a term has brought to a node. */
     private final Map<Follower, Long> received = new HashMap<>();
+
+    /** The terms of the messages that have arrived, by sender and receiver. Only for nodes that report no state. */
+    private final Map<List<Object>, Set<Long>> termsHeard = new HashMap<>();
 
     RunMonitor(int nodes, boolean hasSnapshots, SpecChecker checker) {
         this.checker = checker;
@@ -83,6 +89,12 @@ public final class RunMonitor {
     /** A message arrives at a node. */
     void receives(int node, Map<String, Object> fields) {
         Map<String, Object> message = asAppendEntries(fields);
+        if (!checker.hasStates() && !message.isEmpty()) {
+            termsHeard
+                    .computeIfAbsent(
+                            List.of(String.valueOf(message.get("from")), NodeIds.name(node)), first -> new HashSet<>())
+                    .add(number(message, "term"));
+        }
         if (isAppendEntries(message)) {
             received.merge(new Follower(node, number(message, "term")), ReportedFields.lastIndex(message), Math::max);
         }
@@ -124,7 +136,14 @@ public final class RunMonitor {
                 default -> {
                     // A message of the Raft's own may say anything that is true.
                     long term = node.currentTerm();
-                    if (node.leads() && monitor.isElected(node.name, term)) {
+                    if (!checker.hasStates()) {
+                        // Without a state, nothing tells which request this answers.
+                        for (long heard : termsHeard.getOrDefault(List.of(to, node.name), Set.of())) {
+                            monitor.mayVote(node.name, heard, to);
+                            monitor.mayAcknowledge(node.name, heard, Long.MAX_VALUE);
+                        }
+                    }
+                    if (reportsLead(node, term) && monitor.isElected(node.name, term)) {
                         lead(monitor, node, term);
                     }
                     monitor.mayAcknowledge(node.name, term, lastIndexOfTerm(node, term));
@@ -169,18 +188,23 @@ public final class RunMonitor {
         long term = number(request, "term");
         long last = ReportedFields.lastIndex(request);
         boolean hasEntries = last > number(request, "prevLogIndex");
-        boolean leadsTerm = node.leads() && node.currentTerm() == term;
-        if (!hasEntries && !leadsTerm && !monitor.isElected(node.name, term)) {
+        if (!hasEntries && !reportsLead(node, term) && !monitor.isElected(node.name, term)) {
             return;
         }
         lead(monitor, node, term);
         // The receiver may ignore a commit index beyond the entries that the message covers.
         long commit = Math.min(number(request, "leaderCommit"), last);
-        if (commit > 0) {
+        if (commit > node.log().size() && !checker.hasStates()) {
+            monitor.forgetLogs(); // its writes have no descriptions
+        } else if (commit > 0) {
             Position position = monitor.positionAt(term, commit);
             monitor.commit(node.name, position, !isOldAndOnAll(position, term));
             monitor.announce(term, position);
         }
+    }
+
+    private boolean reportsLead(DrivenNode node, long term) {
+        return checker.hasStates() && node.leads() && node.currentTerm() == term;
     }
 
     private static void lead(RuleMonitor monitor, DrivenNode node, long term) {
@@ -281,9 +305,7 @@ public final class RunMonitor {
         // A node may apply an entry before it writes it, so its log only shows the term if it has the value. No-ops
         // look alike.
         Entry own = index <= log.size() ? log.get((int) index - 1) : null;
-        if (own != null
-                && own.value().equals(value)
-                && (!own.isNoOp() || (node.leads() && own.term() == node.currentTerm()))) {
+        if (own != null && own.value().equals(value) && (!own.isNoOp() || reportsLead(node, own.term()))) {
             check(monitor -> commits(monitor, node, Position.in(log, (int) index)));
         }
         StateMachineCheck.Fault fault = machines.applies(node.number, index, value, node.commitIndex());
@@ -298,7 +320,10 @@ public final class RunMonitor {
         if (nodes.size() == 1) {
             lead(monitor, node, position.term()); // it sends no message that would show this
         }
-        monitor.commit(node.name, position, !isOldAndOnAll(position, node.currentTerm()));
+        monitor.commit(
+                node.name,
+                position,
+                !isOldAndOnAll(position, checker.hasStates() ? node.currentTerm() : Long.MAX_VALUE));
     }
 
     /** A node answers a read from a state that has at most the entries that it has applied, or those up to an index. */

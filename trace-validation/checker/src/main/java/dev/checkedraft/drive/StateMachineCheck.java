@@ -61,6 +61,26 @@ public final class StateMachineCheck {
         hasSnapshots = true;
     }
 
+    public boolean hasSnapshots() {
+        return hasSnapshots;
+    }
+
+    /** The last index at which any node has applied a client's value; 0 if there is none. */
+    long lastValueIndex() {
+        return lastValue;
+    }
+
+    /** Whether this is the last value that any node has applied. */
+    boolean isLastValue(String value) {
+        FirstApplied first = applied.get(lastValue);
+        return first != null && value.equals(first.value);
+    }
+
+    /** The last index that a node has applied since it started; 0 if none. */
+    long lastApplied(int node) {
+        return last[node];
+    }
+
     public void restarted(int node) {
         last[node] = 0;
         installed.remove(node);

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -82,16 +83,18 @@ final class AnswerLine {
                 switch (field) {
                     case "did" -> acts = readActions(json, line, actions);
                     case "state" -> {
-                        readState(json, line);
-                        saysState = true;
+                        saysState = json.currentToken() != JsonToken.VALUE_NULL;
+                        if (saysState) {
+                            readState(json, line);
+                        }
                     }
                     default ->
                         throw new ProtocolException("unknown field " + JsonFields.shorten(field)
                                 + "; an answer has the fields did and state");
                 }
             }
-            if (!saysState) {
-                throw new ProtocolException("the answer has no field state");
+            if (!saysState && !stateText.isEmpty()) {
+                throw new ProtocolException("the answer has no field state, unlike the one before");
             }
             if (json.nextToken() != null) {
                 throw new ProtocolException("unexpected text after the JSON value");
@@ -123,10 +126,18 @@ final class AnswerLine {
 
     private StateFields state(JsonFields fields) throws ProtocolException {
         fields.only(List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "voters", "log"));
-        StateFields read = new StateFields()
-                .currentTerm(fields.number("currentTerm", 0))
-                .role(fields.oneOf("role", StateField.ROLES))
-                .commitIndex(fields.number("commitIndex", 0));
+        StateFields read = new StateFields();
+        // A server that has reported a field must go on with that.
+        Predicate<String> isDue = field -> fields.has(field) || state.map().containsKey(field);
+        if (isDue.test("currentTerm")) {
+            read.currentTerm(fields.number("currentTerm", 0));
+        }
+        if (isDue.test("role")) {
+            read.role(fields.oneOf("role", StateField.ROLES));
+        }
+        if (isDue.test("commitIndex")) {
+            read.commitIndex(fields.number("commitIndex", 0));
+        }
         if (fields.has("votedFor")) {
             read.votedFor(server(fields, "votedFor"));
         }
@@ -223,7 +234,10 @@ final class AnswerLine {
         if (!deed.has("is")) {
             return;
         }
-        JsonFields is = deed.object("is").only(List.of("currentTerm", "votedFor", "log", "snapshot"));
+        JsonFields is = deed.object("is").only(List.of("currentTerm", "votedFor", "log", "snapshot", "commitIndex"));
+        if (is.has("commitIndex")) {
+            written.commitIndex(is.number("commitIndex", 0));
+        }
         if (is.has("currentTerm") || is.has("votedFor")) {
             written.term(is.number("currentTerm", 0), server(is, "votedFor"));
         }

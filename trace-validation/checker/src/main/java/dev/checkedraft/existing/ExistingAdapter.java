@@ -4,7 +4,9 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
+import dev.checkedraft.drive.NonConformance;
 import dev.checkedraft.drive.PortMistakes;
+import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
@@ -111,10 +113,35 @@ public final class ExistingAdapter implements Adapter {
             run.add(node);
             node.startFirst();
         }
+        if (!nodes.stream().allMatch(ExistingNode::reportsState)) {
+            goWithoutStates(run);
+        }
         TraceHeader header = header(nodes, setup);
         run.checker.start(header);
         run.startRules(nodes.get(0).server().quorums(setup.nodes()));
         nodes.forEach(node -> node.beginTrace(header));
+    }
+
+    private void goWithoutStates(ClusterRun run) {
+        for (String option : List.of(PortCapabilities.MEMBERS, PortCapabilities.SLICES)) {
+            if (capabilities.with().contains(option)) {
+                throw needsStates(run, "the option " + option);
+            }
+        }
+        if (run.checker.isStrict()) {
+            throw needsStates(run, "--strict");
+        } else if (capabilities.with().contains(Extra.SNAPSHOTS.label())) {
+            run.monitor.machines.expectSnapshots();
+        }
+        run.checker.goWithoutStates();
+        run.counts.lacksStates = true;
+    }
+
+    private static NonConformance needsStates(ClusterRun run, String what) {
+        return run.checker.failed(
+                Failure.Kind.UNDECIDED,
+                what
+                        + " needs a state with currentTerm, role and commitIndex in each answer: add it, or leave that out");
     }
 
     /** Creates the header of a run's trace, from what the servers have reported at their first start. */

@@ -16,6 +16,7 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Stepped;
 import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.existing.GuessedState.Cause;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
@@ -66,8 +67,10 @@ final class ExistingNode extends DrivenNode {
     private Map<String, Object> state = Map.of();
     /** Its commit index before the last input that had an effect. */
     private long committedBefore = 0;
-    /** Whether it is handling a message, so that messages it sends now are responses. */
-    private boolean isResponding = false;
+    /** The message that it is handling, so that messages it sends now are responses; null if there is none. */
+    private @Nullable NetworkMessage arriving = null;
+    /** Null if it reports its term, its role and its commit index. */
+    private @Nullable GuessedState guessed = null;
 
     /** An AppendEntries with a slice of a leader's log, which the test sends in the leader's name. */
     record Slice(AppendEntries message) {}
@@ -89,10 +92,16 @@ final class ExistingNode extends DrivenNode {
         disk.setInitialLog(server().firstLog());
     }
 
+    /** Whether the server's state has what the check of steps needs. */
+    boolean reportsState() {
+        return state.keySet().containsAll(List.of("currentTerm", "role", "commitIndex"));
+    }
+
     /** Begins the trace, once all servers have started. */
     void beginTrace(TraceHeader header) {
         run.checker.setActiveNode(name);
         StateFields first = call(its -> {});
+        guessed = run.checker.hasStates() ? null : new GuessedState(run.setup().nodes());
         tracer =
                 run.checker.isTracing() ? new StepTracer(name, header, run.checker, received, disk.log(), first) : null;
         handleStart();
@@ -101,6 +110,9 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected void restart() {
         StateFields started = start();
+        if (guessed == null && !reportsState()) {
+            throw new RunAborted(Failure.Kind.MALFORMED, "no longer reports all of currentTerm, role and commitIndex");
+        }
         trace(its -> its.restarted(actions.firstState(started)));
         run.monitor.machines.restarted(number);
         handleStart();
@@ -112,9 +124,6 @@ final class ExistingNode extends DrivenNode {
         Config config = run.setup().config(number);
         StateFields started = call(its -> its.start(config, run.enabledOptions(), disk.records(), actions));
         state = started.map();
-        if (!state.keySet().containsAll(List.of("currentTerm", "role", "commitIndex"))) {
-            throw new RunAborted(Failure.Kind.MALFORMED, "does not report all of currentTerm, role and commitIndex");
-        }
         return started;
     }
 
@@ -122,6 +131,7 @@ final class ExistingNode extends DrivenNode {
     private void handleStart() {
         List<Deed> deeds = actions.take();
         if (!deeds.isEmpty()) {
+            guess(Cause.OTHER, deeds);
             handled(deeds, call(its -> {}), null, null);
         }
     }
@@ -135,6 +145,9 @@ final class ExistingNode extends DrivenNode {
     private void loseUnsynced() {
         stop();
         received.clear();
+        if (guessed != null) {
+            guessed.crashed();
+        }
         List<Entry> before = List.copyOf(disk.log());
         disk.crash();
         run.monitor.crashed(this, before, disk.snapshotEnd());
@@ -160,19 +173,19 @@ final class ExistingNode extends DrivenNode {
     protected boolean handle(Input input, @Nullable NetworkMessage message, Decision decision) {
         CrashWithin crash = decision instanceof CrashWithin within ? within : null;
         if (message != null) {
-            deliver((Sent) message.payload, crash);
+            deliver(message, crash);
         } else if (input instanceof Timeout) {
             // If the server has no call for this, its clock ticks instead.
             return !leads()
-                    && (give(RaftServer::electionTimeout, null, crash)
+                    && (give(RaftServer::electionTimeout, Cause.ELECTION_TIMEOUT, crash)
                             || tick(2 * run.setup().maxElectionTimeout(), crash));
         } else if (input instanceof Heartbeat) {
             return leads() && tick(run.setup().heartbeatInterval(), crash);
         } else if (input instanceof Propose propose) {
-            give(its -> its.propose(propose.value()), null, crash);
+            give(its -> its.propose(propose.value()), Cause.PROPOSAL, crash);
         } else if (input instanceof Append append) {
             for (int k = 0; k < append.count() && isUp(); k++) {
-                give(its -> its.propose(append.value()), null, null);
+                give(its -> its.propose(append.value()), Cause.PROPOSAL, null);
             }
         } else if (input instanceof ChangeVoters change) {
             Voters next = voters().next(change.names());
@@ -181,40 +194,41 @@ final class ExistingNode extends DrivenNode {
             if ((change.names().size() == 1 && !mayHaveOne) || next.equals(voters())) {
                 return false;
             }
-            give(its -> its.changeVoters(next), null, crash);
+            give(its -> its.changeVoters(next), Cause.OTHER, crash);
         } else if (input instanceof Transfer transfer) {
-            give(its -> its.transfer(NodeIds.name(transfer.to())), null, crash);
+            give(its -> its.transfer(NodeIds.name(transfer.to())), Cause.OTHER, crash);
         } else if (input instanceof Read) {
             if (!leads()) {
                 return false;
             }
             String read = "r" + reads.incrementAndGet();
             run.monitor.machines.readArrives(read);
-            give(its -> its.read(read), null, crash);
+            give(its -> its.read(read), Cause.OTHER, crash);
         } else {
-            give(input instanceof Compact ? RaftServer::compact : RaftServer::tick, null, crash);
+            give(input instanceof Compact ? RaftServer::compact : RaftServer::tick, Cause.OTHER, crash);
         }
         return true;
     }
 
-    private void deliver(Sent sent, @Nullable CrashWithin crash) {
+    private void deliver(NetworkMessage message, @Nullable CrashWithin crash) {
+        Sent sent = (Sent) message.payload;
         received.add(sent);
         trace(its -> its.receives(sent));
-        isResponding = true;
+        arriving = message;
         give(
                 sent.message instanceof Slice slice
                         ? its -> its.receiveSlice(slice.message())
                         : its -> its.receive(sent.message),
-                sent.is,
+                Cause.OTHER,
                 crash);
-        isResponding = false;
+        arriving = null;
     }
 
     /** Lets the clock tick until the server does something, and returns whether it did. */
     private boolean tick(int most, @Nullable CrashWithin crash) {
         boolean acts = false;
         for (int k = 0; k < most && !acts; k++) {
-            acts = give(RaftServer::tick, null, crash);
+            acts = give(RaftServer::tick, Cause.OTHER, crash);
         }
         return acts;
     }
@@ -239,18 +253,21 @@ final class ExistingNode extends DrivenNode {
         Sent sent = (Sent) message.payload;
         if (sent.notifiesSender && !sent.isSenderNotified && isUp()) {
             sent.isSenderNotified = true;
-            give(message.isDelivered() ? its -> its.arrived(sent.message) : its -> its.lost(sent.message), null, null);
+            give(
+                    message.isDelivered() ? its -> its.arrived(sent.message) : its -> its.lost(sent.message),
+                    Cause.OTHER,
+                    null);
         }
     }
 
     /**
      * Gives the server an input, and handles what it does.
      *
-     * @param is the message that it handles, in terms of the spec; null for other inputs
      * @param crash where it crashes, if it does anything
      * @return whether it did anything
      */
-    private boolean give(Consumer<RaftServer> input, @Nullable MessageFields is, @Nullable CrashWithin crash) {
+    private boolean give(Consumer<RaftServer> input, Cause cause, @Nullable CrashWithin crash) {
+        MessageFields is = arriving == null ? null : ((Sent) arriving.payload).is;
         run.checker.setActiveNode(name);
         run.record().gaveInput();
         run.counts.inputs++;
@@ -261,14 +278,25 @@ final class ExistingNode extends DrivenNode {
                 || !deeds.stream()
                         .allMatch(deed -> deed instanceof Stepped step
                                 && step.state().map().equals(state));
+        if (acts || arriving != null) {
+            committedBefore = commitIndex();
+            guess(cause, deeds);
+        }
         if (acts || is != null) {
             boolean sends = deeds.stream().anyMatch(Sent.class::isInstance);
             run.record().acted(sends && !leads(), sends);
-            committedBefore = commitIndex();
             state = now;
             handled(deeds, after, is, crash);
         }
         return acts;
+    }
+
+    private void guess(Cause cause, List<Deed> deeds) {
+        if (guessed != null && arriving != null) {
+            guessed.received(arriving, deeds);
+        } else if (guessed != null) {
+            guessed.acted(cause, deeds);
+        }
     }
 
     /** Calls the server, and returns its state after that. An exception fails the run. */
@@ -325,6 +353,7 @@ final class ExistingNode extends DrivenNode {
             } else if (!disk.fits(deed)) {
                 run.monitor.forgetLogs();
             }
+            run.counts.describedLogs += Step.changesLog(deed) ? 1 : 0;
             disk.carryOut(deed);
         }
     }
@@ -333,13 +362,13 @@ final class ExistingNode extends DrivenNode {
         if (deed instanceof Written written && written.snapshotIndex > 0) {
             // A server's own snapshots only have what it has applied, unlike those that it installs from another one.
             run.monitor.machines.expectSnapshots();
-            if (isResponding) {
+            if (arriving != null) {
                 run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
             }
         } else if (deed instanceof Applied applied) {
             run.counts.applied++;
             String wrong = run.monitor.applies(this, applied.index(), applied.value());
-            if (wrong != null && run.checker.isTracing()) {
+            if (wrong != null && run.checker.seeksDeviations() && !hidesSnapshots()) {
                 run.findings.add(run.checker
                         .failed(new RunAborted(Failure.Kind.APPLIED, wrong))
                         .failure());
@@ -347,8 +376,14 @@ final class ExistingNode extends DrivenNode {
         }
     }
 
+    /** Whether its state machine may load a snapshot without any sign of that. */
+    private boolean hidesSnapshots() {
+        return guessed != null && run.monitor.machines.hasSnapshots();
+    }
+
     private void answerRead(Deed deed) {
         if (deed instanceof Deeds.Told told
+                && !hidesSnapshots()
                 && (told.event() == TraceAction.ANSWER_READ || told.event() == TraceAction.LEASE_READ)) {
             run.monitor.answers(this, told.read(), commitIndex());
         }
@@ -360,9 +395,11 @@ final class ExistingNode extends DrivenNode {
      */
     private void transmit(Sent sent, Map<String, Object> handled) {
         Map<String, Object> fields = sent.is == null ? Map.of() : sent.is.map();
+        MessageKind outside = arriving == null ? MessageKind.REQUEST_VOTE : MessageKind.REQUEST_VOTE_RESPONSE;
         MessageKind kind = fields.isEmpty()
-                ? isResponding ? MessageKind.REQUEST_VOTE_RESPONSE : MessageKind.REQUEST_VOTE
+                ? Objects.requireNonNullElse(sent.guessedKind, outside)
                 : MessageKind.named(String.valueOf(fields.get("type")));
+        run.counts.describedMessages += fields.isEmpty() ? 0 : 1;
         int to = NodeIds.number(sent.to);
         if (to != number && to > 0) {
             run.monitor.sends(this, sent.to, fields, handled);
@@ -390,17 +427,24 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected boolean leads() {
-        return isUp() && "Leader".equals(state.get("role"));
+        return isUp()
+                && (guessed == null || state.containsKey("role")
+                        ? "Leader".equals(state.get("role"))
+                        : guessed.leads());
     }
 
     @Override
     protected long currentTerm() {
-        return ReportedFields.number(state, "currentTerm");
+        return guessed == null || state.containsKey("currentTerm")
+                ? ReportedFields.number(state, "currentTerm")
+                : guessed.term();
     }
 
     @Override
     protected long commitIndex() {
-        return ReportedFields.number(state, "commitIndex");
+        return guessed == null || state.containsKey("commitIndex")
+                ? ReportedFields.number(state, "commitIndex")
+                : guessed.lastApplied();
     }
 
     @Override

@@ -41,17 +41,19 @@ public interface RaftServer {
     void propose(String value);
 
     /**
-     * The state, without the log. Term, role and commit index are required. Other fields may be omitted, and are then
-     * not checked.
+     * The state, without the log. Steps are only checked if it has term, role and commit index. Other fields may be
+     * omitted, and are then not checked.
      */
-    StateFields state();
+    default StateFields state() {
+        return new StateFields();
+    }
 
     /** The log of a server that starts with an empty disk. */
     default List<Entry> firstLog() {
         return List.of();
     }
 
-    /** The options that it supports: any of members, prevote, checkquorum, transfer, reads, snapshots, slices. */
+    /** The options that it supports, such as members or reads. TEST-A-RAFT.md lists them. */
     default List<String> abilities() {
         return List.of();
     }

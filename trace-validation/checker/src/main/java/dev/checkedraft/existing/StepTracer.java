@@ -343,7 +343,7 @@ final class StepTracer {
         StateFields tracedAfter = states.of(lastState, after, input);
         disk.syncOldest(kept);
         List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
-        boolean hasSent = completed.stream().anyMatch(deed -> deed instanceof Sent sent && sent.is != null);
+        boolean hasShown = completed.stream().anyMatch(this::outlivesCrash);
         traceSeenSteps();
         if (completed.stream().anyMatch(StepTracer::isVisible)) {
             traceSteps();
@@ -351,13 +351,13 @@ final class StepTracer {
         List<Deed> last = new ArrayList<>(completed);
         last.addAll(deeds.subList(end, deeds.size()));
         untraced.add(new Step(last, tracedAfter, input, Step.Effect.SOME));
-        // Other servers may have messages of the last step. Otherwise, the steps up to the last write on disk remain.
-        while (!untraced.isEmpty() && (hasSent || hasUntracedOnDisk())) {
+        // The last step remains if it has shown. Otherwise, the steps up to the last write on disk remain.
+        while (!untraced.isEmpty() && (hasShown || hasUntracedOnDisk())) {
             Step step = untraced.remove();
             boolean isLast = untraced.isEmpty();
             List<Written> writes = step.writes();
             boolean isStored = writes.stream().allMatch(disk::isDurable);
-            if ((hasSent && isLast) || isStored || hasUntracedOnDisk()) {
+            if ((hasShown && isLast) || isStored || hasUntracedOnDisk()) {
                 events.trace(step, isLast ? completed.size() : step.deeds().size(), isStored && !writes.isEmpty());
                 events.traceReads(isLast ? completed : step.deeds(), lastState);
             } else {
@@ -365,6 +365,13 @@ final class StepTracer {
                 break;
             }
         }
+    }
+
+    /** Whether an action shows its whole step: a message that others may get, or a higher commit index on disk. */
+    private boolean outlivesCrash(Deed deed) {
+        return deed instanceof Written written
+                ? written.commitIndex > events.tracedCommit() && disk.isDurable(written)
+                : deed instanceof Sent sent && sent.is != null;
     }
 
     /** Whether a leader has reported a higher commit index than the trace has, so that a client may have its answer. */

@@ -26,9 +26,12 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     /** The port's voters may be changed to a single one. */
     public static final String ONE_VOTER = "one-voter";
 
+    /** Each server that is not a voter is a learner: the leader replicates its log to it. */
+    public static final String LEARNERS = "learners";
+
     /** All names that {@link #with} may contain. */
-    public static final List<String> NAMES =
-            Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER)).toList();
+    public static final List<String> NAMES = Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, LEARNERS))
+            .toList();
 
     public PortCapabilities {
         for (String name : with) {

@@ -56,7 +56,7 @@ class PlantedGradesTest {
     }
 
     /** The bugs that break Election Safety, Leader Completeness, Log Matching or State Machine Safety. */
-    private static Set<String> breakingSafety() throws IOException, ProtocolException {
+    static Set<String> breakingSafety() throws IOException, ProtocolException {
         Set<String> ids = new HashSet<>();
         for (Object each : (List<?>) PortJson.read(Files.readString(PYTHON.folder.resolve("broken.json")))) {
             JsonFields bug = JsonFields.of(each, "bug");

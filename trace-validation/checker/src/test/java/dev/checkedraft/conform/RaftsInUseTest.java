@@ -103,7 +103,16 @@ class RaftsInUseTest {
         assertTrue(report.text().contains("AnswerRead: ReadsAreCurrent does not hold"), report::text);
     }
 
-    /** The port at the beginning of TEST-A-RAFT.md. */
+    @Test
+    void smallestEtcdAdapterConforms() throws IOException, InterruptedException {
+        Path port = etcd("smallest");
+        new Conformance(
+                        () -> ExistingSchema.checked(PortProcess.start(List.of(port.toString()))),
+                        OPTIONS.withRuns(20, 200))
+                .check(totals -> {})
+                .mustConform();
+    }
+
     @Test
     void basicEtcdPortConforms() throws IOException, InterruptedException {
         Path port = etcd("basic");

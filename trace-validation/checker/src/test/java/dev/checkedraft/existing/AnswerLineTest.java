@@ -75,8 +75,19 @@ class AnswerLineTest {
     }
 
     @Test
+    void stateIsOptionalUntilItWasReported() throws ProtocolException {
+        AnswerLine answers = new AnswerLine("n1", List.of("n1"));
+        answers.read("{\"did\":[],\"state\":null}", new Deeds());
+        answers.read("{\"state\":{\"role\":\"Leader\"}}", new Deeds());
+        assertEquals(Map.of("role", "Leader"), answers.state().map());
+        for (String less : List.of("{\"did\":[]}", "{\"state\":{}}")) {
+            assertThrows(ProtocolException.class, () -> answers.read(less, new Deeds()), less);
+        }
+    }
+
+    @Test
     void reportsLocationOfError() {
-        refused("{\"did\":[]}", "no field state");
+
         refused("[]", "an answer must be a JSON object");
         refused("{\"done\":[]," + STATE + "}", "unknown field done");
         refused(

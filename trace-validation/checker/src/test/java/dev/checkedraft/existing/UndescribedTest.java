@@ -1,0 +1,222 @@
+package dev.checkedraft.existing;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport;
+import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.core.Config;
+import dev.checkedraft.drive.ReportedFields;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.existing.HabitServer.Habit;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.StateFields;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** Tests Rafts through adapters that report no state, and describe little or nothing. */
+class UndescribedTest {
+    private static final ConformOptions FEW =
+            ConformOptions.DEFAULT.withRuns(10, 200).withWorkers(1);
+    private static final ConformOptions WITHOUT_SEARCH = FEW.withPatience(FEW.patience(), Duration.ZERO);
+
+    private enum Described {
+        NOTHING,
+        /** The term and the role, as the lab of MIT 6.5840 gives them. */
+        ROLE,
+        REQUESTS,
+        MESSAGES,
+        MESSAGES_AND_WRITES
+    }
+
+    /** Passes on what a server does, without most descriptions. */
+    private static class Terse implements RaftServer {
+        private final RaftServer server;
+        private final Described described;
+        private final Deeds all = new Deeds();
+        private Deeds did = new Deeds();
+
+        Terse(RaftServer server, Described described) {
+            this.server = server;
+            this.described = described;
+        }
+
+        @Override
+        public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+            did = deeds;
+            pass(() -> server.start(config, with, disk, all));
+        }
+
+        @Override
+        public void tick() {
+            pass(server::tick);
+        }
+
+        @Override
+        public void electionTimeout() {
+            pass(server::electionTimeout);
+        }
+
+        @Override
+        public void receive(Object message) {
+            pass(() -> server.receive(message));
+        }
+
+        @Override
+        public void propose(String value) {
+            pass(() -> server.propose(value));
+        }
+
+        @Override
+        public StateFields state() {
+            return described == Described.ROLE ? server.state().without("commitIndex") : new StateFields();
+        }
+
+        private void pass(Runnable input) {
+            input.run();
+            for (Deed deed : all.take()) {
+                if (deed instanceof Sent sent && !keeps(sent)) {
+                    did.sent(sent.message, sent.to);
+                } else if (deed instanceof Written written && described != Described.MESSAGES_AND_WRITES) {
+                    did.wrote(written.record);
+                } else if (!(deed instanceof Deeds.Stepped)) {
+                    did.add(deed);
+                }
+            }
+        }
+
+        private boolean keeps(Sent sent) {
+            return switch (described) {
+                case NOTHING, ROLE -> false;
+                case REQUESTS -> sent.is != null && !ReportedFields.isResponse(sent.is);
+                case MESSAGES, MESSAGES_AND_WRITES -> true;
+            };
+        }
+    }
+
+    private static Supplier<RaftServer> with(Described described, Habit... habits) {
+        return () -> new Terse(new HabitServer(habits), described);
+    }
+
+    @ParameterizedTest
+    @EnumSource(Described.class)
+    void correctServersConform(Described described) {
+        Conformance.drive(with(described, Habit.FORGETS_VOTE_AFTER_ENTRY, Habit.VOTE_WITHOUT_TERM), FEW)
+                .mustConform();
+        Conformance.drive(() -> new Terse(new SlowServer(2, true), described), FEW.withRuns(5, 200))
+                .mustConform();
+    }
+
+    @ParameterizedTest
+    @EnumSource(Described.class)
+    @Tag("planted") // many runs for each habit
+    void harmlessHabitsGoUnnoticed(Described described) {
+        Stream.of(Habit.values())
+                .filter(habit -> habit.isHarmless)
+                .forEach(habit -> Conformance.drive(with(described, habit), FEW.withRuns(100, 200))
+                        .mustConform());
+    }
+
+    @Test
+    void lossIsFoundAndReplayedWithoutAnyDescription() {
+        ConformReport report = Conformance.drive(with(Described.NOTHING, Habit.NEVER_SYNCS), FEW);
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertTrue(report.details().toString().contains("checked: only what clients see"), report.details()::toString);
+        Schedule saved = Schedule.parse(String.valueOf(report.replayable()));
+        assertEquals(
+                Grade.LOSES_DATA,
+                Conformance.redrive(with(Described.NOTHING, Habit.NEVER_SYNCS), FEW, saved)
+                        .grade());
+    }
+
+    @Test
+    void describedMessagesAddTheRules() {
+        Schedule twoVotes = Schedule.parse("nodes 3\ntimeout n3\n" + Scripts.ELECTION + """
+            tick n1
+            tick n1
+            deliver n1 n2 AppendEntries 2
+            deliver n3 n2 RequestVote 1
+            """);
+        Conformance.redrive(with(Described.NOTHING, Habit.FORGETS_VOTE), FEW, twoVotes)
+                .mustConform();
+        assertEquals(
+                "does not conform: unsafe: step 8: n2 votes for n1 and for n3 in term 1",
+                Conformance.redrive(with(Described.MESSAGES, Habit.FORGETS_VOTE), FEW, twoVotes)
+                        .text());
+    }
+
+    @Test
+    void verdictSaysWhatTheNextDescriptionWouldAdd() {
+        String messages = details(Described.MESSAGES);
+        assertTrue(details(Described.NOTHING).contains("to check the rules of safety"));
+        assertTrue(messages.contains("to check the other three rules"), messages);
+        String both = details(Described.MESSAGES_AND_WRITES);
+        assertTrue(both.contains("not checked: single steps"), both);
+        assertFalse(both.contains("rules"), both);
+    }
+
+    private static String details(Described described) {
+        return Conformance.drive(with(described), FEW.withRuns(2, 200))
+                .mustConform()
+                .details()
+                .toString();
+    }
+
+    @Test
+    void serverThatNeverCatchesUpStalls() {
+        Supplier<RaftServer> servers = () -> new Terse(new HabitServer(), Described.NOTHING) {
+            private boolean isDeaf = false;
+
+            @Override
+            public void start(Config config, List<String> with, List<?> disk, Deeds deeds) {
+                isDeaf = config.id().equals("n3");
+                super.start(config, with, disk, deeds);
+            }
+
+            @Override
+            public void tick() {
+                if (!isDeaf) {
+                    super.tick();
+                }
+            }
+
+            @Override
+            public void receive(Object message) {
+                if (!isDeaf) {
+                    super.receive(message);
+                }
+            }
+        };
+        ConformReport report = Conformance.redrive(servers, FEW, Schedule.parse("nodes 3\nrecover 200\n"));
+        assertEquals(Grade.STALLS, report.grade());
+        assertTrue(report.text().contains("but n3 has applied nothing"), report::text);
+    }
+
+    @Test
+    void whatNeedsStatesIsRefused() {
+        ConformReport strict = Conformance.drive(with(Described.MESSAGES), WITHOUT_SEARCH.withStrict(true));
+        assertEquals(Verdict.UNDECIDED, strict.verdict());
+        assertTrue(strict.text().contains("--strict needs a state"), strict::text);
+        ConformReport members = Conformance.drive(
+                () -> new Terse(new HabitServer(), Described.NOTHING) {
+                    @Override
+                    public List<String> abilities() {
+                        return List.of("members");
+                    }
+                },
+                WITHOUT_SEARCH);
+        assertTrue(members.text().contains("the option members needs a state"), members::text);
+    }
+}
