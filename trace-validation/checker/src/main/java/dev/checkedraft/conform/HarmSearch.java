@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Decision.HealAll;
@@ -139,6 +140,11 @@ final class HarmSearch {
             SceneSteps steps =
                     new SceneSteps(run, rng.below(Integer.MAX_VALUE)).withSlices(slicesMayHelp && rng.chance(0.3));
             steps.followUp(rng.oneOf(0, 0, 1, 2, 3));
+            if (!unsafe.isEmpty() && rng.chance(0.3)) {
+                steps.playRivals();
+            } else if (run.hasOption(Extra.MEMBERS) && rng.chance(0.3)) {
+                steps.playChangeOnOneSide();
+            }
             steps.playRandom(scenes);
             steps.playLast();
         });

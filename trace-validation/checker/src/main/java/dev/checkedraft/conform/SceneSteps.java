@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import dev.checkedraft.conform.Scene.Reach;
+import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.port.Extra;
@@ -107,6 +108,51 @@ final class SceneSteps {
         voters = majorityFor(first);
         followers = rng.chance(0.5) ? voters : Scene.group(rng, nodes, Set.of(first), rng.oneOf(2, nodes / 2 + 1));
         play(Scene.of(first, voters, followers, rng.below(3), rng.oneOf(Reach.SOME, Reach.COMMIT, Reach.ALL)));
+    }
+
+    /** The votes in flight arrive. Then each server that leads replicates a value to a majority without the others. */
+    void playRivals() {
+        deliver(inFlight(message -> message.kind() == MessageKind.REQUEST_VOTE_RESPONSE));
+        List<Integer> leaders = run.leaders();
+        List<Integer> followers = IntStream.rangeClosed(1, nodes)
+                .filter(node -> !leaders.contains(node))
+                .boxed()
+                .toList();
+        for (int leader : leaders) {
+            holdBack();
+            propose(leader, 1);
+            replicate(leader, Scene.majorityOf(rng, nodes, leader, followers), SceneSteps::never);
+        }
+    }
+
+    /**
+     * A leader asks to make the other servers voters, at once or one after the other, and reaches only these. Meanwhile,
+     * the rest of the old voters elect a rival.
+     */
+    void playChangeOnOneSide() {
+        playLast();
+        for (int leader : run.leaders()) {
+            SortedSet<Integer> wanted = lastVoters(leader);
+            SortedSet<Integer> rivals = new TreeSet<>(wanted);
+            rivals.remove(leader);
+            SortedSet<Integer> side =
+                    new TreeSet<>(IntStream.rangeClosed(1, nodes).boxed().toList());
+            side.removeAll(rivals);
+            if (rng.chance(0.5)) {
+                run.step(new ChangeVoters(leader, List.copyOf(side)));
+            } else {
+                for (int node : side) {
+                    if (wanted.add(node)) {
+                        run.step(new ChangeVoters(leader, List.copyOf(wanted)));
+                    }
+                }
+            }
+            propose(leader, 1);
+            replicate(leader, side, SceneSteps::never);
+            if (!rivals.isEmpty()) {
+                play(Scene.complete(Scene.any(rng, rivals), rivals));
+            }
+        }
     }
 
     private SortedSet<Integer> majorityFor(int candidate) {
@@ -325,16 +371,22 @@ final class SceneSteps {
 
     /** Asks to add or remove one voter, or to leave joint consensus. */
     private void changeVoters(int leader) {
-        List<List<String>> sets = run.voters(leader);
-        SortedSet<Integer> wanted = new TreeSet<>();
-        sets.get(sets.size() - 1).forEach(voter -> wanted.add(NodeIds.number(voter)));
+        SortedSet<Integer> wanted = lastVoters(leader);
         int node = 1 + rng.below(nodes);
-        if (sets.size() == 1 && !wanted.remove(node)) {
+        if (run.voters(leader).size() == 1 && !wanted.remove(node)) {
             wanted.add(node);
         }
-        wanted.remove(0); // the name of an unknown server
         if (!wanted.isEmpty()) {
             run.step(new ChangeVoters(leader, List.copyOf(wanted)));
         }
+    }
+
+    /** A server's voters; in joint consensus, the new ones. */
+    private SortedSet<Integer> lastVoters(int node) {
+        List<List<String>> sets = run.voters(node);
+        SortedSet<Integer> voters = new TreeSet<>();
+        sets.get(sets.size() - 1).forEach(voter -> voters.add(NodeIds.number(voter)));
+        voters.remove(0); // the name of an unknown server
+        return voters;
     }
 }
