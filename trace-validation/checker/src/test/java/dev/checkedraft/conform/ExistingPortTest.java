@@ -149,7 +149,7 @@ class ExistingPortTest {
         for (String wrong : List.of(
                 "{\"tick\":{},\"compact\":{}}",
                 "{\"heartbeat\":{}}",
-                "{\"did\":[]}",
+                "{\"did\":{}}",
                 "{\"did\":[{\"sned\":1}]," + state + "}",
                 "{\"did\":[{\"send\":1}]," + state + "}",
                 "{\"did\":[{\"write\":1,\"is\":{\"votedFor\":\"n1\"}}]," + state + "}",
