@@ -278,9 +278,11 @@ ComeBack ==
     /\ \E i \in Server : /\ \E commit \in IF Offers("Remember") THEN 0..MaxLog ELSE {0} : Resume(i, commit)
                          /\ Event("Resume", i, <<>>)
 
+\* What a leader acknowledges to itself matters only for "Former", with which MCSend adds it.
 Fetch ==
     /\ Offers("Fetch")
-    /\ \E i, j \in Server, matches \in 1..MaxLog : Acknowledge(i, j, matches) /\ Event("Acknowledge", i, matches)
+    /\ \E i, j \in Server, matches \in 1..MaxLog :
+           j # i /\ Acknowledge(i, j, matches) /\ Event("Acknowledge", i, matches)
 
 Remove ==
     /\ Offers("Remove")
