@@ -215,7 +215,11 @@ final class StepSplitter {
         boolean lowers = !matches.equals(matches(after));
         // What it commits after a change that it appends now may depend on the new voters.
         counted.commitIndex(first == commit && changesVoters(deeds) ? before : first);
-        return lowers ? counted.matchIndex(matches) : first < commit || !appended.isEmpty() ? counted : null;
+        if (lowers) {
+            return counted.matchIndex(matches);
+        }
+        boolean doesMore = first < commit || !appended.isEmpty();
+        return doesMore ? counted : null;
     }
 
     private static List<Entry> appended(List<Deed> deeds) {

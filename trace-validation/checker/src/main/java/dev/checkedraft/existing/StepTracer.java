@@ -228,19 +228,30 @@ final class StepTracer {
      * another thread may do meanwhile. It is traced before that write, which a crash may still lose.
      */
     private boolean isIndependent(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
-        return !isStrict
-                && !untraced.isEmpty()
+        if (isStrict || !waitsOnlyForTermOrVote()) {
+            return false;
+        }
+        boolean keepsState =
+                after.map().equals(lastState.map()) && number(after.map(), "commitIndex") == events.tracedCommit();
+        boolean hasNoNewerInput = input == null || number(input.map(), "term") <= events.tracedTerm();
+        return keepsState
+                && hasNoNewerInput
+                && deeds.stream().anyMatch(StepTracer::isVisible)
+                && deeds.stream().allMatch(this::fitsTrace);
+    }
+
+    /** Whether the untraced steps are storing another term or vote, and leave the log alone. */
+    private boolean waitsOnlyForTermOrVote() {
+        return !untraced.isEmpty()
                 && isStoringVote()
                 && events.hasOtherVote(untraced.element().after())
-                && number(after.map(), "commitIndex") == events.tracedCommit()
-                && untraced.stream().flatMap(step -> step.deeds().stream()).noneMatch(Step::changesLog)
-                && after.map().equals(lastState.map())
-                && (input == null || number(input.map(), "term") <= events.tracedTerm())
-                && deeds.stream().anyMatch(StepTracer::isVisible)
-                && deeds.stream()
-                        .allMatch(deed -> deed instanceof Synced
-                                || (deed instanceof Sent sent
-                                        && (sent.is == null || events.fitsTracedTermAndVote(sent.is))));
+                && untraced.stream().flatMap(step -> step.deeds().stream()).noneMatch(Step::changesLog);
+    }
+
+    /** Whether an action is a sync, or a message that depends on no other term or vote than the trace has. */
+    private boolean fitsTrace(Deed deed) {
+        return deed instanceof Synced
+                || (deed instanceof Sent sent && (sent.is == null || events.fitsTracedTermAndVote(sent.is)));
     }
 
     private void carryOut(List<Deed> deeds) {
