@@ -84,6 +84,10 @@ record RandomRun(ConformOptions options, int number) {
     Setup setup(PortCapabilities capabilities) {
         Setup setup = setup();
         List<String> can = new ArrayList<>(capabilities.with());
+        boolean mayBeAlone = !can.remove(PortCapabilities.NOT_ALONE);
+        if (!mayBeAlone && options.nodes() == 0 && setup.nodes() == 1) {
+            setup = setup.with(3, setup.maxEntries());
+        }
         if (options.strict() && !capabilities.onAppend()) {
             // Raft.tla does not allow these changes. If --members asks for them, the run reports that.
             can.remove(PortCapabilities.MEMBERS);
@@ -109,7 +113,7 @@ record RandomRun(ConformOptions options, int number) {
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
             // Most clusters grow from one server. Without --nodes and --with, other runs have a single voter anyway.
             boolean growsFromOne =
-                    is(0, 30) && options.nodes() == 0 && options.extras().isEmpty();
+                    mayBeAlone && is(0, 30) && options.nodes() == 0 && options.extras().isEmpty();
             return setup.doing(with).with(size, setup.maxEntries()).voting(growsFromOne ? 1 : Math.min(3, size));
         } else if (can.contains(PortCapabilities.SLICES)) {
             with.add(PortCapabilities.SLICES);

@@ -71,6 +71,7 @@ final class AnswerLine {
             return;
         }
         idleLine = "";
+        StateFields before = state;
         boolean acts = false;
         try (JsonParser json = PortJson.parser(line)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
@@ -99,6 +100,7 @@ final class AnswerLine {
             if (json.nextToken() != null) {
                 throw new ProtocolException("unexpected text after the JSON value");
             }
+            Calls.correctTerms(actions.recorded(), before, state);
             idleLine = acts ? "" : line;
         } catch (IOException e) {
             throw PortJson.notJson(e);
@@ -195,10 +197,15 @@ final class AnswerLine {
             deed.only(List.of("write", "is", "file"));
             readWrite(deed, actions.wrote(deed.string("write")));
         } else if (deed.has("send")) {
-            deed.only(List.of("send", "to", "is", "tell"));
+            deed.only(List.of("send", "to", "is", "tell", "requestTerm"));
             String to = deed.oneOf("to", servers);
             MessageFields is = deed.has("is") ? ReportedFields.message(deed.object("is"), node, to) : null;
-            actions.add(new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell")));
+            Deeds.Sent sent = new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell"));
+            if (deed.has("requestTerm") && !ReportedFields.isResponse(is)) {
+                throw new ProtocolException(path + " has requestTerm, so its field is must describe a response");
+            }
+            sent.requestTerm = deed.has("requestTerm") ? deed.number("requestTerm", 0) : 0;
+            actions.add(sent);
         } else if (deed.has("handles")) {
             actions.handles(deed.only(List.of("handles")).string("handles"));
         } else if (deed.has("sync")) {

@@ -23,6 +23,9 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     /** The port accepts AppendEntries that the driver composes from any slice of a leader's log. */
     public static final String SLICES = "slices";
 
+    /** The Raft is not meant for a cluster of one server. */
+    public static final String NOT_ALONE = "not-alone";
+
     /** The port's voters may be changed to a single one. */
     public static final String ONE_VOTER = "one-voter";
 
@@ -30,7 +33,7 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     public static final String LEARNERS = "learners";
 
     /** All names that {@link #with} may contain. */
-    public static final List<String> NAMES = Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, LEARNERS))
+    public static final List<String> NAMES = Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, NOT_ALONE, LEARNERS))
             .toList();
 
     public PortCapabilities {

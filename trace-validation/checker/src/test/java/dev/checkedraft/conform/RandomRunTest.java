@@ -26,6 +26,14 @@ class RandomRunTest {
     }
 
     @Test
+    void raftThatNeedsPeersIsNeverAlone() {
+        assertEquals(Set.of(1, 2, 3, 4, 5), setups().stream().map(Setup::nodes).collect(Collectors.toSet()));
+        assertEquals(Set.of(2, 3, 4, 5), setups("not-alone").stream().map(Setup::nodes).collect(Collectors.toSet()));
+        assertEquals(Set.of(0, 3), setups("members", "not-alone").stream().map(Setup::voters).collect(Collectors.toSet()));
+        assertEquals(Set.of(List.of()), setups("not-alone").stream().map(Setup::options).collect(Collectors.toSet()));
+    }
+
+    @Test
     void oneVoterOnlyAffectsRunsWithChangesOfMembers() {
         List<Setup> expected = setups("members", "reads").stream()
                 .map(setup -> setup.voters() == 0 ? setup : setup.doing(List.of("reads", "one-voter")))

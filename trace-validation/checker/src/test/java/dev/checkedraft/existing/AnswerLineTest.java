@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Reads answers of version 3 of the protocol as TEST-A-RAFT.md describes them, and rejects others with the location of the
@@ -62,6 +64,38 @@ class AnswerLineTest {
     void readsThatServerStopped() throws ProtocolException {
         assertEquals(List.of(new Deeds.Ended()), read("{\"did\":[{\"stop\":false},{\"stop\":true}]," + STATE + "}"));
         refused("{\"did\":[{\"stop\":1}]," + STATE + "}", "did[0].stop must be");
+    }
+
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            # agrees, carried term, request's term, server's term before and after, term that counts
+            true,  0, 3, 2, 3, 3
+            true,  2, 3, 2, 3, 3
+            true,  3, 3, 3, 4, 3
+            true,  5, 3, 5, 5, 5
+            false, 2, 3, 2, 3, 3
+            false, 0, 3, 5, 5, 5
+            false, 3, 3, 5, 5, 5
+            false, 2, 3, 2, 2, 2
+            false, 3, 3, 3, 4, 3
+            """)
+    void responseToCallBelongsToItsRequest(boolean agrees, long carried, long request, long before, long after, long counts)
+            throws ProtocolException {
+        String state = "\"state\":{\"currentTerm\":%d,\"role\":\"Follower\",\"commitIndex\":0}";
+        for (String rest : List.of(
+                "\"type\":\"RequestVoteResponse\",\"voteGranted\":",
+                "\"type\":\"AppendEntriesResponse\",\"matchIndex\":7,\"success\":")) {
+            String send = "\"send\":1,\"to\":\"n2\",\"is\":{\"term\":%d," + rest + agrees + "}";
+            String call = "{" + send.formatted(carried) + ",\"requestTerm\":" + request + "}";
+            List<Deed> did = read("{\"did\":[{%s},%s,{%s},{%s}],%s}"
+                    .formatted(state.formatted(before), call, state.formatted(after), send.formatted(counts), state.formatted(9)));
+            assertEquals(((Sent) did.get(3)).is.map(), ((Sent) did.get(1)).is.map());
+        }
+    }
+
+    @Test
+    void onlyResponseHasRequestTerm() {
+        refused(sends("1,\"requestTerm\":1", 1), "did[0] has requestTerm, so its field is must describe a response");
     }
 
     private static String unquoted(Sent sent) {

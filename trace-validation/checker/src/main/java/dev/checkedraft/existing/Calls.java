@@ -1,0 +1,60 @@
+package dev.checkedraft.existing;
+
+import static dev.checkedraft.drive.ReportedFields.number;
+
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Sent;
+import dev.checkedraft.existing.Deeds.Stepped;
+import dev.checkedraft.trace.StateFields;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Gives the responses to calls the terms that they stand for. A caller knows which request a response belongs to, so many
+ * Rafts leave its term 0, or fill it in before they adopt the request's.
+ */
+final class Calls {
+    private Calls() {}
+
+    /** Replaces the responses among the actions of one answer, which leads from one state to another. */
+    static void correctTerms(List<Deed> deeds, StateFields before, StateFields after) {
+        StateFields last = before;
+        for (int k = 0; k < deeds.size(); k++) {
+            Deed deed = deeds.get(k);
+            if (deed instanceof Stepped stepped) {
+                last = stepped.state();
+            } else if (deed instanceof Sent sent && sent.requestTerm > 0) {
+                MessageFields is = sent.is;
+                if (is != null) {
+                    MessageFields meant = meant(is.map(), sent.requestTerm, last, nextState(deeds, k, after));
+                    deeds.set(k, new Sent(sent.message, sent.to, meant, sent.notifiesSender));
+                }
+            }
+        }
+    }
+
+    private static StateFields nextState(List<Deed> deeds, int from, StateFields last) {
+        for (Deed deed : deeds.subList(from, deeds.size())) {
+            if (deed instanceof Stepped stepped) {
+                return stepped.state();
+            }
+        }
+        return last;
+    }
+
+    /** A vote or an acknowledgement counts in the request's term. A refusal is of the term that the server is in. */
+    private static MessageFields meant(
+            Map<String, Object> response, long requestTerm, StateFields before, StateFields after) {
+        boolean isVote = response.containsKey("voteGranted");
+        boolean agrees = Boolean.TRUE.equals(response.get(isVote ? "voteGranted" : "success"));
+        long adopted = Math.min(requestTerm, number(after.map(), "currentTerm"));
+        long own = Math.max(number(before.map(), "currentTerm"), adopted);
+        long term = Math.max(number(response, "term"), agrees ? requestTerm : own);
+        String from = String.valueOf(response.get("from"));
+        String to = String.valueOf(response.get("to"));
+        return isVote
+                ? MessageFields.requestVoteResponse(term, from, to, agrees)
+                : MessageFields.appendEntriesResponse(term, from, to, agrees, number(response, "matchIndex"));
+    }
+}
