@@ -5,12 +5,13 @@
 // main package, so that they can be seeded. In a module whose go.mod names a version before 1.23, also put
 // //go:debug asynctimerchan=0 there.
 //
-// Waiting for a sync.Mutex, or for real I/O, does not count as waiting. So no goroutine may hold a mutex that another one wants while
-// it waits for a timer, a message or the disk: the clock would never advance, and Go reports that all goroutines are asleep.
+// Waiting for a standard sync.Mutex, or for real I/O, does not count as waiting. So a Raft that holds a mutex while it waits for a
+// timer, a message or the disk has to import the package sync below this one. The program ends with that advice if it does not.
 package conform
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -35,17 +36,19 @@ type Port struct {
 	Supports Fields                              // options for the first answer, such as {"with": ["prevote"]}
 	Tick     time.Duration                       // what a tick of `conform` means for the Raft
 	Timeout  time.Duration                       // how long a call waits for its response
+	Grace    time.Duration                       // how long goroutines may run after Stop; an hour if 0. Those that remain are frozen
+	Prepare  func()                              // if not nil, runs once before the first server starts, with a simulated clock
 	Messages []any                               // a pointer to a value of each type of request and response
 	Start    func(node *Node, start *Start) Raft // starts a server with the records in start.Disk
 }
 
 // Raft is a running server.
 type Raft interface {
-	State() Fields                                 // the state that `conform` checks after each input
+	State() Fields                                 // the state that `conform` checks after each input. Must not wait for a lock
 	Receive(request any) (response any, err error) // handles a request; runs in a goroutine of its own
 	Describe(request, response any) Fields         // the meaning of the response, or of the request if response is nil. Returns nil if the paper lacks it
 	Propose(value string)                          // runs in a goroutine of its own
-	Stop()                                         // ends all goroutines, within an hour of the simulated clock
+	Stop()                                         // should end all goroutines within Port.Grace: frozen ones keep their memory
 }
 
 // The inputs of options are passed to a Raft that has these methods, each in a goroutine of its own.
@@ -122,6 +125,7 @@ type Node struct {
 
 	mu    sync.Mutex
 	did   []Fields
+	early []func() // these describe the calls that were sent before Port.Start returned
 	life  string
 	calls int
 	reads []string // those that wait for an answer, oldest first
@@ -133,19 +137,37 @@ type Node struct {
 func (p *Port) Main() {
 	runtime.GOMAXPROCS(1) // fewer differences between two runs of a schedule
 	all := func(string, string) (bool, error) { return true, nil }
-	testing.Main(all, []testing.InternalTest{{Name: "conform", F: p.serve}}, nil, nil)
+	serve := func(t *testing.T) {
+		p.serve(t, os.Stdin, takeStdout())
+		os.Exit(0)
+	}
+	testing.Main(all, []testing.InternalTest{{Name: "conform", F: serve}}, nil, nil)
 }
 
-func (p *Port) serve(t *testing.T) {
-	in, out := json.NewDecoder(bufio.NewReader(os.Stdin)), bufio.NewWriter(os.Stdout)
+// takeStdout returns stdout, and sends what others print there to stderr, also through a logger that they have created before.
+func takeStdout() *os.File {
+	own := *os.Stdout
+	*os.Stdout = *os.Stderr
+	return &own
+}
+
+// serve answers inputs until they end, and returns the servers that are running then.
+func (p *Port) serve(t *testing.T, inputs io.Reader, answers io.Writer) map[int]*Node {
+	in, out := json.NewDecoder(bufio.NewReader(inputs)), bufio.NewWriter(answers)
+	watch := watchLocks()
+	if p.Prepare != nil {
+		inBubble(t, p.Prepare)
+	}
 	nodes := map[int]*Node{}
 	for starts := 0; ; {
+		watch.Stop()
 		i := &input{}
 		if err := in.Decode(i); err == io.EOF {
-			os.Exit(0)
+			return nodes
 		} else if err != nil {
 			log.Fatal(err)
 		}
+		watch.Reset(lockPatience)
 		answer := Fields{"protocol": 3, "reuse": true, "many": true}
 		if i.Start != nil && i.Start.Disk == nil {
 			for name, value := range p.Supports {
@@ -154,8 +176,7 @@ func (p *Port) serve(t *testing.T) {
 		} else {
 			if i.Start != nil {
 				if old := nodes[i.Server]; old != nil {
-					close(old.inputs)
-					<-old.ended
+					old.end()
 				}
 				starts++
 				node := &Node{ID: i.Start.ID, port: p, inputs: make(chan *input), answers: make(chan Fields), ended: make(chan struct{}),
@@ -163,7 +184,7 @@ func (p *Port) serve(t *testing.T) {
 				nodes[i.Server] = node
 				go func() {
 					defer close(node.ended)
-					synctest.Test(t, func(*testing.T) { node.run() })
+					inBubble(t, node.run)
 				}()
 			}
 			nodes[i.Server].inputs <- i
@@ -180,6 +201,12 @@ func (p *Port) serve(t *testing.T) {
 	}
 }
 
+// end stops the server, and waits for the end of its bubble.
+func (n *Node) end() {
+	close(n.inputs)
+	<-n.ended
+}
+
 func (n *Node) run() {
 	n.Stopped, n.waits = make(chan struct{}), map[string]chan *message{}
 	var seed int64
@@ -189,6 +216,8 @@ func (n *Node) run() {
 			own := fnv.New64()
 			fmt.Fprint(own, i.Start.ID, i.Start.Seed, len(i.Start.Disk))
 			seed = int64(own.Sum64())
+			// All bubbles begin at the same instant, and many Rafts take their seed from the clock.
+			time.Sleep(time.Duration(rand.New(rand.NewSource(seed)).Int63n(int64(1000 * time.Hour))))
 		}
 		count++
 		rand.Seed(seed + int64(count)) // other servers in this process use the same source
@@ -210,15 +239,32 @@ func (n *Node) run() {
 	n.drainDisk()
 	close(n.Stopped)
 	n.raft.Stop()
-	time.Sleep(time.Hour) // the bubble's clock stops when this returns, and goroutines may only see Stop once they wake up
+	// The bubble's clock stops when this returns, and goroutines may only see Stop once they wake up.
+	time.Sleep(cmp.Or(n.port.Grace, time.Hour))
+}
+
+// start starts the Raft. If its goroutines begin an election at once, that is a step after the start.
+func (n *Node) start(start *Start) {
+	raft := n.port.Start(n, start)
+	n.mu.Lock()
+	n.raft, n.disk.mostTicks = raft, *slowDisk
+	for _, describe := range n.early {
+		describe()
+	}
+	actions, calls := len(n.did), n.calls
+	n.mu.Unlock()
+	first := raft.State()
+	synctest.Wait()
+	if first != nil && n.calls > calls {
+		n.did = slices.Insert(n.did, actions, Fields{"state": first})
+	}
 }
 
 func (n *Node) handle(i *input) {
 	n.disk.cause = nil
 	switch {
 	case i.Start != nil:
-		n.raft = n.port.Start(n, i.Start)
-		n.disk.mostTicks = *slowDisk
+		n.start(i.Start)
 	case i.Tick != nil:
 		time.Sleep(n.port.Tick)
 	case i.Message != nil:
@@ -310,7 +356,13 @@ func (n *Node) Send(to string, request any) func() (any, error) {
 		m.Read = n.reads[len(n.reads)-1]
 	}
 	n.waits[m.Call] = answer
-	n.did = append(n.did, Fields{"send": m, "to": to, "is": n.raft.Describe(request, nil)})
+	action := Fields{"send": m, "to": to}
+	describe := func() { action["is"] = n.raft.Describe(request, nil) }
+	if n.did = append(n.did, action); n.raft == nil {
+		n.early = append(n.early, describe)
+	} else {
+		describe()
+	}
 	return func() (any, error) { return n.await(m, answer) }
 }
 
@@ -329,6 +381,7 @@ func (n *Node) await(m *message, answer chan *message) (any, error) {
 	case <-time.After(n.port.Timeout):
 		return nil, fmt.Errorf("no response from %s", m.To)
 	case <-n.Stopped:
+		time.Sleep(n.port.Tick) // a loop that calls until it succeeds must let the clock advance
 		return nil, fmt.Errorf("%s was stopped", n.ID)
 	}
 }
@@ -352,16 +405,19 @@ func (n *Node) request(m *message, request any) {
 	go func() {
 		response, err := n.raft.Receive(request)
 		back := &message{Call: m.Call, From: n.ID, To: m.From}
-		var is Fields
+		action := Fields{"send": back, "to": back.To}
 		if err != nil {
 			back.Error = err.Error()
 		} else {
-			back.Response, is = pack(response), n.raft.Describe(request, response)
+			back.Response = pack(response)
+			if is := n.raft.Describe(request, response); is != nil {
+				action["is"], action["requestTerm"] = is, n.raft.Describe(request, nil)["term"]
+			}
 		}
 		if err == nil && m.Read != "" {
 			n.Did(readEvent("ConfirmRead", m.Read))
 		}
-		n.Did(Fields{"send": back, "to": back.To, "is": is})
+		n.Did(action)
 	}()
 }
 
