@@ -70,6 +70,8 @@ final class SceneSteps {
             if (scenes - k >= 3 && nodes >= 3 && rng.chance(0.25)) {
                 playReturnOfLeader();
                 k += 2;
+            } else if (run.hasOption(Extra.SNAPSHOTS) && nodes >= 3 && rng.chance(0.15)) {
+                playUnheardFollowers();
             } else {
                 // A former leader has entries that others lack, and may have kept what it knew of them.
                 boolean isFormer = !candidates.isEmpty() && rng.chance(0.3);
@@ -153,6 +155,30 @@ final class SceneSteps {
                 play(Scene.complete(Scene.any(rng, rivals), rivals));
             }
         }
+    }
+
+    /**
+     * Some followers commit and compact entries while their responses wait. The leader sends these entries again, with a
+     * new one, and needs these followers to commit that.
+     */
+    private void playUnheardFollowers() {
+        int leader = 1 + rng.below(nodes);
+        SortedSet<Integer> unheard = majorityFor(leader);
+        SortedSet<Integer> heard = new TreeSet<>();
+        IntStream.rangeClosed(1, nodes)
+                .filter(node -> node == leader || !unheard.contains(node))
+                .forEach(heard::add);
+        play(Scene.of(leader, unheard, heard, 1, Reach.ALL));
+        deliverRequests(leader, unheard);
+        for (int follower : unheard) {
+            if (follower != leader) {
+                run.step(new Tick(follower)); // it may apply entries only now
+                run.step(new Compact(follower));
+            }
+        }
+        holdBack();
+        propose(leader, 1);
+        replicate(leader, unheard, SceneSteps::never);
     }
 
     private SortedSet<Integer> majorityFor(int candidate) {

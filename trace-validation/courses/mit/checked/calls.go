@@ -1,0 +1,107 @@
+package main
+
+import (
+	"bytes"
+	"encoding/gob"
+	"math/rand"
+	"reflect"
+	"runtime"
+	"strings"
+	"time"
+
+	"6.5840/checked/conform"
+	"6.5840/labrpc"
+)
+
+// envelope is any request or response. conform.Port needs the types of messages in advance.
+type envelope struct {
+	Method string
+	Gob    []byte
+	read   reflect.Value // a copy that only the adapter reads; invalid until it needs one
+}
+
+func pack(method string, v any) *envelope {
+	var b bytes.Buffer
+	check(gob.NewEncoder(&b).Encode(v))
+	return &envelope{Method: method[strings.LastIndex(method, ".")+1:], Gob: b.Bytes()}
+}
+
+// The parameters of a handler.
+const (
+	argsParameter = iota
+	replyParameter
+)
+
+// unpack returns the content of an envelope, as the handler takes it.
+func (s *server) unpack(e *envelope, parameter int) reflect.Value {
+	t := s.rf.MethodByName(e.Method).Type().In(parameter)
+	v := reflect.New(elem(t))
+	check(gob.NewDecoder(bytes.NewReader(e.Gob)).DecodeValue(v))
+	if t.Kind() != reflect.Pointer {
+		return v.Elem()
+	}
+	return v
+}
+
+// content is like unpack, but decodes only once.
+func (s *server) content(e *envelope, parameter int) reflect.Value {
+	if !e.read.IsValid() {
+		e.read = s.unpack(e, parameter)
+	}
+	return e.read
+}
+
+// clientEnd connects to a server by a function that returns the response, or nil if there is none.
+func (s *server) clientEnd(to int, carry func(to int, request *envelope) *envelope) *labrpc.ClientEnd {
+	return &labrpc.ClientEnd{Carry: func(method string, args, reply any) bool {
+		var response *envelope
+		if s.stopped || to == s.me && !s.rf.IsValid() {
+			time.Sleep(port.Grace / 2)
+		} else if to == s.me { // `conform` drops messages to the sender
+			response = s.handle(pack(method, args))
+		} else {
+			response = carry(to, pack(method, args))
+		}
+		if response != nil {
+			check(gob.NewDecoder(bytes.NewReader(response.Gob)).Decode(reply))
+		}
+		return response != nil
+	}}
+}
+
+// call gives up after some ticks or after many: the course's network, too, fails at once or delivers replies seconds late.
+func call(node *conform.Node, to string, request *envelope, random *rand.Rand) *envelope {
+	patience := port.Tick * time.Duration([]int{6, 20, 60}[random.Intn(3)])
+	wait, result := node.Send(to, request), make(chan *envelope, 1)
+	go func() {
+		response, _ := wait()
+		e, _ := response.(*envelope)
+		result <- e
+	}()
+	select {
+	case response := <-result:
+		return response
+	case <-time.After(patience):
+		return nil
+	}
+}
+
+func (s *server) Receive(request any) (any, error) {
+	e := request.(*envelope)
+	offered, isSnapshot := s.Describe(e, nil)["entries"].(fields)
+	if isSnapshot {
+		s.offered[offered["length"].(int)] = offered["lastTerm"].(int)
+	}
+	response := s.handle(e)
+	for k := 0; isSnapshot && k < 10; k++ {
+		runtime.Gosched() // other goroutines may install it, through CondInstallSnapshot
+	}
+	return response, nil
+}
+
+func (s *server) handle(request *envelope) *envelope {
+	handler := s.rf.MethodByName(request.Method)
+	reply := reflect.New(handler.Type().In(replyParameter).Elem())
+	handler.Call([]reflect.Value{s.unpack(request, argsParameter), reply})
+	return pack(request.Method, reply.Interface())
+}

@@ -1,0 +1,89 @@
+package main
+
+import (
+	"reflect"
+	"strconv"
+
+	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
+	"github.com/pingcap-incubator/tinykv/raft"
+)
+
+func id(name string) uint64 {
+	n, err := strconv.ParseUint(name[1:], 10, 64)
+	check(err)
+	return n
+}
+
+func name(id uint64) interface{} {
+	if id == raft.None {
+		return nil
+	}
+	return "n" + strconv.FormatUint(id, 10)
+}
+
+func entries(from []pb.Entry) []object {
+	all := []object{}
+	for _, e := range from {
+		all = append(all, object{"term": e.Term, "value": string(e.Data)})
+	}
+	return all
+}
+
+// initialLog describes the entries that the first snapshot stands for.
+func initialLog() object {
+	var all []object
+	for len(all) < initialIndex {
+		all = append(all, object{"term": initialTerm, "value": "initial"})
+	}
+	return object{"from": 1, "entries": all}
+}
+
+// describe converts a message to the trace format; nil if the paper lacks it.
+func describe(m pb.Message) object {
+	switch m.MsgType {
+	case pb.MessageType_MsgRequestVote:
+		return object{"type": "RequestVote", "term": m.Term, "lastLogIndex": m.Index, "lastLogTerm": m.LogTerm}
+	case pb.MessageType_MsgRequestVoteResponse:
+		return object{"type": "RequestVoteResponse", "term": m.Term, "voteGranted": !m.Reject}
+	case pb.MessageType_MsgAppend:
+		var all []pb.Entry
+		for _, e := range m.Entries {
+			if isRepeated := len(all) > 0 && e.Index > 0 && e.Index <= all[len(all)-1].Index; !isRepeated { // a follower may go by Index
+				all = append(all, *e)
+			}
+		}
+		return object{"type": "AppendEntries", "term": m.Term, "prevLogIndex": m.Index, "prevLogTerm": m.LogTerm,
+			"entries": entries(all), "leaderCommit": m.Commit}
+	case pb.MessageType_MsgSnapshot:
+		if m.Snapshot == nil || raft.IsEmptySnap(m.Snapshot) {
+			return nil
+		}
+		at := m.Snapshot.Metadata
+		return object{"type": "AppendEntries", "term": m.Term, "entries": object{"length": at.Index, "lastTerm": at.Term}}
+	case pb.MessageType_MsgAppendResponse:
+		return object{"type": "AppendEntriesResponse", "term": m.Term, "success": !m.Reject && m.Index > 0, "matchIndex": m.Index}
+	case pb.MessageType_MsgHeartbeat:
+		return object{"type": "Heartbeat", "term": m.Term, "leaderCommit": m.Commit}
+	case pb.MessageType_MsgHeartbeatResponse:
+		return object{"type": "AppendEntriesResponse", "term": m.Term, "success": false, "matchIndex": 0}
+	}
+	return nil
+}
+
+func (p *peer) state() object {
+	r := p.node.Raft
+	matches := object{}
+	for id, progress := range p.node.GetProgress() {
+		if id != p.id && r.State == raft.StateLeader {
+			matches[name(id).(string)] = progress.Match
+		}
+	}
+	role := "Follower" // also for a pre-candidate
+	if r.State == raft.StateLeader {
+		role = "Leader"
+	} else if r.State == raft.StateCandidate {
+		role = "Candidate"
+	}
+	return object{"currentTerm": r.Term, "votedFor": name(r.Vote), "role": role,
+		"commitIndex": reflect.ValueOf(r.RaftLog).Elem().FieldByName("committed").Uint(), "matchIndex": matches}
+}

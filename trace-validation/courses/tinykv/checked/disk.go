@@ -1,0 +1,78 @@
+package main
+
+import (
+	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
+	"github.com/pingcap-incubator/tinykv/raft"
+)
+
+// The raftstore creates each peer with a snapshot at this index and term.
+const initialIndex, initialTerm = 5, 5
+
+// record is one write to the disk.
+type record struct {
+	Hard     *pb.HardState `json:",omitempty"`
+	Entries  []pb.Entry    `json:",omitempty"`
+	Snapshot *pb.Snapshot  `json:",omitempty"`
+	Applied  uint64        `json:",omitempty"`
+	Compact  uint64        `json:",omitempty"`
+}
+
+// disk is the course's MemoryStorage, with what PeerStorage adds: the voters, the applied index, and copies of entries.
+type disk struct {
+	*raft.MemoryStorage
+	voters  []uint64
+	applied uint64
+}
+
+func newDisk(voters []uint64, records []record) *disk {
+	d := &disk{MemoryStorage: raft.NewMemoryStorage()}
+	if usesStore() {
+		d.voters = voters
+		first := &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: initialIndex, Term: initialTerm}}
+		d.write(record{Hard: &pb.HardState{Term: initialTerm, Commit: initialIndex}, Snapshot: first})
+	}
+	for _, r := range records {
+		d.write(r)
+	}
+	return d
+}
+
+func (d *disk) confState() *pb.ConfState {
+	return &pb.ConfState{Nodes: append([]uint64(nil), d.voters...)}
+}
+
+func (d *disk) InitialState() (pb.HardState, pb.ConfState, error) {
+	hard, _, err := d.MemoryStorage.InitialState()
+	return hard, *d.confState(), err
+}
+
+func (d *disk) Entries(lo, hi uint64) ([]pb.Entry, error) {
+	all, err := d.MemoryStorage.Entries(lo, hi)
+	return append([]pb.Entry(nil), all...), err
+}
+
+func (d *disk) Snapshot() (pb.Snapshot, error) {
+	term, err := d.Term(d.applied)
+	return pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: d.applied, Term: term, ConfState: d.confState()}}, err
+}
+
+func (d *disk) write(r record) {
+	if r.Snapshot != nil { // like PeerStorage, and unlike MemoryStorage, this takes any snapshot
+		hard, _, _ := d.InitialState()
+		at := *r.Snapshot.Metadata
+		at.ConfState = d.confState()
+		d.MemoryStorage, d.applied = raft.NewMemoryStorage(), at.Index
+		check(d.ApplySnapshot(pb.Snapshot{Metadata: &at}))
+		check(d.SetHardState(hard))
+	}
+	check(d.Append(r.Entries))
+	if r.Hard != nil {
+		check(d.SetHardState(*r.Hard))
+	}
+	if r.Applied > 0 {
+		d.applied = r.Applied
+	}
+	if r.Compact > 0 {
+		check(d.Compact(r.Compact))
+	}
+}
