@@ -72,6 +72,7 @@ func (s *server) clientEnd(to int, carry func(to int, request *envelope) *envelo
 // call gives up after some ticks or after many: the course's network, too, fails at once or delivers replies seconds late.
 func call(node *conform.Node, to string, request *envelope, random *rand.Rand) *envelope {
 	patience := port.Tick * time.Duration([]int{6, 20, 60}[random.Intn(3)])
+	patience -= time.Duration(random.Intn(1000)) // timers of the same instant fire in a random order
 	wait, result := node.Send(to, request), make(chan *envelope, 1)
 	go func() {
 		response, _ := wait()

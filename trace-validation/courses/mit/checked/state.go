@@ -3,6 +3,7 @@ package main
 import (
 	"maps"
 	"reflect"
+	"testing/synctest"
 )
 
 // view is the durable state of Figure 2, as the Raft has it in memory.
@@ -13,8 +14,10 @@ type view struct {
 	log  []entry
 }
 
-// tracker has what `conform` was told of a server's log.
+// tracker has what `conform` was told of a server.
 type tracker struct {
+	term             int // as GetState has returned it
+	leads, isAsked   bool
 	stored, reported view
 	compacted        int         // the index of the last call of Snapshot
 	offered          map[int]int // by last index, the term of each snapshot that the server was sent
@@ -95,10 +98,27 @@ func (s *server) describeSave() fields {
 	return is
 }
 
+// askedState has what GetState returns, or has last returned if it waits for a lock. With that, `conform` finds the leader.
+func (s *server) askedState() fields {
+	if !s.isAsked {
+		s.isAsked = true
+		go func() {
+			s.term, s.leads = s.getState()
+			s.isAsked = false
+		}()
+	}
+	synctest.Wait()
+	state := fields{"currentTerm": max(0, s.term-known.firstTerm), "role": "Follower"}
+	if s.leads {
+		state["role"] = "Leader"
+	}
+	return state
+}
+
 // State takes no lock. The Raft's goroutines all wait, and one of them may hold it.
 func (s *server) State() fields {
 	if known.level != everything {
-		return nil
+		return s.askedState()
 	}
 	now := s.view()
 	state := fields{"currentTerm": now.term, "votedFor": now.vote, "role": s.role(), "commitIndex": max(s.commitIndex(), now.base)}

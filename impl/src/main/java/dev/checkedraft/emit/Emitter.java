@@ -51,6 +51,9 @@ public final class Emitter {
     /** The last AppendEntries handled, for {@link #observed}; null if there was none. */
     private @Nullable MessageFields lastAppend = null;
 
+    /** The term of the last election whose requests for votes were traced; -1 if there was none. */
+    private long askedTerm = -1;
+
     // The current step.
     private boolean open = false;
     private @Nullable MessageFields input = null;
@@ -394,11 +397,20 @@ public final class Emitter {
             MessageFields message = each.message;
             boolean isNext = sent == null
                     || (message.isResponse() && handled != null && message.to().equals(handled.from()));
-            if (message.kind() == action.sends() && isNext) {
+            if (message.kind() == action.sends() && isNext && !repeatsRequestForVote(message)) {
                 sent = message;
             }
         }
         return sent;
+    }
+
+    /** Whether a message asks again for a vote in an earlier election. The network might have repeated it as well. */
+    private boolean repeatsRequestForVote(MessageFields message) {
+        Map<String, Object> after = reported;
+        return message.kind() == TraceMessage.REQUEST_VOTE
+                && message.term() <= askedTerm
+                && after != null
+                && message.term() < ReportedState.term(after);
     }
 
     /** The events of an action: one, or one for each entry proposed, the last of which has the state. */
@@ -442,6 +454,9 @@ public final class Emitter {
                 && (action == TraceAction.IGNORE || (action.told() == handled.kind() && !action.isSend()));
         Map<String, Object> msg = includesMessage && handled != null ? handled.map() : null;
         Map<String, Object> common = sent == null ? null : sent.common();
+        if (sent != null && action == TraceAction.START_ELECTION) {
+            askedTerm = sent.term();
+        }
         return new TraceEvent(action, node, msg, common, null, state, last.unknown(step.after));
     }
 

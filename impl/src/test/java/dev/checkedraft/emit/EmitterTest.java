@@ -79,6 +79,33 @@ class EmitterTest {
                 takeTrace());
     }
 
+    @Test
+    void omitsRepeatedRequestsForVotes() {
+        emitter.begin();
+        emitter.send(MessageFields.requestVote(1, "a", "b", 0, 0), () -> {});
+        endStep(state(1, "a", "Candidate", 0));
+        takeTrace();
+        emitter.begin();
+        emitter.send(MessageFields.requestVote(1, "a", "b", 0, 0), () -> sent.add("again"));
+        endStep(state(1, "a", "Candidate", 0));
+        assertEquals("", takeTrace());
+
+        emitter.begin();
+        emitter.send(MessageFields.requestVote(1, "a", "b", 0, 0), () -> sent.add("late"));
+        emitter.send(MessageFields.requestVote(2, "a", "b", 0, 0), () -> {});
+        endStep(state(2, "a", "Candidate", 0));
+        assertEquals("{event:StartElection,sent:{term:2,lastLogIndex:0,lastLogTerm:0},state:{currentTerm:2}}\n", takeTrace());
+        assertEquals(List.of("again", "late"), sent);
+    }
+
+    @Test
+    void tracesFirstRequestForVotesWithOldTerm() {
+        emitter.begin();
+        emitter.send(MessageFields.requestVote(0, "a", "b", 0, 0), () -> {});
+        endStep(state(1, "a", "Candidate", 0));
+        assertTrue(takeTrace().startsWith("{event:StartElection,sent:{term:0,"));
+    }
+
     /** Ra stores such a vote when it asks for PreVotes. */
     @Test
     void tracesVoteInTermZero() {

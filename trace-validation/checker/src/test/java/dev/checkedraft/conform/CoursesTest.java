@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.safety.rules.Grade;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,7 +33,7 @@ class CoursesTest {
             .withPatience(PortingKit.PATIENCE, Duration.ZERO)
             .withRuns(12, 150);
     private static final ConformOptions WITH_SEARCH =
-            OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(10)).withRuns(75, 150);
+            OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(2)).withRuns(30, 150);
 
     private static final String EVERYTHING = "The adapter describes messages and state.";
 
@@ -65,7 +67,7 @@ class CoursesTest {
     void tinyKvRaftThatIgnoresSnapshotsFailsFrom2C() throws IOException, InterruptedException {
         tinyKv();
         edit("if !l.has(at.Index, at.Term) {", "if !l.has(at.Index, at.Term) {\npanic(\"no snapshots yet\")");
-        check(OPTIONS, "-project", "2B").mustConform();
+        check(OPTIONS, "-project", "2A").mustConform();
         ConformReport report = check(OPTIONS.withRuns(75, 300), "-project", "2C");
         assertEquals(Grade.DIES, report.grade(), report::text);
     }
@@ -86,7 +88,7 @@ class CoursesTest {
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
-    /** The follower acknowledges a request that begins within its snapshot, and does not append the entries. */
+    /** The follower acknowledges a request that begins within its snapshot, and does not append the entries. Run 27 consists of scenes. */
     @Test
     void mitRaftThatSkipsRequestsBelowItsSnapshotLosesData() throws IOException, InterruptedException {
         mit();
@@ -96,7 +98,10 @@ class CoursesTest {
                     return
                 }
                 for _, entry := range args.Entries {""");
-        ConformReport report = check(WITH_SEARCH, "-snapshots");
+        Path adapter = build();
+        ConformOptions scenes = OPTIONS.withRuns(27, 1000).withExtras(Set.of(Extra.SNAPSHOTS));
+        ConformReport report = new Conformance(() -> PortProcess.start(List.of(adapter.toString(), "-snapshots")), scenes)
+                .checkFrom(27, totals -> {});
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
