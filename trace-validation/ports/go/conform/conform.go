@@ -17,6 +17,7 @@ import (
 	"hash/fnv"
 	"io"
 	"log"
+	"maps"
 	"math/rand"
 	"os"
 	"reflect"
@@ -123,6 +124,8 @@ type Node struct {
 	answers chan Fields
 	ended   chan struct{}
 
+	firstLog any // the log in the first state, which the answer to the start must have
+
 	mu    sync.Mutex
 	did   []Fields
 	early []func() // these describe the calls that were sent before Port.Start returned
@@ -227,6 +230,9 @@ func (n *Node) run() {
 			n.advanceDisk()
 		}
 		state := n.raft.State()
+		if i.Start != nil && n.firstLog != nil {
+			state["log"] = n.firstLog
+		}
 		n.mu.Lock()
 		did := n.did
 		n.did = nil
@@ -253,7 +259,9 @@ func (n *Node) start(start *Start) {
 	}
 	actions, calls := len(n.did), n.calls
 	n.mu.Unlock()
-	first := raft.State()
+	first := maps.Clone(raft.State())
+	n.firstLog = first["log"]
+	delete(first, "log")
 	synctest.Wait()
 	if first != nil && n.calls > calls {
 		n.did = slices.Insert(n.did, actions, Fields{"state": first})

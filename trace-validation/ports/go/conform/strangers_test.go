@@ -21,9 +21,19 @@ const tick = `{"tick":{}}`
 type ping struct{ Term int }
 
 // pinger is a Raft whose requests and responses are pings. It leaves the term of a response 0.
-type pinger struct{ term int }
+type pinger struct {
+	term int
+	log  any // only its first state has it
+}
 
-func (p *pinger) State() Fields            { return Fields{"currentTerm": p.term} }
+func (p *pinger) State() Fields {
+	state := Fields{"currentTerm": p.term}
+	if p.log != nil {
+		state["log"], p.log = p.log, nil
+	}
+	return state
+}
+
 func (p *pinger) Receive(any) (any, error) { return &ping{}, nil }
 func (p *pinger) Propose(string)           {}
 func (p *pinger) Stop()                    {}
@@ -72,6 +82,11 @@ func expect(t *testing.T, got any, want string) {
 func TestCallDuringStart(t *testing.T) {
 	answers := drive(t, func(node *Node, _ *pinger) { node.Send("n2", &ping{7}) }, startOf("n1", 1))
 	expect(t, answers[0].Did[0]["is"], "map[term:7]")
+}
+
+func TestFirstLogIsInTheAnswerToTheStart(t *testing.T) {
+	answers := drive(t, func(_ *Node, raft *pinger) { raft.log = "entries" }, startOf("n1", 1), tick)
+	expect(t, []Fields{answers[0].State, answers[1].State}, "[map[currentTerm:0 log:entries] map[currentTerm:0]]")
 }
 
 func TestElectionAtOnceIsAStepAfterTheStart(t *testing.T) {

@@ -94,7 +94,9 @@ class EmitterTest {
         emitter.send(MessageFields.requestVote(1, "a", "b", 0, 0), () -> sent.add("late"));
         emitter.send(MessageFields.requestVote(2, "a", "b", 0, 0), () -> {});
         endStep(state(2, "a", "Candidate", 0));
-        assertEquals("{event:StartElection,sent:{term:2,lastLogIndex:0,lastLogTerm:0},state:{currentTerm:2}}\n", takeTrace());
+        assertEquals(
+                "{event:StartElection,sent:{term:2,lastLogIndex:0,lastLogTerm:0},state:{currentTerm:2}}\n",
+                takeTrace());
         assertEquals(List.of("again", "late"), sent);
     }
 

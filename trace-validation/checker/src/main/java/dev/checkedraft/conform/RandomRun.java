@@ -112,8 +112,10 @@ record RandomRun(ConformOptions options, int number) {
             // Without slices, since a server cannot create its own entry from a description of voters.
             int size = options.nodes() > 0 ? setup.nodes() : Math.max(4, setup.nodes());
             // Most clusters grow from one server. Without --nodes and --with, other runs have a single voter anyway.
-            boolean growsFromOne =
-                    mayBeAlone && is(0, 30) && options.nodes() == 0 && options.extras().isEmpty();
+            boolean growsFromOne = mayBeAlone
+                    && is(0, 30)
+                    && options.nodes() == 0
+                    && options.extras().isEmpty();
             return setup.doing(with).with(size, setup.maxEntries()).voting(growsFromOne ? 1 : Math.min(3, size));
         } else if (can.contains(PortCapabilities.SLICES)) {
             with.add(PortCapabilities.SLICES);

@@ -33,7 +33,8 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     public static final String LEARNERS = "learners";
 
     /** All names that {@link #with} may contain. */
-    public static final List<String> NAMES = Stream.concat(Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, NOT_ALONE, LEARNERS))
+    public static final List<String> NAMES = Stream.concat(
+                    Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, NOT_ALONE, LEARNERS))
             .toList();
 
     public PortCapabilities {

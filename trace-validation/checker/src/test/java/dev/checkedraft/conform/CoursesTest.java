@@ -100,7 +100,8 @@ class CoursesTest {
                 for _, entry := range args.Entries {""");
         Path adapter = build();
         ConformOptions scenes = OPTIONS.withRuns(27, 1000).withExtras(Set.of(Extra.SNAPSHOTS));
-        ConformReport report = new Conformance(() -> PortProcess.start(List.of(adapter.toString(), "-snapshots")), scenes)
+        ConformReport report = new Conformance(
+                        () -> PortProcess.start(List.of(adapter.toString(), "-snapshots")), scenes)
                 .checkFrom(27, totals -> {});
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
@@ -111,7 +112,9 @@ class CoursesTest {
         edit("*Persister", "*tester.Persister");
         edit("\"6.5840/labrpc\"", "\"6.5840/labrpc\"\ntester \"6.5840/tester1\"");
         edit("applyCh chan ApplyMsg) *Raft", "applyCh chan ApplyMsg) any");
-        Files.move(module.resolve("raft/raft.go"), Files.createDirectory(module.resolve("raft1")).resolve("raft.go"));
+        Files.move(
+                module.resolve("raft/raft.go"),
+                Files.createDirectory(module.resolve("raft1")).resolve("raft.go"));
         Path main = module.resolve("checked/main.go");
         Files.writeString(main, Files.readString(main).replace("\"6.5840/raft\"", "\"6.5840/raft1\""));
         check(OPTIONS.withRuns(2, 150)).mustConform();
@@ -230,13 +233,14 @@ class CoursesTest {
     }
 
     private ConformReport check(ConformOptions options, String... arguments) throws IOException, InterruptedException {
-        List<String> command =
-                Stream.concat(Stream.of(build().toString()), Stream.of(arguments)).toList();
+        List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments))
+                .toList();
         return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
     }
 
     private String explain(String... arguments) throws IOException, InterruptedException {
-        List<String> command = Stream.concat(Stream.of(build().toString(), "-explain"), Stream.of(arguments)).toList();
+        List<String> command = Stream.concat(Stream.of(build().toString(), "-explain"), Stream.of(arguments))
+                .toList();
         List<String> lines = output(new ProcessBuilder(command)).lines().toList();
         return lines.get(lines.size() - 1).strip();
     }

@@ -28,9 +28,15 @@ class RandomRunTest {
     @Test
     void raftThatNeedsPeersIsNeverAlone() {
         assertEquals(Set.of(1, 2, 3, 4, 5), setups().stream().map(Setup::nodes).collect(Collectors.toSet()));
-        assertEquals(Set.of(2, 3, 4, 5), setups("not-alone").stream().map(Setup::nodes).collect(Collectors.toSet()));
-        assertEquals(Set.of(0, 3), setups("members", "not-alone").stream().map(Setup::voters).collect(Collectors.toSet()));
-        assertEquals(Set.of(List.of()), setups("not-alone").stream().map(Setup::options).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of(2, 3, 4, 5),
+                setups("not-alone").stream().map(Setup::nodes).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of(0, 3),
+                setups("members", "not-alone").stream().map(Setup::voters).collect(Collectors.toSet()));
+        assertEquals(
+                Set.of(List.of()),
+                setups("not-alone").stream().map(Setup::options).collect(Collectors.toSet()));
     }
 
     @Test

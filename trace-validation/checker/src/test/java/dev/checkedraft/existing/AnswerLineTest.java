@@ -79,8 +79,8 @@ class AnswerLineTest {
             false, 2, 3, 2, 2, 2
             false, 3, 3, 3, 4, 3
             """)
-    void responseToCallBelongsToItsRequest(boolean agrees, long carried, long request, long before, long after, long counts)
-            throws ProtocolException {
+    void responseToCallBelongsToItsRequest(
+            boolean agrees, long carried, long request, long before, long after, long counts) throws ProtocolException {
         String state = "\"state\":{\"currentTerm\":%d,\"role\":\"Follower\",\"commitIndex\":0}";
         for (String rest : List.of(
                 "\"type\":\"RequestVoteResponse\",\"voteGranted\":",
@@ -88,7 +88,12 @@ class AnswerLineTest {
             String send = "\"send\":1,\"to\":\"n2\",\"is\":{\"term\":%d," + rest + agrees + "}";
             String call = "{" + send.formatted(carried) + ",\"requestTerm\":" + request + "}";
             List<Deed> did = read("{\"did\":[{%s},%s,{%s},{%s}],%s}"
-                    .formatted(state.formatted(before), call, state.formatted(after), send.formatted(counts), state.formatted(9)));
+                    .formatted(
+                            state.formatted(before),
+                            call,
+                            state.formatted(after),
+                            send.formatted(counts),
+                            state.formatted(9)));
             assertEquals(((Sent) did.get(3)).is.map(), ((Sent) did.get(1)).is.map());
         }
     }
