@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tlc2.output.EC;
 
 /** Builds the result of a run from TLC's messages. The codes are those of tlc2.output.EC. */
 final class ResultReader {
@@ -102,36 +103,39 @@ final class ResultReader {
         String text = message.text();
         switch (message.code()) {
             case ToolReader.PLAIN -> syntax.line(text);
-            case 2188 -> simulation = true;
-            case 2193 -> finished = true;
-            case 7000 -> serverReady = true;
-            case 7003 -> serverShuttingDown = true; // a worker's final statistics
-            case 2194 -> Match.find(DEPTH, text).ifPresent(found -> depth = found.integer(1));
-            case 2199 -> statistics(text);
-            case 2200, 2209 -> {
+            case EC.TLC_MODE_SIMU -> simulation = true;
+            case EC.TLC_SUCCESS -> finished = true;
+            case EC.TLC_DISTRIBUTED_SERVER_RUNNING -> serverReady = true;
+            case EC.TLC_DISTRIBUTED_WORKER_STATS -> serverShuttingDown = true;
+            case EC.TLC_SEARCH_DEPTH -> Match.find(DEPTH, text).ifPresent(found -> depth = found.integer(1));
+            case EC.TLC_STATS -> statistics(text);
+            case EC.TLC_PROGRESS_STATS, EC.TLC_PROGRESS_SIMU -> {
                 statistics(text);
                 Match.find(PROGRESS, text).ifPresent(found -> {
                     depth = found.integer(1);
                     generated = found.number(2);
                 });
             }
-            case 2110 -> violated(Kind.INVARIANT, find(INVARIANT, text).orElse(text));
-            case 2107 -> violatedInitially(Kind.INVARIANT, find(INVARIANT, text).orElse(text), text);
-            case 2108 -> violatedInitially(Kind.TEMPORAL_PROPERTY, property(text), text);
-            case 2112 -> violated(Kind.ACTION_PROPERTY, property(text));
-            case 2116 -> violated(Kind.TEMPORAL_PROPERTY, temporalProperties());
-            case 2114 -> violated(Kind.DEADLOCK, "deadlock");
-            case 2132 -> violated(Kind.ASSERTION, "assertion " + lastLine(text));
-            case 2217 -> states.add(state(text));
-            case 2218 -> ending = "and then nothing changes any more";
-            case 2122 ->
+            case EC.TLC_INVARIANT_VIOLATED_BEHAVIOR ->
+                violated(Kind.INVARIANT, find(INVARIANT, text).orElse(text));
+            case EC.TLC_INVARIANT_VIOLATED_INITIAL ->
+                violatedInitially(Kind.INVARIANT, find(INVARIANT, text).orElse(text), text);
+            case EC.TLC_PROPERTY_VIOLATED_INITIAL -> violatedInitially(Kind.TEMPORAL_PROPERTY, property(text), text);
+            case EC.TLC_ACTION_PROPERTY_VIOLATED_BEHAVIOR -> violated(Kind.ACTION_PROPERTY, property(text));
+            case EC.TLC_TEMPORAL_PROPERTY_VIOLATED -> violated(Kind.TEMPORAL_PROPERTY, temporalProperties());
+            case EC.TLC_DEADLOCK_REACHED -> violated(Kind.DEADLOCK, "deadlock");
+            case EC.TLC_VALUE_ASSERT_FAILED -> violated(Kind.ASSERTION, "assertion " + lastLine(text));
+            case EC.TLC_STATE_PRINT2 -> states.add(state(text));
+            case EC.TLC_STATE_PRINT3 -> ending = "and then nothing changes any more";
+            case EC.TLC_BACK_TO_STATE ->
                 Match.find(BACK, text)
                         .ifPresent(back -> ending = "and then " + back.text(2) + " leads back to step " + back.text(1));
-            case 2103 -> failedAt = text;
-            case 2195 -> checkpointing = find(CHECKPOINT, text).orElse(null);
-            case 2196 -> checkpoint = checkpointing == null ? null : Path.of(checkpointing);
-            case 2121, 2264 -> {} // the headings of a counterexample
-            case 3002 -> failed(syntax.error().orElse(text));
+            case EC.TLC_NESTED_EXPRESSION -> failedAt = text;
+            case EC.TLC_CHECKPOINT_START ->
+                checkpointing = find(CHECKPOINT, text).orElse(null);
+            case EC.TLC_CHECKPOINT_END -> checkpoint = checkpointing == null ? null : Path.of(checkpointing);
+            case EC.TLC_BEHAVIOR_UP_TO_THIS_POINT, EC.TLC_COUNTER_EXAMPLE -> {} // the headings of a counterexample
+            case EC.TLC_PARSING_FAILED -> failed(syntax.error().orElse(text));
             default -> {
                 // Codes from 5000 on are about the configuration file. They are nested in an error without a text of
                 // its own.
