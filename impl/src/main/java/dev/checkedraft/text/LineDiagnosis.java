@@ -149,6 +149,10 @@ public final class LineDiagnosis {
                 if (key.equals("event") && found == null) {
                     found = "found an event: the first line must be {\"format\":\"" + format + "\",...}, see FORMAT.md";
                 }
+                if (key.equals("type") && found == null) {
+                    found = "found a message: the first line must be {\"format\":\"checked-raft-messages\",...}, see"
+                            + " MESSAGES.md";
+                }
                 in.skipChildren();
             }
         }

@@ -2,6 +2,9 @@ package dev.checkedraft.text;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteOrder;
 
 /**
  * Splits a stream into lines of bounded length without copying them: a line is a range of {@link #buffer()}. Blank
@@ -11,6 +14,8 @@ public final class LineReader {
     private static final int CHUNK = 1 << 16;
     /** The byte that precedes each line in a JSON text sequence (RFC 7464). */
     private static final byte SEPARATOR = 0x1E;
+
+    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final InputStream in;
     private final int maxLength;
@@ -74,9 +79,21 @@ public final class LineReader {
         }
     }
 
+    /** The eight bytes from an index on, the first one lowest. */
+    public static long eightBytes(byte[] bytes, int index) {
+        return (long) LONGS.get(bytes, index);
+    }
+
     /** The index of the first LF in a range; {@code to} if there is none. */
     private static int findLineEnd(byte[] bytes, int from, int to) {
         int k = from;
+        for (; k + Long.BYTES <= to; k += Long.BYTES) {
+            // Subtracting 1 from each byte sets the high bit of the first one that is 0, and of none before it.
+            long word = eightBytes(bytes, k) ^ 0x0A0A0A0A0A0A0A0AL;
+            if (((word - 0x0101010101010101L) & ~word & 0x8080808080808080L) != 0) {
+                break;
+            }
+        }
         while (k < to && bytes[k] != '\n') {
             k++;
         }

@@ -8,10 +8,12 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.text.LineReader;
+import dev.checkedraft.trace.MessageLogHeader.Completeness;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,7 +33,7 @@ final class HeaderParser extends StateParser {
     private static final Names EFFECTS = new Names(List.of(Membership.effect(true), Membership.effect(false)));
 
     private static final ObjectFormat<HeaderParser> HEADER = new ObjectFormat<HeaderParser>("a header")
-            .key("format", in -> in.oneOf(new Names(List.of(TraceHeader.FORMAT)), '"' + TraceHeader.FORMAT + '"'))
+            .key("format", HeaderParser::format)
             .key("version", HeaderParser::version)
             .key("servers", HeaderParser::servers)
             .key("observes", in -> in.names(in.stateFields(), ""))
@@ -42,6 +44,16 @@ final class HeaderParser extends StateParser {
             .key("late", ANY_RAFT, in -> in.names(TraceHeader.LATE, ""))
             .key("voters", MEMBERS, StateParser::voters)
             .key("votersTakeEffect", MEMBERS, in -> in.oneOf(EFFECTS, "\"appended\" or \"committed\""));
+
+    private static final Names COMPLETE = new Names(List.of("run", "tail"));
+
+    private static final ObjectFormat<HeaderParser> MESSAGES_HEADER = new ObjectFormat<HeaderParser>("a header")
+            .key("format", in -> in.string("the format's name"))
+            .key("version", HeaderParser::messagesVersion)
+            .key("servers", HeaderParser::servers)
+            .key("complete", in -> in.oneOf(COMPLETE, "\"run\" or \"tail\", or no key if messages may be missing"))
+            .key("quorums", in -> in.quorums(in.servers.all.size()))
+            .key("about", HeaderParser::about);
 
     private static final ObjectFormat<HeaderParser> QUORUMS = new ObjectFormat<HeaderParser>(
                     "an object with \"election\" and \"commit\"")
@@ -61,12 +73,53 @@ final class HeaderParser extends StateParser {
         });
     }
 
-    private TraceHeader header(KnownFields header) throws IOException {
+    /** Whether the line is an object with this format. It may have any error. */
+    boolean hasFormat(String format) {
+        try {
+            return format.equals(lookAhead(() -> string("the format's name"), "format"));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    MessageLogHeader messageLogHeader() throws IOException {
+        version = ANY_RAFT; // as many servers
+        return line("a header", () -> {
+            lookAhead(this::servers, "servers");
+            KnownFields header = MESSAGES_HEADER.read(this);
+            checkRequired(header);
+            return new MessageLogHeader(
+                    servers.all,
+                    header.get("quorums", Quorums.majorities(servers.all.size())),
+                    Completeness.valueOf(header.get("complete", "unknown").toUpperCase(Locale.ROOT)));
+        });
+    }
+
+    private int messagesVersion() throws IOException {
+        if (integer() != 1) {
+            throw expected("version 1");
+        }
+        return 1;
+    }
+
+    private String format() throws IOException {
+        if (is(JsonToken.VALUE_STRING) && in.getText().equals(MessageLogHeader.FORMAT)) {
+            throw problem("expected a trace, found a log of messages, which only validate takes, and not with traces,"
+                    + " --follow, --by-the-book, --without or --html");
+        }
+        return oneOf(new Names(List.of(TraceHeader.FORMAT)), '"' + TraceHeader.FORMAT + '"');
+    }
+
+    private void checkRequired(KnownFields header) throws IOException {
         for (String required : List.of("format", "version", "servers")) {
             if (!header.containsKey(required)) {
                 throw problem("expected a header with \"" + required + "\"");
             }
         }
+    }
+
+    private TraceHeader header(KnownFields header) throws IOException {
+        checkRequired(header);
         Set<String> observes = header.get("observes", Set.of());
         Set<String> late = header.get("late", Set.of());
         for (String field : late) {

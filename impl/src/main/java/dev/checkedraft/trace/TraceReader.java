@@ -1,13 +1,10 @@
 package dev.checkedraft.trace;
 
-import dev.checkedraft.text.JacksonVersion;
 import dev.checkedraft.text.LineReader;
-import dev.checkedraft.text.TextException;
 import dev.checkedraft.text.TextInput;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -22,40 +19,24 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * its line is complete. Not thread-safe.
  */
 public final class TraceReader implements Closeable {
-    static {
-        JacksonVersion.check(); // before the parsers, which cannot even be loaded with an old one
-    }
-
-    private final InputStream in;
-    private final String name;
+    private final TraceInput in;
     private final LineReader lines;
     private TraceHeader header;
     private final EventParser events;
     private @Nullable ServerFilter filter = null;
 
-    private TraceReader(InputStream in, String name, TraceLimits limits) throws IOException {
-        try {
-            this.in = TextInput.utf8(in);
-        } catch (TextException e) {
-            throw new TraceFormatException(name, 1, 1, String.valueOf(e.getMessage()));
-        }
-        this.name = name;
-        lines = new LineReader(
-                this.in,
-                limits.lineBytes(),
-                (line, column, what) -> new TraceFormatException(name, line, column, what));
-        if (!lines.next()) {
-            throw new TraceFormatException(name, 1, 1, "expected a header line, found an empty file");
-        }
-        header = new HeaderParser(lines, name, limits).header();
-        events = new EventParser(lines, name, limits, header);
+    TraceReader(TraceInput in) throws IOException {
+        this.in = in;
+        lines = in.lines;
+        header = new HeaderParser(lines, in.name, in.limits).header();
+        events = new EventParser(lines, in.name, in.limits, header);
     }
 
     /** Opens a trace file and reads its header. */
     public static TraceReader open(Path file) throws IOException {
-        InputStream in = Files.newInputStream(file);
+        TraceInput in = TraceInput.open(file);
         try {
-            return new TraceReader(in, file.toString(), TraceLimits.DEFAULT);
+            return new TraceReader(in);
         } catch (IOException | RuntimeException e) {
             in.close();
             throw e;
@@ -69,7 +50,7 @@ public final class TraceReader implements Closeable {
      * @throws TraceFormatException if the first line is not a header
      */
     public static TraceReader open(InputStream in, String name, TraceLimits limits) throws IOException {
-        return new TraceReader(in, name, limits);
+        return new TraceReader(new TraceInput(in, name, limits));
     }
 
     /**
@@ -120,7 +101,7 @@ public final class TraceReader implements Closeable {
 
     /** The trace's name in error messages. */
     public String name() {
-        return name;
+        return in.name;
     }
 
     @Override

@@ -14,6 +14,7 @@ import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.report.tlaexport.TraceModule;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,9 +22,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
@@ -34,10 +37,11 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "validate",
         description = {
-            "Replay traces against the spec.",
+            "Replay traces against the spec, or check logs of messages.",
             "Print a verdict for each, and explain the first event that matches no step of the spec. A trace that"
                     + " differs from Raft.tla in a safe way is accepted with a note, unless you add --strict. The"
-                    + " format is described in docs/FORMAT.md."
+                    + " format is described in docs/FORMAT.md. A divergence is graded by the five rules of"
+                    + " docs/RULES.md, which also check a log that has only the sent messages (docs/MESSAGES.md)."
         },
         mixinStandardHelpOptions = true,
         footer = {
@@ -125,6 +129,15 @@ final class ValidateCommand implements Callable<Integer> {
     private Set<String> known = Set.of();
 
     @Option(
+            names = "--fail-on",
+            paramLabel = "GRADE",
+            converter = StrippedText.class,
+            description =
+                    "unsafe: a divergence fails only if the trace also breaks one of the five rules, and is undecided"
+                            + " if the trace is too incomplete to say; default: deviates")
+    private String failOn = Grade.DEVIATES.label();
+
+    @Option(
             names = "--summary",
             description =
                     "for many traces: print each cause of a divergence once, with the number of traces that have it and"
@@ -189,6 +202,10 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--without takes complete files, and cannot be combined with -, --follow, --by-the-book or --html");
         }
+        if (failsOnlyIfUnsafe() && (follow || byTheBook || (isLive && traces.size() > 1))) {
+            throw new IllegalArgumentException("--fail-on takes complete files, or standard input alone, and cannot be"
+                    + " combined with --follow or --by-the-book");
+        }
         if (summary && format == Format.JSON) {
             throw new IllegalArgumentException(
                     "--summary prints text: use --go-on for the divergences of each trace in --format json");
@@ -212,13 +229,32 @@ final class ValidateCommand implements Callable<Integer> {
         if (isLive) {
             return validateLive(traces);
         }
-        CompleteTraces complete = new CompleteTraces(options(), goOn ? known : null, without);
+        CompleteTraces complete = new CompleteTraces(options(), goOn ? known : null, without, failsOnlyIfUnsafe());
         if (!merge && traces.size() > 1) {
             return finish(complete.each(traces), false);
         }
         TraceReport report = complete.run(traces);
         singleVerdict = complete.decided();
+        boolean isMessageLog = singleVerdict == null && report.exit() <= ExitCode.FAILED;
+        if (html != null && isMessageLog) {
+            throw new IllegalArgumentException("--html draws a trace, not a log of messages");
+        }
         return finish(List.of(report), false);
+    }
+
+    /** No trace shows that a server dies or stalls, so these grades accept deviations alone, like "unsafe". */
+    private boolean failsOnlyIfUnsafe() {
+        Grade grade;
+        try {
+            grade = Grade.named(failOn);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("--fail-on: " + e.getMessage(), e);
+        }
+        if (grade == Grade.LOSES_DATA) {
+            throw new IllegalArgumentException("--fail-on loses-data would accept every trace, since none shows what"
+                    + " servers apply: use --fail-on unsafe");
+        }
+        return grade != Grade.DEVIATES;
     }
 
     /** The traces that a command-line argument refers to. */
@@ -259,6 +295,9 @@ final class ValidateCommand implements Callable<Integer> {
                 printOneOfMany(report);
             }
         });
+        if (failsOnlyIfUnsafe()) {
+            validation.failOnlyIfUnsafe();
+        }
         ExitHook atExit = new ExitHook(() -> {
             validation.stop();
             return Main.checkOutput(finish(reports, true));
@@ -276,7 +315,9 @@ final class ValidateCommand implements Callable<Integer> {
     /** Prints the remaining results and writes the requested files; returns the exit code. */
     private int finish(List<TraceReport> reports, boolean isPrinted) throws IOException {
         if (summary) {
-            System.out.println(PrintableText.lines(summary(reports) + FindingList.causes(reports)));
+            System.out.println(PrintableText.lines(summary(reports)
+                    + FindingList.causes(reports)
+                    + (failsOnlyIfUnsafe() ? FindingList.grades(reports) : "")));
         } else if (reports.size() == 1) {
             TraceReport only = reports.get(0);
             boolean isExplained = only.kind() == TraceReport.Kind.DIVERGED && !verbose;
@@ -286,7 +327,7 @@ final class ValidateCommand implements Callable<Integer> {
                 reports.stream().sorted(TraceReport.WORST_FIRST).forEach(this::printOneOfMany);
             }
             if (format == Format.TEXT) {
-                String found = PrintableText.lines(FindingList.all(reports));
+                String found = PrintableText.lines(FindingList.all(reports) + FindingList.grades(reports));
                 System.out.println(summary(reports) + found + TraceReport.text(evidence(reports), verbose));
             }
         }
@@ -325,20 +366,17 @@ final class ValidateCommand implements Callable<Integer> {
     }
 
     private static String summary(List<TraceReport> reports) {
-        long[] byExit = new long[4];
-        reports.forEach(report -> byExit[report.exit()]++);
-        long unsafe = reports.stream()
-                .filter(report -> report.kind() == TraceReport.Kind.UNSAFE)
-                .count();
+        Map<TraceReport.Kind, Long> byKind =
+                reports.stream().collect(Collectors.groupingBy(TraceReport::kind, Collectors.counting()));
         return String.format(
                 Locale.ROOT,
                 "%,d traces: %,d accepted, %,d diverged, %,d unsafe, %,d undecided, %,d unreadable; %,d events",
                 reports.size(),
-                byExit[ExitCode.OK],
-                byExit[ExitCode.FAILED] - unsafe,
-                unsafe,
-                byExit[ExitCode.UNDECIDED],
-                byExit[ExitCode.USAGE],
+                byKind.getOrDefault(TraceReport.Kind.ACCEPTED, 0L),
+                byKind.getOrDefault(TraceReport.Kind.DIVERGED, 0L),
+                byKind.getOrDefault(TraceReport.Kind.UNSAFE, 0L),
+                byKind.getOrDefault(TraceReport.Kind.UNDECIDED, 0L),
+                byKind.getOrDefault(TraceReport.Kind.UNREADABLE, 0L),
                 evidence(reports).events());
     }
 }

@@ -3,10 +3,20 @@ package dev.checkedraft.report;
 import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.recorded.MessageRules;
+import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.trace.LoggedMessage;
+import dev.checkedraft.trace.MessageLogHeader;
+import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceInput;
+import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.Merger;
 import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Validates complete trace files, either together as one run or each as a separate run. */
+/** Validates complete trace files or logs of messages, either together as one run or each as a separate run. */
 public final class CompleteTraces {
     /** The memory for each validating thread, in bytes: a line, its event and the attempts to explain it. */
     private static final long BYTES_PER_THREAD = 64 << 20;
@@ -23,6 +33,7 @@ public final class CompleteTraces {
     private final ValidatorOptions options;
     private final @Nullable Set<String> known;
     private final Set<String> ignored;
+    private final boolean failsOnlyIfUnsafe;
     private final ProgressLine progress = new ProgressLine();
     private final long start = System.nanoTime();
 
@@ -35,15 +46,18 @@ public final class CompleteTraces {
      * @param known null to validate each trace up to its first divergence. Otherwise each is validated to its end, and
      *     divergences with these names do not count as failures
      * @param ignored the servers to ignore in each trace
+     * @param failsOnlyIfUnsafe whether a divergence fails only if the trace also breaks one of the five rules
      * @throws IllegalArgumentException if no divergence can have one of the known names
      */
-    public CompleteTraces(ValidatorOptions options, @Nullable Set<String> known, Set<String> ignored) {
+    public CompleteTraces(
+            ValidatorOptions options, @Nullable Set<String> known, Set<String> ignored, boolean failsOnlyIfUnsafe) {
         if (known != null) {
             known.forEach(WholeTrace::checkName);
         }
         this.options = options;
         this.known = known;
         this.ignored = ignored;
+        this.failsOnlyIfUnsafe = failsOnlyIfUnsafe;
     }
 
     /** Validates one run, given as one trace or as a trace of each server. */
@@ -95,45 +109,113 @@ public final class CompleteTraces {
     private TraceReport report(List<String> files, ValidatorOptions share, boolean isOnlyRun) {
         String name = String.join(" + ", files);
         long began = System.nanoTime();
+        List<TraceInput> inputs = new ArrayList<>();
         try {
-            WholeTrace.Result result = validate(files, share, isOnlyRun);
-            if (isOnlyRun) {
-                decided = result.verdict();
+            try {
+                for (String file : files) {
+                    inputs.add(TraceInput.open(Path.of(file)));
+                }
+                return ignored.isEmpty() && inputs.stream().allMatch(TraceInput::isMessageLog)
+                        ? checkMessages(name, inputs, began)
+                        : validate(files, readers(inputs), share, isOnlyRun, began);
+            } finally {
+                for (TraceInput input : inputs) {
+                    input.close();
+                }
             }
-            TraceReport report = known == null
-                    ? TraceReport.of(name, result.verdict(), secondsSince(began))
-                    : TraceReport.of(name, result, secondsSince(began));
-            // Events of merged traces that are tried in several orders are not checked, whatever the traces report.
-            return options.strict() && files.size() == 1 ? report.requiringSafety() : report;
         } catch (IOException | IllegalArgumentException e) {
             return TraceReport.unreadable(name, ErrorText.ofTrace(e), secondsSince(began));
         }
     }
 
-    private WholeTrace.Result validate(List<String> files, ValidatorOptions share, boolean isOnlyRun)
-            throws IOException {
-        List<TraceReader> readers = new ArrayList<>();
-        try {
-            for (String file : files) {
-                TraceReader reader = TraceReader.open(Path.of(file));
-                readers.add(reader);
-                try {
-                    reader.leaveOut(ignored);
-                } catch (IllegalArgumentException e) {
-                    throw new IllegalArgumentException(file + ":1:1: " + e.getMessage(), e);
-                }
+    private static TraceReport checkMessages(String name, List<TraceInput> inputs, long began) throws IOException {
+        List<MessageLogReader> readers = new ArrayList<>();
+        for (TraceInput input : inputs) {
+            readers.add(input.messages());
+        }
+        MessageLogHeader header = readers.get(0).header();
+        MessageRules rules = new MessageRules(header);
+        for (MessageLogReader reader : readers) {
+            if (!reader.header().equals(header)) {
+                throw new IOException(reader.where() + ": expected the same header as in the other logs of this run");
             }
-            if (known == null) {
-                return new WholeTrace.Result(firstVerdict(readers, share, isOnlyRun), List.of(), null);
-            }
-            return readers.size() == 1
-                    ? WholeTrace.validate(readers.get(0), share, known)
-                    : WholeTrace.merge(readers, share, known);
-        } finally {
-            for (TraceReader reader : readers) {
-                reader.close();
+            for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
+                rules.add(message, reader.where());
             }
         }
+        RuleVerdict verdict = rules.verdict(true);
+        return TraceReport.ofMessages(name, rules.messages(), verdict, secondsSince(began));
+    }
+
+    private List<TraceReader> readers(List<TraceInput> inputs) throws IOException {
+        List<TraceReader> readers = new ArrayList<>();
+        for (TraceInput input : inputs) {
+            readers.add(withoutIgnored(input.trace()));
+        }
+        return readers;
+    }
+
+    private TraceReader withoutIgnored(TraceReader reader) {
+        try {
+            reader.leaveOut(ignored);
+            return reader;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(reader.name() + ":1:1: " + e.getMessage(), e);
+        }
+    }
+
+    private TraceReport validate(
+            List<String> files, List<TraceReader> readers, ValidatorOptions share, boolean isOnlyRun, long began)
+            throws IOException {
+        String name = String.join(" + ", files);
+        Set<String> accepted = known;
+        WholeTrace.Result result = accepted == null
+                ? new WholeTrace.Result(firstVerdict(readers, share, isOnlyRun), List.of(), null)
+                : readers.size() == 1
+                        ? WholeTrace.validate(readers.get(0), share, accepted)
+                        : WholeTrace.merge(readers, share, accepted);
+        if (isOnlyRun) {
+            decided = result.verdict();
+        }
+        TraceReport report = TraceReport.of(name, result.verdict(), secondsSince(began));
+        // Events of merged traces that are tried in several orders are not checked, whatever the traces report.
+        report = options.strict() && files.size() == 1 ? report.requiringSafety() : report;
+        TraceLocation first = firstDivergence(result);
+        if (first != null && report.kind() != TraceReport.Kind.UNSAFE) {
+            TraceRules rules = new TraceRules(readers.get(0).header(), !ignored.isEmpty());
+            report = report.graded(checkRules(files, rules, first), failsOnlyIfUnsafe);
+        }
+        return accepted == null ? report : report.withFindings(result);
+    }
+
+    private static @Nullable TraceLocation firstDivergence(WholeTrace.Result result) {
+        if (!result.findings().isEmpty()) {
+            return TraceLocation.parse(result.findings().get(0).first());
+        }
+        return result.verdict() instanceof Verdict.Diverged diverged
+                ? diverged.divergence().where()
+                : null;
+    }
+
+    /** Reads the files of a diverged run again, for the five rules. So a run without a divergence pays nothing. */
+    private RuleVerdict checkRules(List<String> files, TraceRules rules, TraceLocation divergence) {
+        for (String file : files) {
+            if (!Files.isRegularFile(Path.of(file))) {
+                return new RuleVerdict.Kept(
+                        List.of("the rules, because " + file + " can be read only once: use a file"));
+            }
+            try (TraceReader reader = withoutIgnored(TraceReader.open(Path.of(file)))) {
+                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+                    rules.add(event, new TraceLocation(reader.name(), reader.line()));
+                }
+            } catch (IOException e) {
+                String rest = "the rest, which cannot be read: " + ErrorText.message(e);
+                return files.size() == 1
+                        ? rules.verdict(divergence).without(rest)
+                        : new RuleVerdict.Kept(List.of(rest));
+            }
+        }
+        return rules.verdict(divergence);
     }
 
     /** Validates a run up to the first event that decides the verdict. */

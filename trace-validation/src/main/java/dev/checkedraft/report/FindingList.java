@@ -3,12 +3,14 @@ package dev.checkedraft.report;
 import dev.checkedraft.explain.Finding;
 import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Formats the divergences of traces, grouped by name or by cause, as text and as JSON. */
@@ -32,6 +34,25 @@ public final class FindingList {
     public static String all(List<TraceReport> reports) {
         return text(Finding.grouped(
                 reports.stream().flatMap(report -> report.found().stream()).toList()));
+    }
+
+    /** Returns a line for the grade of each trace with a divergence, the worst first. */
+    public static String grades(List<TraceReport> reports) {
+        List<Grading> unsafe = new ArrayList<>();
+        List<String> incomplete = new ArrayList<>();
+        List<String> deviating = new ArrayList<>();
+        for (TraceReport report : reports) {
+            Grading grading = report.grading();
+            if (grading != null && grading.exit() == ExitCode.FAILED) {
+                unsafe.add(grading);
+            } else if (grading != null) {
+                (grading.exit() == ExitCode.OK ? deviating : incomplete).add(grading.label() + ": " + report.name());
+            }
+        }
+        return Stream.of(unsafe.stream().map(Grading::line).toList(), incomplete, deviating)
+                .flatMap(List::stream)
+                .map(line -> "\n  grade: " + line)
+                .collect(Collectors.joining());
     }
 
     static String text(List<Finding> found) {

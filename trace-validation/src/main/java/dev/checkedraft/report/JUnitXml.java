@@ -36,7 +36,7 @@ public final class JUnitXml {
 
     public static void write(Path file, List<TraceReport> reports) throws IOException {
         List<Case> cases = reports.stream()
-                .map(run -> new Case(run.name(), run.seconds(), run.exit(), run.line(), run.explanation()))
+                .map(run -> new Case(run.name(), run.seconds(), run.exit(), run.line(), run.explanation(), run.grade()))
                 .toList();
         write(file, "validate", cases);
     }

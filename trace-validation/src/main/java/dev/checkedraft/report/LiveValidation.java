@@ -3,8 +3,14 @@ package dev.checkedraft.report;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
+import dev.checkedraft.safety.recorded.MessageRules;
+import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.trace.LoggedMessage;
+import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
@@ -40,6 +46,7 @@ public final class LiveValidation {
     private final Consumer<TraceReport> decided;
     private final List<Run> runs = new ArrayList<>();
     private volatile boolean stopped = false;
+    private volatile boolean failsOnlyIfUnsafe = false;
 
     /** The number of runs that are over. Guarded by this. */
     private int endedRuns;
@@ -100,6 +107,11 @@ public final class LiveValidation {
         return validation;
     }
 
+    /** Reads standard input to its end despite a divergence, which then fails only if one of the five rules is broken. */
+    public void failOnlyIfUnsafe() {
+        failsOnlyIfUnsafe = true;
+    }
+
     /**
      * Validates until all runs are over.
      *
@@ -135,8 +147,13 @@ public final class LiveValidation {
     private void read(Run run, int trace) {
         String name = run.names.get(trace);
         try (InputStream in = source.open(name, () -> stopped);
-                TraceReader reader =
-                        TraceReader.open(in, name.equals("-") ? "standard input" : name, TraceLimits.DEFAULT)) {
+                TraceInput input =
+                        new TraceInput(in, name.equals("-") ? "standard input" : name, TraceLimits.DEFAULT)) {
+            if (run.isStandardInput() && input.isMessageLog()) {
+                readMessages(run, input.messages());
+                return;
+            }
+            TraceReader reader = input.trace();
             run.begin(reader.header(), reader.name());
             TraceEvent event = reader.next();
             while (event != null && run.take(trace, event, new TraceLocation(reader.name(), reader.line()))) {
@@ -159,6 +176,19 @@ public final class LiveValidation {
         }
     }
 
+    private static void readMessages(Run run, MessageLogReader reader) throws IOException {
+        MessageRules rules = new MessageRules(reader.header());
+        synchronized (run) {
+            run.messages = rules;
+        }
+        for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
+            synchronized (run) {
+                rules.add(message, reader.where());
+            }
+        }
+        run.traceEnded(0);
+    }
+
     /** A run with one or several traces. Synchronized on itself. */
     private final class Run {
         private final List<String> names;
@@ -166,6 +196,12 @@ public final class LiveValidation {
         private @Nullable TraceHeader header;
         private @Nullable TraceValidator validator;
         private @Nullable Merger merger;
+        private @Nullable MessageRules messages;
+
+        /** The rules, which standard input must pass while it arrives, since it cannot be read again. */
+        private @Nullable TraceRules rules;
+
+        private boolean hasVerdict;
         private boolean isOver;
         private long events;
         private int endedTraces;
@@ -178,8 +214,12 @@ public final class LiveValidation {
             largest = new long[names.size()];
         }
 
+        boolean isStandardInput() {
+            return names.equals(List.of("-"));
+        }
+
         String name() {
-            return names.size() == 1 && names.get(0).equals("-") ? "standard input" : String.join(" + ", names);
+            return isStandardInput() ? "standard input" : String.join(" + ", names);
         }
 
         double seconds() {
@@ -200,6 +240,7 @@ public final class LiveValidation {
             header = its;
             validator = made;
             merger = names.size() == 1 ? null : new Merger(made, names.size());
+            rules = isStandardInput() ? new TraceRules(its, false) : null;
         }
 
         /** Validates the next event of a trace; returns false once the run is over. */
@@ -212,7 +253,12 @@ public final class LiveValidation {
             events++;
             boolean goesOn;
             if (all == null) {
-                goesOn = only.feed(event, where);
+                TraceRules checked = rules;
+                if (checked != null) {
+                    checked.add(event, where);
+                }
+                hasVerdict = hasVerdict || !only.feed(event, where);
+                goesOn = !hasVerdict || (failsOnlyIfUnsafe && only.verdict() instanceof Verdict.Diverged);
             } else {
                 largest[source] = Math.max(largest[source], MemoryEstimates.of(event));
                 while (all.waiting(source) * largest[source] > maxBytesAhead && !isOver) {
@@ -244,12 +290,23 @@ public final class LiveValidation {
 
         synchronized TraceReport verdict() {
             String name = name();
+            MessageRules log = messages;
+            if (log != null) {
+                return TraceReport.ofMessages(name, log.messages(), log.verdict(endedTraces > 0), seconds());
+            }
             if (validator == null) {
                 return TraceReport.unreadable(name, name + ": no complete header so far", seconds());
             }
             Merger all = merger;
             Verdict verdict = all == null ? validator.verdict() : all.verdict();
             TraceReport report = TraceReport.of(name, verdict, seconds());
+            TraceRules checked = rules;
+            if (checked != null && verdict instanceof Verdict.Diverged diverged) {
+                RuleVerdict soFar = checked.verdict(diverged.divergence().where());
+                String rest = "the rest of the input"
+                        + (failsOnlyIfUnsafe ? "" : ", which is read only with --fail-on unsafe, or from a file");
+                return report.graded(endedTraces > 0 ? soFar : soFar.without(rest), failsOnlyIfUnsafe);
+            }
             return options.strict() && all == null ? report.requiringSafety() : report;
         }
 

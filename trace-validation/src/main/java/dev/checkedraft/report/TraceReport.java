@@ -6,6 +6,8 @@ import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
@@ -16,6 +18,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The report on one run with one or several traces. It contains only text and no references to the validation, since
@@ -30,6 +33,8 @@ import java.util.stream.Collectors;
  * @param json writes the report as one JSON object on one line, which takes longer than the other texts
  * @param seconds the duration of the validation
  * @param found all divergences by name, if the trace was validated to its end
+ * @param grading what the five rules say about a trace with a divergence; null for other reports
+ * @param exit the exit code for this run
  */
 public record TraceReport(
         String name,
@@ -40,7 +45,9 @@ public record TraceReport(
         String verbose,
         Supplier<String> json,
         double seconds,
-        List<Finding> found) {
+        List<Finding> found,
+        @Nullable Grading grading,
+        int exit) {
     /** The kinds of verdict, and one for traces without a verdict. */
     public enum Kind {
         ACCEPTED(ExitCode.OK),
@@ -76,7 +83,9 @@ public record TraceReport(
                     why.text(true).stripTrailing(),
                     () -> completed(json, seconds, evidence),
                     seconds,
-                    List.of());
+                    List.of(),
+                    null,
+                    Kind.DIVERGED.exit);
         }
         if (verdict instanceof Verdict.Unsafe unsafe) {
             Map<String, Object> fields = new LinkedHashMap<>();
@@ -147,8 +156,73 @@ public record TraceReport(
         all.put("verdict", kind.name().toLowerCase(Locale.ROOT));
         all.put("file", name);
         all.putAll(fields);
+        if (kind == Kind.UNSAFE) {
+            all.put("grade", Grade.UNSAFE.label());
+        }
         Supplier<String> json = () -> completed(JsonWriter.text(all), seconds, evidence);
-        return new TraceReport(name, kind, evidence, line, line, line, json, seconds, List.of());
+        return new TraceReport(name, kind, evidence, line, line, line, json, seconds, List.of(), null, kind.exit);
+    }
+
+    /** Reports a log of messages. */
+    public static TraceReport ofMessages(String name, long messages, RuleVerdict verdict, double seconds) {
+        Grading grading = new Grading(verdict);
+        Map<String, Object> fields = new LinkedHashMap<>(Map.of("messages", messages));
+        fields.putAll(grading.fields());
+        Kind kind = Kind.ACCEPTED;
+        String line = String.format(
+                        Locale.ROOT, "%s: accepted, %s in %.1f s", name, Plurals.of(messages, "messages"), seconds)
+                + (messages == 0 ? ": nothing was checked" : "");
+        if (verdict instanceof RuleVerdict.Broken broken) {
+            kind = Kind.UNSAFE;
+            line = broken.at().where() + ": unsafe: " + broken.at().text();
+            fields.put("line", broken.at().where().line());
+            fields.put("property", broken.rule().label());
+            fields.put("what", broken.at().text());
+        }
+        return plain(name, kind, Evidence.NONE, line, seconds, fields)
+                .with(grading.details("  "), Map.of(), null, kind.exit);
+    }
+
+    /**
+     * This report on a trace with a divergence, and what the five rules say about it.
+     *
+     * @param failsOnlyIfUnsafe whether the exit code follows from the grade
+     */
+    public TraceReport graded(RuleVerdict verdict, boolean failsOnlyIfUnsafe) {
+        Grading graded = new Grading(verdict);
+        Map<String, Object> fields = new LinkedHashMap<>(Map.of("grade", graded.label()));
+        fields.putAll(graded.fields());
+        int code =
+                failsOnlyIfUnsafe && (kind == Kind.DIVERGED || graded.exit() == ExitCode.FAILED) ? graded.exit() : exit;
+        return with("\n  grade: " + graded.line() + graded.details("    "), fields, graded, code);
+    }
+
+    /** This report with more lines of explanation and more keys in its JSON. */
+    private TraceReport with(String text, Map<String, Object> fields, @Nullable Grading graded, int code) {
+        Supplier<String> before = json;
+        Supplier<String> all = () -> {
+            String object = before.get();
+            return object.substring(0, object.lastIndexOf('}')) + ","
+                    + JsonWriter.text(fields).substring(1);
+        };
+        return new TraceReport(
+                name,
+                kind,
+                evidence,
+                line,
+                explanation + text,
+                verbose + text,
+                fields.isEmpty() ? before : all,
+                seconds,
+                found,
+                graded,
+                code);
+    }
+
+    /** The grade of a run that is not accepted; empty if it has none. */
+    public String grade() {
+        Grading graded = grading;
+        return kind == Kind.UNSAFE ? Grade.UNSAFE.label() : graded == null ? "" : graded.label();
     }
 
     /** Adds the last two fields of every report to a JSON object. */
@@ -157,28 +231,25 @@ public record TraceReport(
                 + evidence.json() + "}";
     }
 
-    /** Reports a trace that was validated to its end, despite divergences. */
-    public static TraceReport of(String name, WholeTrace.Result result, double seconds) {
-        TraceReport report = of(name, result.verdict(), seconds);
-        List<Finding> found = result.findings();
+    /** This report on a trace that was validated to its end, with all its divergences. */
+    public TraceReport withFindings(WholeTrace.Result result) {
+        List<Finding> all = result.findings();
         String stopped = result.stopped();
         String end = stopped == null ? "" : "; not validated to its end: " + stopped;
-        String text = FindingList.text(found) + (stopped == null ? "" : "\n  not validated to its end: " + stopped);
+        String text = FindingList.text(all) + (stopped == null ? "" : "\n  not validated to its end: " + stopped);
+        Supplier<String> before = json;
         return new TraceReport(
                 name,
-                report.kind,
-                report.evidence,
-                report.line + end,
-                report.explanation + text,
-                report.verbose + text,
-                () -> FindingList.addTo(report.json.get(), found, stopped),
+                kind,
+                evidence,
+                line + end,
+                explanation + text,
+                verbose + text,
+                () -> FindingList.addTo(before.get(), all, stopped),
                 seconds,
-                found);
-    }
-
-    /** The exit code for this run. */
-    public int exit() {
-        return kind.exit;
+                all,
+                grading,
+                exit);
     }
 
     /** The exit code for all runs. */

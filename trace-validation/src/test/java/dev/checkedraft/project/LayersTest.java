@@ -59,6 +59,7 @@ class LayersTest {
         Ports:
         conform.explore        replay.tlc core trace schedule safety text
         safety.rules           core trace
+        safety.recorded        safety.rules core trace
         port                   safety.rules text options core trace schedule
         drive                  safety.rules port emit explain validate replay safety schedule core trace text replay.safety
         drive.port             safety.rules drive core explain port replay schedule text trace validate
@@ -69,7 +70,7 @@ class LayersTest {
         testkit                schedule core
         Reports:
         report.tlaexport       replay.tlc core trace spec.run spec.manifest spec.result text
-        report                 text explain replay replay.tlc core trace spec.result replay.messages validate
+        report                 safety.rules safety.recorded text explain replay replay.tlc core trace spec.result replay.messages validate
         report.picture         text report explain validate replay core trace judge
         report.verify          report.picture report explain conform.explore spec.proof replay replay.tlc sim.search sim schedule trace spec.manifest spec.result safety validate
         Commands:

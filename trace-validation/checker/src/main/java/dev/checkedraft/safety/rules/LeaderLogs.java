@@ -9,6 +9,7 @@ import java.util.TreeMap;
 /**
  * The terms in the log of each term's leader: {@code base} of RaftMessages.tla. A leader has the log with which it was
  * elected, and after it only entries of its own term, so the end of that first part determines all.
+ * That end may be unknown. The base is then {@link Position#unknownAt} an index after which the term's own entries are.
  */
 final class LeaderLogs {
     /** For each term that has a leader, the end of the log with which it was elected. */
@@ -36,7 +37,7 @@ final class LeaderLogs {
 
     /** Records a leader's log. Returns false if that contradicts what is known, and records nothing then. */
     boolean add(long term, Position base) {
-        if (!isWritten(base) || base.term() >= term) {
+        if (base.isKnown() && (!isWritten(base) || base.term() >= term)) {
             return false;
         }
         Position known = bases.putIfAbsent(term, base);
@@ -66,14 +67,15 @@ final class LeaderLogs {
         return new Position(term, index);
     }
 
-    /** Whether the leader of a term has the entry at a position. */
-    boolean has(long leaderTerm, Position position) {
-        return at(leaderTerm, position.index()).equals(position);
+    /** Whether the leader of a term certainly lacks the entry at a position. */
+    boolean lacks(long leaderTerm, Position position) {
+        Position own = at(leaderTerm, position.index());
+        return own.isKnown() ? !own.equals(position) : position.term() > leaderTerm;
     }
 
     /**
      * The last entry up to a position that all leaders have between its term and a later one; {@link Position#EMPTY} if
-     * they lack all entries of its term.
+     * they may lack all entries of its term.
      */
     Position keptByLeadersBefore(long laterTerm, Position position) {
         long index = position.index();

@@ -8,6 +8,17 @@ public record Position(long term, long index) {
     /** The end of an empty log. */
     public static final Position EMPTY = new Position(0, 0);
 
+    private static final long UNKNOWN_TERM = -1;
+
+    /** The position of an entry whose term is not known, because it was written before a recording began. */
+    public static Position unknownAt(long index) {
+        return new Position(UNKNOWN_TERM, index);
+    }
+
+    public boolean isKnown() {
+        return term != UNKNOWN_TERM;
+    }
+
     /** The position of a log's entry at an index, or {@link #EMPTY} at index 0. */
     public static Position in(List<Entry> log, int index) {
         return index == 0 ? EMPTY : new Position(log.get(index - 1).term(), index);

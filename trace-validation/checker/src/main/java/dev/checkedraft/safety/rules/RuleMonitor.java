@@ -1,6 +1,7 @@
 package dev.checkedraft.safety.rules;
 
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.safety.rules.Promise.Kind;
 import dev.checkedraft.trace.Quorums;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -43,7 +44,7 @@ public final class RuleMonitor {
     private final Map<Position, String> values = new HashMap<>();
     /** The last position that any server has treated as committed. */
     private Position committed = Position.EMPTY;
-    /** For each term, the last position that its leader has announced as committed. */
+    /** The last position that the leader of a term has announced as committed, if no earlier leader has got as far. */
     private final NavigableMap<Long, Position> announced = new TreeMap<>();
 
     /** What a server has certainly promised, by term. */
@@ -79,6 +80,16 @@ public final class RuleMonitor {
         knowsLogs &= logs.learn(log);
     }
 
+    /** A term has, or may have, a leader that was elected with a log that ends at a position, which may be unknown. */
+    public void learn(long term, Position base) {
+        knowsLogs &= logs.add(term, base);
+    }
+
+    /** Whether the rules that depend on logs are still checked. */
+    public boolean knowsLogs() {
+        return knowsLogs;
+    }
+
     /** Stops checking the rules that depend on logs, because the descriptions of logs and messages disagree. */
     public void forgetLogs() {
         knowsLogs = false;
@@ -108,15 +119,33 @@ public final class RuleMonitor {
         String before = own.votes.putIfAbsent(term, candidate);
         if (before != null && !before.equals(candidate)) {
             throw new RuleViolation(
-                    Rule.VOTE, voter + " votes for " + before + " and for " + candidate + " in term " + term);
+                    Rule.VOTE,
+                    voter + " votes for " + before + " and for " + candidate + " in term " + term,
+                    Promise.of(Kind.VOTE, voter, term));
         }
         mayVote(voter, term, candidate);
         if (before == null && !logs.hasLeader(term)) {
             own.earlyVotes.put(term, candidate);
-            own.acknowledged
-                    .headMap(term)
-                    .forEach((earlier, index) -> checkUpToDate(voter, new Position(earlier, index), term, candidate));
+            rivalsOf(candidate, term, own).forEach(position -> checkUpToDate(voter, position, term, candidate));
         }
+    }
+
+    /** Whether the rule Up to date lets a server vote for a candidate before the term has a leader. */
+    public boolean isUpToDateFor(String voter, long term, String candidate) {
+        return rivalsOf(candidate, term, promisesOf(voter)).stream()
+                .allMatch(position -> isUpToDate(position, term, candidate));
+    }
+
+    /** What a server has acknowledged in earlier terms, except in those before the last term of a candidate's log. */
+    private List<Position> rivalsOf(String candidate, long term, Promises own) {
+        Position last = asked.get(new Candidate(term, candidate));
+        List<Position> rivals = new ArrayList<>();
+        if (last != null && last.term() < term) {
+            own.acknowledged
+                    .subMap(last.term(), term)
+                    .forEach((earlier, index) -> rivals.add(new Position(earlier, index)));
+        }
+        return rivals;
     }
 
     /** Whether a server has the votes that it needs to lead a term, with its own if that is free. */
@@ -149,7 +178,9 @@ public final class RuleMonitor {
             return;
         } else if (leader != null) {
             throw new RuleViolation(
-                    Rule.LEADER, server + " acts as leader of term " + term + ", as " + leader + " did");
+                    Rule.LEADER,
+                    server + " acts as leader of term " + term + ", as " + leader + " did",
+                    Promise.of(Kind.LEADERSHIP, leader, term));
         }
         Candidate candidate = new Candidate(term, server);
         Quorums sizes = quorums;
@@ -158,30 +189,52 @@ public final class RuleMonitor {
                 throw new RuleViolation(
                         Rule.LEADER,
                         server + " acts as leader of term " + term + " with the votes of "
-                                + names(votersWithOwn(server, term)) + ", but needs " + sizes.election());
+                                + names(votersWithOwn(server, term)) + ", but needs " + sizes.election(),
+                        Promise.of(Kind.ELECTION, server, term));
             }
             vote(server, term, server);
         }
         leaders.put(term, server);
         Position base = asked.get(candidate);
         knowsLogs &= base == null ? logs.hasLeader(term) : logs.add(term, base);
-        announced.headMap(term).forEach((earlier, position) -> checkHas(term, earlier, position));
+        Map.Entry<Long, Position> earlier = announced.lowerEntry(term);
+        if (earlier != null) {
+            checkHas(term, earlier.getKey(), earlier.getValue());
+        }
+    }
+
+    private String leaderOf(long term) {
+        return leaders.containsKey(term)
+                ? leaders.get(term) + ", the leader of term " + term + ","
+                : "the leader of term " + term;
     }
 
     // Replication -----------------------------------------------------------------------------------------------------
 
     /** The leader of a term sends an entry, or refers to it. An empty value may stand for an unknown one. */
     public void send(long term, Position position, String value) {
-        if (!knowsLogs || !leaders.containsKey(term) || position.index() == 0) {
-            return;
+        checkInLog(term, position, " has sent ");
+        String before = value.isEmpty() || !knowsLogs ? null : values.putIfAbsent(position, value);
+        if (before != null && !before.equals(value)) {
+            throw new RuleViolation(
+                    Rule.LOG, leaderOf(term) + " has sent another value at " + position + " than was sent before");
         }
-        String what = leaders.get(term) + ", the leader of term " + term + ", has sent ";
-        Position own = logs.at(term, position.index());
-        String before = value.isEmpty() ? null : values.putIfAbsent(position, value);
-        if (!own.equals(position)) {
-            throw new RuleViolation(Rule.LOG, what + position + ", but its log has term " + own.term() + " there");
-        } else if (before != null && !before.equals(value)) {
-            throw new RuleViolation(Rule.LOG, what + "another value at " + position + " than was sent before");
+    }
+
+    /** The leader of a term reports that its log ends at a position. */
+    public void hold(long term, Position position) {
+        checkInLog(term, position, " reports ");
+    }
+
+    private void checkInLog(long term, Position position, String verb) {
+        if (knowsLogs && logs.hasLeader(term) && position.index() > 0 && logs.lacks(term, position)) {
+            Position own = logs.at(term, position.index());
+            throw new RuleViolation(
+                    Rule.LOG,
+                    leaderOf(term) + verb + position + ", but its log has "
+                            + (own.isKnown() ? "term " + own.term() + " there" : "no entry of a later term"),
+                    Promise.base(term),
+                    Promise.base(Math.max(own.term(), position.term())));
         }
     }
 
@@ -206,7 +259,10 @@ public final class RuleMonitor {
     /** Whether a server that acknowledges a position may vote for a candidate in a later term. */
     private boolean isUpToDate(Position acknowledged, long term, String candidate) {
         Position last = asked.get(new Candidate(term, candidate));
-        return !knowsLogs || last == null || last.isAtLeast(logs.keptByLeadersBefore(term, acknowledged));
+        return !knowsLogs
+                || last == null
+                || last.isAtLeast(acknowledged)
+                || last.isAtLeast(logs.keptByLeadersBefore(term, acknowledged));
     }
 
     private void checkUpToDate(String server, Position acknowledged, long term, String candidate) {
@@ -215,7 +271,10 @@ public final class RuleMonitor {
             throw new RuleViolation(
                     Rule.UP_TO_DATE,
                     server + " acknowledges " + acknowledged + ", and votes in term " + term + " for " + candidate
-                            + ", whose log " + (last.index() == 0 ? "is empty" : "ends at " + last));
+                            + ", whose log " + (last.index() == 0 ? "is empty" : "ends at " + last),
+                    Promise.of(Kind.ACKNOWLEDGEMENT, server, acknowledged.term()),
+                    Promise.of(Kind.REQUEST, candidate, term),
+                    Promise.of(Kind.VOTE, server, term));
         }
     }
 
@@ -229,6 +288,25 @@ public final class RuleMonitor {
                         Rule.UP_TO_DATE, server + promise + owed + " before it was synced, and loses it in a crash");
             }
         });
+    }
+
+    /** The highest index that a server has certainly acknowledged in a term; as its leader, by counting itself. */
+    public long acknowledged(String server, long term) {
+        return promisesOf(server).acknowledged.getOrDefault(term, 0L);
+    }
+
+    /**
+     * After a server has acknowledged a position, it has only so many entries.
+     *
+     * @param where they are in its {@code log} or on its {@code disk}
+     */
+    public void keep(String server, Position acknowledged, long length, String where) {
+        Position owed = logs.keptByLeadersBefore(Long.MAX_VALUE, acknowledged);
+        if (knowsLogs && logs.isWritten(acknowledged) && owed.index() > length) {
+            String promise = leads(server, owed.term()) ? " has counted its own copy of " : " has acknowledged ";
+            throw new RuleViolation(
+                    Rule.UP_TO_DATE, server + promise + owed + ", but its " + where + " ends at index " + length);
+        }
     }
 
     // Commits ---------------------------------------------------------------------------------------------------------
@@ -249,11 +327,13 @@ public final class RuleMonitor {
         }
         boolean isNew = position.index() > committed.index();
         Position earlier = isNew ? committed : position;
-        Position onTheWay = logs.at((isNew ? position : committed).term(), earlier.index());
-        if (!onTheWay.equals(earlier)) {
+        long laterTerm = (isNew ? position : committed).term();
+        if (logs.lacks(laterTerm, earlier)) {
             throw new RuleViolation(
                     Rule.COMMIT,
-                    server + " treats " + position + " as committed, but another log is committed up to " + committed);
+                    server + " treats " + position + " as committed, but another log is committed up to " + committed,
+                    Promise.commit(committed),
+                    Promise.base(laterTerm));
         }
         Quorums sizes = quorums;
         if (isNew && needsQuorum && sizes != null) {
@@ -264,18 +344,23 @@ public final class RuleMonitor {
 
     /** The leader of a term has told others that a position is committed, so all later leaders must have it. */
     public void announce(long term, Position position) {
-        if (position.index() > announced.getOrDefault(term, Position.EMPTY).index()) {
+        Map.Entry<Long, Position> before = announced.floorEntry(term);
+        if (position.isKnown()
+                && position.index() > (before == null ? 0 : before.getValue().index())) {
+            announced.tailMap(term).values().removeIf(later -> later.index() <= position.index());
             announced.put(term, position);
             logs.termsFrom(term + 1).forEach(later -> checkHas(later, term, position));
         }
     }
 
     private void checkHas(long term, long committedIn, Position position) {
-        if (knowsLogs && leaders.containsKey(term) && !logs.has(term, position)) {
+        if (knowsLogs && leaders.containsKey(term) && logs.lacks(term, position)) {
             throw new RuleViolation(
                     Rule.COMMIT,
-                    leaders.get(committedIn) + " commits " + position + " in term " + committedIn + ", but "
-                            + leaders.get(term) + " leads term " + term + " without that entry");
+                    leaders.getOrDefault(committedIn, "a leader") + " commits " + position + " in term " + committedIn
+                            + ", but " + leaders.get(term) + " leads term " + term + " without that entry",
+                    Promise.commit(position),
+                    Promise.base(term));
         }
     }
 
@@ -285,7 +370,7 @@ public final class RuleMonitor {
         for (long term : logs.termsFrom(position.term())) {
             Position own = new Position(
                     term, Math.max(position.index(), logs.base(term).index() + 1));
-            if (!logs.has(term, position)) {
+            if (logs.lacks(term, position)) {
                 continue;
             }
             Set<String> holders = holders(own);
@@ -299,7 +384,8 @@ public final class RuleMonitor {
             throw new RuleViolation(
                     Rule.COMMIT,
                     server + " treats " + position + " as committed, but no quorum of " + quorum
-                            + " has acknowledged it in that term, or a later entry in its own term");
+                            + " has acknowledged it in that term, or a later entry in its own term",
+                    Promise.of(Kind.ACKNOWLEDGEMENT, "", position.term()));
         }
         // If there are several, it is unknown which of the leaders has counted itself.
         Position own = chosenWithLeader.get(0);
@@ -307,6 +393,16 @@ public final class RuleMonitor {
         if (chosenWithLeader.size() == 1 && leader != null) {
             acknowledge(leader, own.term(), own.index());
         }
+    }
+
+    /** Whether the leader of some term may know that all these servers hold the entry at a position (5.4.2). */
+    public boolean isOnAll(Position position, List<String> servers) {
+        return position.index() > committed.index()
+                && logs.termsFrom(position.term() + 1).stream().anyMatch(term -> {
+                    Set<String> holders = holders(new Position(term, position.index()));
+                    return !logs.lacks(term, position)
+                            && servers.stream().allMatch(server -> holders.contains(server) || leads(server, term));
+                });
     }
 
     private Set<String> holders(Position position) {

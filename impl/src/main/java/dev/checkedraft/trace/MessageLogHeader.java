@@ -1,0 +1,19 @@
+package dev.checkedraft.trace;
+
+import java.util.List;
+
+/** The first line of a log of messages. See {@code docs/MESSAGES.md}. */
+public record MessageLogHeader(List<String> servers, Quorums quorums, Completeness complete) {
+    /** The value of the field {@code format}. */
+    public static final String FORMAT = "checked-raft-messages";
+
+    /** Which messages the log is known to have. */
+    public enum Completeness {
+        /** All since the servers first started. */
+        RUN,
+        /** All of each server from some moment on, up to an end that is the same for all servers. */
+        TAIL,
+        /** Any message may be missing. */
+        UNKNOWN
+    }
+}

@@ -1,0 +1,125 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.safety.recorded.RuleVerdict.Line;
+import dev.checkedraft.safety.recorded.TermPromises.Commit;
+import dev.checkedraft.safety.recorded.TermPromises.Mark;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Promise;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/** Finds the lines of a recording that show a violation of a rule. */
+final class Citations {
+    private final Promises promises;
+    private final Map<Position, Commit> commits = new HashMap<>();
+    private final NavigableMap<Source, String> cited = new TreeMap<>(Comparator.comparingLong(Source::order));
+
+    Citations(Promises promises) {
+        this.promises = promises;
+    }
+
+    /** Remembers the position to which a commit refers. */
+    void commit(Position position, Commit commit) {
+        commits.putIfAbsent(position, commit);
+    }
+
+    /** Cites a line if a check throws. */
+    void with(Source source, String text, Runnable check) {
+        cited.put(source, text);
+        check.run();
+        cited.remove(source);
+    }
+
+    /** The lines with these promises, except for the line of the violation itself. */
+    List<Line> of(List<Promise> evidence, Source violation) {
+        for (Promise promise : evidence) {
+            TermPromises term = promises.terms.get(promise.term());
+            if (term != null) {
+                cite(promise, term, violation);
+            }
+        }
+        cited.remove(violation);
+        return cited.entrySet().stream()
+                .map(line -> new Line(line.getKey().where(), line.getValue()))
+                .toList();
+    }
+
+    private void cite(Promise promise, TermPromises term, Source violation) {
+        String server = promise.server();
+        switch (promise.kind()) {
+            case REQUEST -> citeRequest(server, term);
+            case VOTE -> {
+                term.votes.forEach((ballot, source) -> {
+                    if (ballot.voter().equals(server)) {
+                        cited.put(source, server + " votes for " + ballot.candidate() + " in term " + term.term);
+                    }
+                });
+                citeLeadership(server, term);
+            }
+            case ELECTION -> {
+                citeRequest(server, term);
+                term.possibleVotes.forEach((ballot, source) -> {
+                    if (ballot.candidate().equals(server)) {
+                        cited.put(source, ballot.voter() + " votes for " + server + " in term " + term.term);
+                    }
+                });
+            }
+            case LEADERSHIP -> citeLeadership(server, term);
+            case BASE -> citeBase(term);
+            case ACKNOWLEDGEMENT ->
+                (server.isEmpty() ? term.possibleAcknowledgements : term.acknowledgements).forEach((from, mark) -> {
+                    boolean isTooLate = mark.source().order() > violation.order() && term.firstLeading != null;
+                    if (server.isEmpty() ? !isTooLate : from.equals(server)) {
+                        cited.put(mark.source(), from + " acknowledges up to " + mark.position());
+                    }
+                });
+            case COMMIT -> {
+                Position position = new Position(promise.term(), promise.index());
+                Commit commit = commits.get(position);
+                if (commit != null) {
+                    cited.put(commit.source(), commit.server() + " treats " + position + " as committed");
+                }
+            }
+        }
+    }
+
+    /** Returns whether the server has asked for votes. */
+    private boolean citeRequest(String server, TermPromises term) {
+        term.requests.forEach((request, source) -> {
+            if (request.candidate().equals(server)) {
+                Position last = request.last();
+                String log = last.index() == 0 ? "an empty log" : "a log that ends at " + last;
+                cited.put(source, server + " asks for votes in term " + term.term + " with " + log);
+            }
+        });
+        return term.requests.keySet().stream()
+                .anyMatch(request -> request.candidate().equals(server));
+    }
+
+    private void citeLeadership(String server, TermPromises term) {
+        Source source = term.leaders.containsKey(server) ? term.leaders.get(server) : term.senders.get(server);
+        if (source != null) {
+            cited.put(source, server + " acts as leader of term " + term.term);
+        }
+    }
+
+    private void citeBase(TermPromises term) {
+        for (String leader : (term.leaders.isEmpty() ? term.senders : term.leaders).keySet()) {
+            if (citeRequest(leader, term)) {
+                return;
+            }
+        }
+        Mark base = term.base;
+        Mark first = term.firstEntry;
+        if (base != null) {
+            String after = base.position().index() == 0 ? "at index 1" : "after " + base.position();
+            cited.put(base.source(), "the entries of term " + term.term + " begin " + after);
+        } else if (first != null) {
+            cited.put(first.source(), "a log has " + first.position());
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.safety.recorded.TermPromises.Mark;
+import dev.checkedraft.safety.recorded.TermPromises.OtherValue;
+import dev.checkedraft.safety.recorded.TermPromises.Request;
+import dev.checkedraft.safety.recorded.TermPromises.Span;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** What the servers of one run have promised, by term. */
+final class Promises {
+    final NavigableMap<Long, TermPromises> terms = new TreeMap<>();
+
+    /** Whether an entry changes the voters. */
+    boolean hasConfiguration;
+
+    /** The first line at which the descriptions of a log and of a message disagree; null if there is none. */
+    @Nullable
+    Source disagreement;
+
+    private final SentValues values = new SentValues();
+    private TermPromises recent = new TermPromises(-1);
+    private long lines;
+
+    /** The source of the promises in the next line. */
+    Source next(TraceLocation where) {
+        return new Source(where, ++lines);
+    }
+
+    long lines() {
+        return lines;
+    }
+
+    TermPromises in(long term) {
+        if (recent.term != term) {
+            recent = terms.computeIfAbsent(term, TermPromises::new);
+        }
+        return recent;
+    }
+
+    /** A candidate asks for votes with a log that ends at a position. */
+    void ask(String candidate, long term, Position last, Source source) {
+        if (in(term).requests.putIfAbsent(new Request(candidate, last), source) == null && last.term() < term) {
+            exists(new Mark(last, source));
+        }
+    }
+
+    /** Some log has an entry at this position, so its term had a leader. */
+    void exists(Mark entry) {
+        Position position = entry.position();
+        if (position.term() > 0 && position.index() > 0) {
+            TermPromises its = in(position.term());
+            Mark first = its.firstEntry;
+            its.firstEntry = first == null ? entry : Mark.lower(first, entry);
+            its.hasLeader = true;
+        }
+    }
+
+    /**
+     * The leader of a term sends entries.
+     *
+     * @param previous the position before them; its term may be unknown
+     * @param entries as in a message
+     * @param upTo entries after this index promise nothing
+     */
+    void send(TermPromises term, Position previous, Object entries, long upTo, Source source) {
+        add(term, term.sent, previous, source);
+        if (entries instanceof LogSize size && size.length() > 0 && previous.index() + size.length() <= upTo) {
+            Position last = new Position(size.lastTerm(), previous.index() + size.length());
+            add(term, term.sent, last, source);
+            if (size.length() == 1) {
+                follows(term, previous, last, source);
+            }
+        } else if (entries instanceof List<?> list) {
+            Position before = previous;
+            for (Object element : list) {
+                if (element instanceof Entry entry && before.index() < upTo) {
+                    Position position = new Position(entry.term(), before.index() + 1);
+                    add(term, term.sent, position, source);
+                    follows(term, before, position, source);
+                    compare(term, position, entry, source);
+                    before = position;
+                }
+            }
+        }
+    }
+
+    /** The leader of a term reports that its log ends at a position. */
+    void hold(TermPromises term, Position last, Source source) {
+        add(term, term.held, last, source);
+    }
+
+    private void add(TermPromises term, Map<Long, Span> spans, Position position, Source source) {
+        if (position.term() <= 0 || position.index() == 0) {
+            return;
+        }
+        Span span = spans.get(position.term());
+        if (span == null || position.index() < span.first.position().index()) {
+            Mark mark = new Mark(position, source);
+            spans.computeIfAbsent(position.term(), first -> new Span(mark)).first = mark;
+            if (position.term() <= term.term) {
+                exists(mark);
+            }
+        } else if (position.index() > span.last.position().index()) {
+            span.last = new Mark(position, source);
+        }
+    }
+
+    /** Where the term changes between two entries, the earlier one is the base of the later one's term. */
+    private void follows(TermPromises term, Position before, Position entry, Source source) {
+        boolean isKnown = before.term() > 0 || before.index() == 0;
+        if (isKnown && before.term() < entry.term() && entry.term() > 0 && entry.term() <= term.term) {
+            TermPromises its = in(entry.term());
+            if (its.base == null) {
+                its.base = new Mark(before.index() == 0 ? Position.EMPTY : before, source);
+            }
+        }
+    }
+
+    private void compare(TermPromises term, Position position, Entry entry, Source source) {
+        hasConfiguration |= entry.voters() != null;
+        // A witness gets entries without their values.
+        Source other = entry.isNoOp() ? null : values.add(position, entry.value(), source);
+        if (other != null && term.otherValue == null) {
+            term.otherValue = new OtherValue(new Mark(position, other), source);
+        }
+    }
+
+    /** The length of the log with which the first candidate asks for votes. A cluster may start with these entries. */
+    long firstLength() {
+        return terms.values().stream()
+                .filter(term -> !term.requests.isEmpty())
+                .limit(1)
+                .flatMap(term -> term.requests.keySet().stream())
+                .mapToLong(request -> request.last().index())
+                .max()
+                .orElse(0);
+    }
+
+    /** The last index that an AppendEntries covers. */
+    static long lastIndex(long previous, Object entries) {
+        return previous + (entries instanceof LogSize size ? size.length() : ((List<?>) entries).size());
+    }
+}

@@ -1,0 +1,47 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Finds two different values that were sent at one position. It keeps hashes, in pages of consecutive indexes, and forgets
+ * the page that was used least recently beyond {@value #MAX_PAGES} of them.
+ */
+final class SentValues {
+    private static final int PAGE_SIZE = 64;
+    private static final int MAX_PAGES = 16_384;
+
+    /** For each index, the hash of its value and the line that first had it. The file is null if there is none. */
+    private static final class Page {
+        final int[] hashes = new int[PAGE_SIZE];
+        final @Nullable String[] files = new @Nullable String[PAGE_SIZE];
+        final long[] lines = new long[PAGE_SIZE];
+        final long[] orders = new long[PAGE_SIZE];
+    }
+
+    /** The pages by their first positions. */
+    private final Map<Position, Page> pages = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Returns the line that had another value at this position; null if there is none. */
+    @Nullable
+    Source add(Position position, String value, Source source) {
+        int slot = (int) (position.index() % PAGE_SIZE);
+        Page page = pages.computeIfAbsent(new Position(position.term(), position.index() - slot), first -> new Page());
+        if (pages.size() > MAX_PAGES) {
+            pages.remove(pages.keySet().iterator().next());
+        }
+        String file = page.files[slot];
+        if (file == null) {
+            page.hashes[slot] = value.hashCode();
+            page.files[slot] = source.where().file();
+            page.lines[slot] = source.where().line();
+            page.orders[slot] = source.order();
+        }
+        return file == null || page.hashes[slot] == value.hashCode()
+                ? null
+                : new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot]);
+    }
+}

@@ -1,0 +1,177 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.safety.rules.Position;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * What the servers have promised in one term. Only first and furthest promises are kept, so the size does not grow with
+ * the number of messages. A <i>possible</i> vote or acknowledgement counts towards a quorum, but binds nobody.
+ */
+final class TermPromises {
+    record Request(String candidate, Position last) {}
+
+    record Ballot(String voter, String candidate) {}
+
+    /** A position, and the line that has it. */
+    record Mark(Position position, Source source) {
+        static Mark lower(Mark a, Mark b) {
+            return b.position.index() < a.position.index() ? b : a;
+        }
+
+        static Mark higher(Mark a, Mark b) {
+            return b.position.index() > a.position.index() ? b : a;
+        }
+    }
+
+    /** The first and the last entry of one term that are known in a log. They determine those in between. */
+    static final class Span {
+        Mark first;
+        Mark last;
+
+        Span(Mark only) {
+            first = only;
+            last = only;
+        }
+    }
+
+    /**
+     * A server treats an index as committed.
+     *
+     * @param logTerm a term whose leader has the server's log up to that index
+     * @param isCertain false if that term is only known from an earlier event
+     */
+    record Commit(String server, long logTerm, long index, boolean isCertain, Source source) {
+        Commit higher(Commit other) {
+            return other.index > index ? other : this;
+        }
+    }
+
+    /**
+     * A commit that went further than all before it in a trace.
+     *
+     * @param acknowledged the possible acknowledgements of this term until then
+     * @param stored how much of its log the server had on disk, at most
+     */
+    record NewCommit(Commit commit, Map<String, Long> acknowledged, long stored) {}
+
+    /** @param where whether the server's {@code log} or its {@code disk} is too short */
+    record Loss(Mark acknowledged, long length, String where, Source source) {}
+
+    /** Two lines with different values at one position. */
+    record OtherValue(Mark earlier, Source later) {}
+
+    final long term;
+
+    final Map<Request, Source> requests = new LinkedHashMap<>();
+    final Map<Ballot, Source> votes = new LinkedHashMap<>();
+    final Map<Ballot, Source> possibleVotes = new LinkedHashMap<>();
+    /** The votes that a server sent before it could have heard from a leader of this term. */
+    final Set<Ballot> earlyVotes = new HashSet<>();
+
+    /** Whether anything shows that the term may have a leader. */
+    boolean hasLeader;
+    /** The servers that report the role of leader. */
+    final Map<String, Source> leaders = new LinkedHashMap<>();
+    /** The servers that send what a leader sends. One that also follows may only pass the leader's entries on. */
+    final Map<String, Source> senders = new LinkedHashMap<>();
+    /** The first event in which a server itself acts as leader. */
+    @Nullable
+    Source firstLeading;
+
+    /** The end of the log with which the leader was elected, if a message has the first entry after it. */
+    @Nullable
+    Mark base;
+    /** The first entry of this term in any log or message. */
+    @Nullable
+    Mark firstEntry;
+    /** The entries that the leader has sent, by their terms. */
+    final Map<Long, Span> sent = new TreeMap<>();
+    /** The ends of the logs that the leader has reported, by their terms. */
+    final Map<Long, Span> held = new TreeMap<>();
+
+    @Nullable
+    OtherValue otherValue;
+
+    final Map<String, Mark> acknowledgements = new TreeMap<>();
+    /** Has every server that has accepted a leader of this term, with index 0 if it has acknowledged nothing. */
+    final Map<String, Mark> possibleAcknowledgements = new TreeMap<>();
+    /** The servers whose votes or acknowledgements in this term were recorded without their fields. */
+    final Set<String> unclear = new HashSet<>();
+
+    final Map<String, Loss> losses = new TreeMap<>();
+
+    /** The furthest commit of the leader. */
+    @Nullable
+    Commit announced;
+
+    private record Log(String server, long term, boolean isCertain) {}
+
+    /** The furthest commit of each other server, for each log that it had. */
+    final Map<Log, Commit> commits = new LinkedHashMap<>();
+
+    /** New commits with the same number of acknowledgements are alike, if all are of this term's entries, or none. */
+    private record Alike(long holders, boolean isOfOwnEntry, boolean isFirst) {}
+
+    /** The first and the last of the new commits that are alike. */
+    final Map<Alike, NewCommit> newCommits = new LinkedHashMap<>();
+
+    TermPromises(long term) {
+        this.term = term;
+    }
+
+    void vote(Ballot ballot, Source source) {
+        possibleVotes.putIfAbsent(ballot, source);
+        // A candidate may still give its vote to another one, until it has needed it.
+        if (!ballot.voter.equals(ballot.candidate)) {
+            votes.putIfAbsent(ballot, source);
+        }
+    }
+
+    void mayAcknowledge(String server, long index, Source source) {
+        hasLeader = true;
+        raise(possibleAcknowledgements, server, index, source);
+    }
+
+    void acknowledge(String server, long index, Source source) {
+        mayAcknowledge(server, index, source);
+        raise(acknowledgements, server, index, source);
+    }
+
+    private void raise(Map<String, Mark> marks, String server, long index, Source source) {
+        Mark before = marks.get(server);
+        if (before == null || index > before.position.index()) {
+            marks.put(server, new Mark(new Position(term, index), source));
+        }
+    }
+
+    void announce(String server, long index, Source source) {
+        Commit before = announced;
+        if (index > (before == null ? 0 : before.index)) {
+            announced = new Commit(server, term, index, true, source);
+        }
+    }
+
+    void commit(Commit commit) {
+        commits.merge(new Log(commit.server, commit.logTerm, commit.isCertain), commit, Commit::higher);
+    }
+
+    /** Remembers a commit with the acknowledgements so far, since later ones do not justify it. */
+    void commitFirst(Commit commit, long stored) {
+        Map<String, Long> acknowledged = new TreeMap<>();
+        possibleAcknowledgements.forEach((server, mark) -> acknowledged.put(server, mark.position.index()));
+        long holders = acknowledged.values().stream()
+                        .filter(index -> index >= commit.index)
+                        .count()
+                + (stored >= commit.index ? 1 : 0);
+        Mark first = firstEntry;
+        boolean isOfOwnEntry = first != null && commit.index >= first.position.index();
+        NewCommit made = new NewCommit(commit, acknowledged, stored);
+        newCommits.putIfAbsent(new Alike(holders, isOfOwnEntry, true), made);
+        newCommits.put(new Alike(holders, isOfOwnEntry, false), made);
+    }
+}

@@ -1,0 +1,199 @@
+package dev.checkedraft.safety.recorded;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.replay.MutatedBytes;
+import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.LoggedMessage;
+import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.TraceFormatException;
+import dev.checkedraft.trace.TraceInput;
+import dev.checkedraft.trace.TraceLimits;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Checks logs of messages that break each rule, and logs that violate the format. */
+class MessageRulesTest {
+    private static final List<String> SERVERS = List.of("a", "b", "c");
+
+    /** In term 1, a leads and commits index 1 with b. Then c gets it, too, and b gets index 2. */
+    private static final String START = "a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; b acks 1 1; a sends 1 1@1 1 1;"
+            + " c acks 1 1; b acks 1 2; ";
+
+    /** The same in a later term, without its beginning. */
+    private static final String MIDDLE = "a sends 7 90@7 7 80; b acks 7 91; c acks 7 90; ";
+
+    /**
+     * Reads messages such as {@code a sends TERM PREVIOUS-INDEX@TERM ENTRY-TERM[=VALUE] COMMIT}.
+     */
+    private static List<Map<String, Object>> messages(String text) {
+        List<Map<String, Object>> messages = new ArrayList<>();
+        for (String line :
+                text.replace("START ", START).replace("MIDDLE ", MIDDLE).split("; *", -1)) {
+            String[] words = line.split("[ @]", -1);
+            Map<String, Object> message = new HashMap<>(Map.of("from", words[0], "term", Long.valueOf(words[2])));
+            long index = words[1].equals("votes") ? 0 : Long.parseLong(words[3]);
+            message.putAll(
+                    switch (words[1]) {
+                        case "asks" ->
+                            Map.of("type", "RequestVote", "lastLogIndex", index, "lastLogTerm", Long.valueOf(words[4]));
+                        case "votes" -> Map.of("type", "RequestVoteResponse", "to", words[3], "voteGranted", true);
+                        case "acks" ->
+                            Map.of(
+                                    "type",
+                                    "AppendEntriesResponse",
+                                    "to",
+                                    words[0].equals("a") ? "b" : "a",
+                                    "success",
+                                    true,
+                                    "matchIndex",
+                                    index);
+                        default ->
+                            Map.of(
+                                    "type", "AppendEntries",
+                                    "prevLogIndex", index,
+                                    "prevLogTerm", Long.valueOf(words[4]),
+                                    "entries", List.of(entry(words[5])),
+                                    "leaderCommit", Long.valueOf(words[6]));
+                    });
+            messages.add(message);
+        }
+        return messages;
+    }
+
+    private static Entry entry(String text) {
+        String[] parts = (text + "=").split("=", -1);
+        return new Entry(Long.parseLong(parts[0]), parts[1]);
+    }
+
+    private static RuleVerdict check(String complete, List<Map<String, Object>> messages) throws IOException {
+        return MessageLogs.check(
+                MessageLogs.text(SERVERS, complete.equals("-") ? Map.of() : Map.of("complete", complete), messages));
+    }
+
+    /** @param lines the line of the violation, and those that show it; the header is line 1 */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        -    | VOTE       | 3 2      | b votes 9 a; b votes 9 c
+        run  | VOTE       | 4 5      | a asks 1 0@0; b votes 1 a; a votes 1 c; a sends 1 0@0 1 0
+        -    | LEADER     | 6 5      | MIDDLE c sends 8 90@7 8 80; b sends 8 90@7 8 80
+        run  | LEADER     | 10 9     | START b asks 2 2@1; b sends 2 2@1 2 1
+        tail | LEADER     | 6 5      | MIDDLE b asks 8 91@7; b sends 8 91@7 8 80
+        -    | LOG        | 6 5      | MIDDLE a sends 7 90@7 7=x 80; a sends 7 90@7 7=y 80
+        -    | LOG        | 7 5      | MIDDLE b asks 8 91@7; c votes 8 b; b sends 8 90@7 8 80
+        run  | UP_TO_DATE | 10 8 9   | START c asks 2 1@1; b votes 2 c
+        run  | UP_TO_DATE | 10 8 9   | START c asks 5 1@1; b votes 5 c; c sends 5 1@1 5 0
+        tail | UP_TO_DATE | 6 3 5    | MIDDLE c asks 9 90@7; b votes 9 c
+        run  | COMMIT     | 9 7 8    | START a sends 1 2@1 1 3
+        -    | COMMIT     | 7 5 6    | MIDDLE a sends 7 91@7 7 91; c asks 8 90@7; c sends 8 90@7 8 80
+        run  | COMMIT     | 9        | a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; a asks 3 1@1; b votes 3 a; a sends 3 0@0 1 0; b acks 3 1; a sends 3 1@1 3 1
+        """)
+    void findsViolationInAnyOrder(String complete, Rule rule, String lines, String log) throws IOException {
+        List<Map<String, Object>> messages = messages(log);
+        RuleVerdict.Broken broken = assertInstanceOf(RuleVerdict.Broken.class, check(complete, messages));
+        assertEquals(rule, broken.rule(), broken::toString);
+        List<String> cited = Stream.concat(Stream.of(broken.at()), broken.shownBy().stream())
+                .map(line -> String.valueOf(line.where().line()))
+                .toList();
+        assertEquals(lines, String.join(" ", cited), broken::toString);
+        for (int seed = 0; seed < 10; seed++) {
+            RuleVerdict other = check(complete, MessageLogs.shuffled(MessageLogs.byServer(messages), new Random(seed)));
+            assertEquals(
+                    rule,
+                    assertInstanceOf(RuleVerdict.Broken.class, other, "seed " + seed)
+                            .rule());
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        the votes may be missing           | -    | START b asks 2 2@1; b sends 2 2@1 2 1
+        acknowledged before the log begins | tail | MIDDLE a sends 7 99@7 7 95
+        a follower passes entries on       | run  | START b sends 1 1@1 1 1
+        a witness gets no value            | run  | START a sends 1 2@1 1=x 1; a sends 1 2@1 1 1
+        a leader in between lacked it      | run  | a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; b acks 1 1; c asks 2 0@0; a votes 2 c; c sends 2 0@0 2 0; a asks 3 0@0; b votes 3 a
+        the cluster starts with entries    | run  | a asks 6 5@5; b votes 6 a; a sends 6 5@5 6 5
+        and with those of the first term   | run  | a asks 1 3@1; b votes 1 a; a sends 1 3@1 1 3
+        an old entry is on every server    | run  | a asks 1 0@0; b votes 1 a; a asks 3 1@1; b votes 3 a; a sends 3 0@0 1 0; b acks 3 1; c acks 3 1; a sends 3 1@1 3 1
+        """)
+    void acceptsWhatOnlyLooksLikeViolation(String why, String complete, String log) throws IOException {
+        RuleVerdict verdict = check(complete, messages(log));
+        RuleVerdict.Kept kept = assertInstanceOf(RuleVerdict.Kept.class, verdict, why + ": " + verdict);
+        assertEquals(complete.equals("run"), kept.unchecked().isEmpty(), kept::toString);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+        {"term":1,"from":"a"}                                             | expected a message with "type"
+        {"type":"PreVote"}                                                | leave out PreVote
+        {"type":"RequestVoteResponse","term":1,"from":"a","to":"b"}       | expected "voteGranted" in RequestVoteResponse, also if it is 0
+        {"type":"Heartbeat","term":1,"from":"a","success":true}           | expected no "success" in Heartbeat
+        {"type":"Heartbeat","term":0,"from":"a","leaderCommit":0}         | expected a "term" of 1 or more
+        {"type":"Heartbeat","term":1,"from":"d","leaderCommit":0}         | expected one of the servers a, b, c
+        {"type":"Heartbeat","term":1,"term":1,"from":"a","leaderCommit":0} | appears twice
+        {"format":"checked-raft-messages"}                                | a second header
+        """)
+    void namesWhatIsWrongWithLine(String line, String problem) {
+        String log = MessageLogs.header(SERVERS, Map.of()) + "\n" + line;
+        TraceFormatException e = assertThrows(TraceFormatException.class, () -> MessageLogs.check(log));
+        assertTrue(e.line() == 2 && e.problem().contains(problem), e.getMessage());
+    }
+
+    /** A space before a line makes the fast scanner leave it to the parser. */
+    @Test
+    void damagedLogsGetVerdictOrOneLineFromScannerAndParserAlike() throws IOException {
+        List<Map<String, Object>> messages = MessageLogs.sentBy(TestRuns.events(1, 3, 70));
+        messages.stream()
+                .skip(25)
+                .forEach(message -> message.computeIfPresent(
+                        "entries",
+                        (key, all) -> new LogSize(((List<?>) all).size(), ((List<?>) all).isEmpty() ? 0 : 1)));
+        String compact = MessageLogs.text(TestRuns.header(3).servers(), Map.of("complete", "run"), messages);
+        int verdicts = 0;
+        int seeds = Integer.getInteger("raft.seeds", 2000);
+        for (int seed = 0; seed < seeds; seed++) {
+            String valid = seed % 2 == 0 ? compact : compact.replace(",", ", ").replace(":", ": ");
+            byte[] log = MutatedBytes.of(valid.getBytes(UTF_8), 1 + seed % 3, new Random(seed));
+            String text = new String(log, ISO_8859_1);
+            List<Object> read = read(log);
+            assertEquals(read(text.replace("\n{", "\n {").getBytes(ISO_8859_1)), read, "seed " + seed);
+            if (read.stream().allMatch(LoggedMessage.class::isInstance)) {
+                MessageLogs.check(log);
+                verdicts++;
+            }
+        }
+        assertTrue(verdicts > seeds / 20 && verdicts < seeds - seeds / 20, verdicts + " verdicts");
+    }
+
+    /** The messages of a log, and the number of the line with an error. */
+    private static List<Object> read(byte[] log) throws IOException {
+        List<Object> read = new ArrayList<>();
+        try (TraceInput input = new TraceInput(new ByteArrayInputStream(log), "m", TraceLimits.DEFAULT)) {
+            MessageLogReader reader = input.messages();
+            for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
+                read.add(message);
+            }
+        } catch (TraceFormatException e) {
+            assertEquals(1, e.getMessage().lines().count(), e.getMessage());
+            read.add(e.line());
+        }
+        return read;
+    }
+}
