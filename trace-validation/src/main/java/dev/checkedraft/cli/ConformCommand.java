@@ -256,7 +256,7 @@ final class ConformCommand implements Callable<Integer> {
                 public void isSilent(long seconds) {
                     if (!warned.getAndSet(true)) {
                         System.err.println("conform: " + node + " has not answered its first input for " + seconds
-                                + " s: does it flush its output after each line?");
+                                + " s: the machine may be busy, or does it not flush its output after each line?");
                     }
                 }
             });

@@ -228,9 +228,19 @@ public record ConformReport(
         return lines;
     }
 
+    /** The most ticks in a row that are listed although nothing happens. */
+    private static final int MAX_IDLE_TICKS = 3;
+
     private static void addSteps(List<String> lines, List<String> steps) {
         for (int k = 0; k < steps.size(); k++) {
-            lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, steps.get(k)));
+            int end = k;
+            while (end < steps.size() && steps.get(end).endsWith("'s clock ticks")) {
+                end++;
+            }
+            boolean folds = end - k > MAX_IDLE_TICKS;
+            String step = folds ? "clocks tick without effect, up to step " + end : steps.get(k);
+            lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, step));
+            k = folds ? end - 1 : k;
         }
     }
 

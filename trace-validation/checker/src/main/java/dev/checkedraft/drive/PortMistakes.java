@@ -1,39 +1,144 @@
 package dev.checkedraft.drive;
 
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.explain.Explanation;
+import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Adds hints to divergences that a correct existing Raft has if its port reports too many or too few steps. */
+/**
+ * Adds hints to divergences that a correct existing Raft has if its port reports too many or too few steps. The port is
+ * only blamed if its answers leave room for that, so that nobody is sent away from a bug in the Raft.
+ */
 public final class PortMistakes {
-    private record Mistake(Pattern headline, String hint) {
-        Mistake(String headline, String hint) {
-            this(Pattern.compile(headline), hint);
-        }
+    private static final String CHECK = "check your port: ";
+
+    private static final String HANDLES = CHECK
+            + "if the server handles messages later than they arrive, report {\"handles\":X} before the effects of each";
+
+    private final SpecChecker checker;
+    private final TraceEvent event;
+    private final Explanation explanation;
+
+    private PortMistakes(SpecChecker checker, Divergence divergence) {
+        this.checker = checker;
+        event = divergence.event();
+        explanation = Explanation.ofCompleteTrace(divergence);
     }
 
-    private static final List<Mistake> MISTAKES = List.of(
-            new Mistake(
-                    " Ignore: votedFor",
-                    "a vote must be in the step that handles the request. If that arrived earlier, report"
-                            + " {\"handles\":X} before the vote"),
-            new Mistake(
-                    "no such message was sent|: sent\\.term| Ignore: log",
-                    "if the server handles messages later than they arrive, report {\"handles\":X} before the effects"
-                            + " of each"),
-            new Mistake(
-                    " HandleAppendEntries: log: [^;]*\\(unchanged\\)| Ignore: log",
-                    "if the server has the entries in memory, and writes them after further messages, report them as"
-                            + " log in the state that ends this step"));
-
-    private PortMistakes() {}
-
-    /** Returns the headline and the details of a divergence, followed by the hints that fit it. */
-    public static List<String> explain(List<String> lines) {
+    /** Returns the headline and the details of the checker's last event, with the hints that fit it. */
+    public static List<String> explain(SpecChecker checker, Divergence divergence, List<String> lines) {
+        PortMistakes mistakes = new PortMistakes(checker, divergence);
         List<String> all = new ArrayList<>(lines);
-        MISTAKES.stream()
-                .filter(mistake -> mistake.headline.matcher(lines.get(0)).find())
-                .forEach(mistake -> all.add("check your port: " + mistake.hint));
+        if (mistakes.changesLogAtStart()) {
+            String node = divergence.event().node();
+            all.add(
+                    1,
+                    "likely: " + node + " changes the log on its disk while it starts, before any message has arrived");
+        } else {
+            all.addAll(mistakes.hints());
+        }
         return all;
+    }
+
+    private boolean differsIn(String field) {
+        return explanation.reasons().get(0).differences().stream()
+                .anyMatch(difference ->
+                        difference.field().replaceFirst("\\[.*", "").equals(field));
+    }
+
+    private boolean changesLogAtStart() {
+        List<TraceEvent> events = checker.events();
+        int last = events.size() - 1;
+        for (int k = last - 1; k >= 0 && checker.stepOf(k) == checker.stepOf(last); k--) {
+            if (events.get(k).action() == TraceAction.RESTART
+                    && events.get(k).node().equals(event.node())) {
+                return differsIn("log") && event.msg() == null;
+            }
+        }
+        return false;
+    }
+
+    private List<String> hints() {
+        Map<String, Object> msg = Optional.ofNullable(event.msg()).orElse(Map.of());
+        Map<String, Object> sent = Optional.ofNullable(event.sent()).orElse(Map.of());
+        boolean isIgnore = event.action() == TraceAction.IGNORE;
+        List<String> hints = new ArrayList<>();
+        if (isIgnore && differsIn("votedFor") && hasUnanswered(event.node(), this::isOfVotedCandidate)) {
+            hints.add(CHECK + "a vote must be in the step that handles the request. If that arrived earlier, report"
+                    + " {\"handles\":X} before the vote");
+        }
+        boolean takesEntriesLate =
+                isIgnore && differsIn("log") && hasUnanswered(event.node(), request -> request.containsKey("entries"));
+        boolean answersLate = differsIn("sent.term")
+                && hasUnanswered(event.node(), request -> mayAnswer(sent, msg.get("from"), request));
+        boolean wasAnsweredLate = explanation.isNeverSent()
+                && msg.get("from") instanceof String sender
+                && hasUnanswered(sender, request -> mayAnswer(msg, event.node(), request));
+        if (takesEntriesLate || answersLate || wasAnsweredLate) {
+            hints.add(HANDLES);
+        }
+        boolean writesNothing = event.action() == TraceAction.HANDLE_APPEND_ENTRIES
+                && differsIn("log")
+                && !(event.state().get("log") instanceof LogChange);
+        if (takesEntriesLate || writesNothing) {
+            hints.add(CHECK + "if the server has the entries in memory, and writes them after further messages, report"
+                    + " them as log in the state that ends this step");
+        }
+        if (event.action() == TraceAction.SEND_APPEND_ENTRIES && ReportedFields.lastIndex(msg) > tracedLength()) {
+            hints.add(CHECK + "a leader may send entries before it writes them. If this one has them in memory, report"
+                    + " them as log in a state in \"did\", before the message");
+        }
+        return hints;
+    }
+
+    private boolean isOfVotedCandidate(Map<String, Object> request) {
+        return request.containsKey("lastLogIndex")
+                && Optional.ofNullable(request.get("from")).equals(event.state().get("votedFor"));
+    }
+
+    /** Whether a response to a server may belong to a request: it is of the same kind, and of no older term. */
+    private static boolean mayAnswer(Map<String, Object> response, @Nullable Object to, Map<String, Object> request) {
+        return request.containsKey("lastLogIndex") == response.containsKey("voteGranted")
+                && Objects.equals(to, request.get("from"))
+                && ReportedFields.number(request, "term") <= ReportedFields.number(response, "term");
+    }
+
+    /** Whether a request has arrived at a server since its start, in an earlier step that had no real response. */
+    private boolean hasUnanswered(String node, Predicate<Map<String, Object>> isMeant) {
+        List<TraceEvent> events = checker.events();
+        for (int k = events.size() - 2; k >= 0; k--) {
+            TraceEvent earlier = events.get(k);
+            Map<String, Object> request = earlier.msg();
+            Map<String, Object> response = earlier.sent();
+            if (!earlier.node().equals(node) || earlier.action().isSend()) {
+                continue;
+            } else if (earlier.action() == TraceAction.RESTART) {
+                return false;
+            }
+            boolean isRequest =
+                    request != null && !request.containsKey("voteGranted") && !request.containsKey("success");
+            boolean waits = response == null
+                    || (Boolean.TRUE.equals(response.get("success"))
+                            && ReportedFields.number(response, "matchIndex") == 0);
+            if (request != null && isRequest && waits && isMeant.test(request)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The length of the server's log, as far as its port has reported it. */
+    private long tracedLength() {
+        ServerView view = checker.validator().server(event.node());
+        return view == null ? Long.MAX_VALUE : view.lastIndex();
     }
 }

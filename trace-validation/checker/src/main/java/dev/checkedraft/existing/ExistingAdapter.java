@@ -103,7 +103,7 @@ public final class ExistingAdapter implements Adapter {
             processes.forEach(DrivenProcess::kill);
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
-        run.checker.rewordWith((divergence, lines) -> PortMistakes.explain(lines));
+        run.checker.rewordWith((divergence, lines) -> PortMistakes.explain(run.checker, divergence, lines));
         run.checker.goOnAfterDivergences();
         AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();

@@ -171,7 +171,7 @@ final class Diagnosis {
     }
 
     /**
-     * If the message that the event handled was never sent, the one of the same kind and recipient with the most fields
+     * If the message that the event handled was never sent, the one of the same kind, sender and recipient with the most fields
      * in common, and of those the most recent; otherwise null.
      */
     @Nullable
@@ -185,7 +185,8 @@ final class Diagnosis {
         PackedMessage all = anyOf(pattern.kind, pattern.get(PackedMessage.TO));
         for (PackedMessage packet : sent(all).toList()) {
             int common = packet.fieldsInCommon(pattern);
-            if (common > most) {
+            int sender = pattern.get(PackedMessage.FROM);
+            if (common > most && (sender == PackedMessage.UNKNOWN || sender == packet.get(PackedMessage.FROM))) {
                 most = common;
                 nearest = packet;
             }

@@ -33,6 +33,8 @@ public final class Explanation {
     /** The maximum number of lines of {@link #text}, unless verbose. */
     public static final int LINES = 20;
 
+    private static final String NOT_ALLOWED = "the spec does not allow this event in this state";
+
     private final Divergence divergence;
     private final Diagnosis diagnosis;
     private final TraceEvent event;
@@ -49,10 +51,13 @@ public final class Explanation {
     private final TriedStep likeliest;
     private final String rule;
     private final boolean neverSent;
+    private final boolean isComplete;
+    private final List<Hint> hints;
 
     /** @param isComplete whether the trace is known to have an event for each input */
     private Explanation(Divergence divergence, boolean isComplete) {
         this.divergence = divergence;
+        this.isComplete = isComplete;
         missing = isComplete ? List.of() : null;
         event = divergence.event();
         diagnosis = new Diagnosis(divergence);
@@ -92,6 +97,7 @@ public final class Explanation {
         // The rule of an Ignore is about newer terms.
         boolean staysInTerm = event.action() == TraceAction.IGNORE && !best.differsIn("currentTerm");
         rule = neverSent || staysInTerm ? "" : ruleText;
+        hints = Hints.of(new Hints.Case(divergence, diagnosis.values, likeliest, best));
     }
 
     /** Explains a divergence. */
@@ -120,7 +126,16 @@ public final class Explanation {
 
     /** The most likely reason, on one line. */
     public String why() {
-        return reason(best);
+        Hint headline = headlineHint();
+        if (headline != null) {
+            return headline.fact();
+        }
+        return best.differences().isEmpty() && !neverSent ? NOT_ALLOWED : reason(best);
+    }
+
+    /** If the action has no step, the hint that says why, in place of a condition of the spec; otherwise null. */
+    private @Nullable Hint headlineHint() {
+        return best.differences().isEmpty() && !neverSent && !hints.isEmpty() ? hints.get(0) : null;
     }
 
     /**
@@ -161,15 +176,20 @@ public final class Explanation {
             return reason.differences().stream().map(Difference::toString).collect(Collectors.joining("; "));
         }
         if (neverSent) {
-            return "no such message was sent" + (event.msg() == null ? "" : ": " + ValueText.of(event.msg()));
+            // In a complete trace, the network has delivered it.
+            return (isComplete
+                            ? "its sender sent this message, although no step of the spec does"
+                            : "no such message was sent")
+                    + (event.msg() == null ? "" : ": " + ValueText.of(event.msg()));
         }
         FalseGuard guard = reason.falseGuard();
-        if (guard == null) {
-            return "the spec does not allow this event in this state";
-        }
+        return guard == null ? NOT_ALLOWED : "requires " + condition(guard);
+    }
+
+    private static String condition(FalseGuard guard) {
         Map<String, String> values = new LinkedHashMap<>(guard.values());
         values.remove(guard.text());
-        return "requires " + guard.text() + (values.isEmpty() ? ", which is false" : ", but " + values(values));
+        return guard.text() + (values.isEmpty() ? ", which is false" : ", but " + values(values));
     }
 
     private static String values(Map<String, String> values) {
@@ -181,32 +201,14 @@ public final class Explanation {
     /** Likely causes, one per line; empty if none stands out. */
     public List<String> causes() {
         List<String> causes = new ArrayList<>();
-        if (neverSent && nearest == null) {
-            causes.add("no message of this type was ever sent to " + event.node());
+        for (Hint hint : hints) {
+            // A test that traces a run itself leaves its user no choice of how to write it.
+            causes.add(hint.fact() + (isComplete ? "" : hint.advice()));
         }
-        Map<String, Object> msg = event.msg();
-        if (neverSent
-                && msg != null
-                && msg.get("from") instanceof String from
-                && divergence.silent().contains(from)) {
-            causes.add("the trace has no earlier event of " + from
-                    + ". It must contain the events of all servers; --merge combines their files");
+        if (neverSent && hints.isEmpty()) {
+            causes.addAll(isComplete ? whySentWrongly() : whyNeverSent());
         }
-        if (nearest != null && msg != null) {
-            List<String> differing = new ArrayList<>();
-            for (Map.Entry<String, Object> field : msg.entrySet()) {
-                String sent = ValueText.of(nearest.fields().get(field.getKey()));
-                if (!sent.equals(ValueText.of(field.getValue()))) {
-                    differing.add(field.getKey() + " " + sent + ", not " + ValueText.of(field.getValue()));
-                }
-            }
-            causes.add("the most similar message, sent in " + line(nearest) + ", has " + String.join("; ", differing));
-        }
-        Hints hints = new Hints(divergence, diagnosis.values, likeliest, best);
-        causes.addAll(hints.facts());
-        List<String> choices = hints.choices();
-        causes.addAll(choices);
-        for (MissingStep step : choices.isEmpty() ? missing() : List.<MissingStep>of()) {
+        for (MissingStep step : hints.stream().anyMatch(Hint::explainsAll) ? List.<MissingStep>of() : missing()) {
             SentMessage handled = step.handled();
             String missingEvent = step.action().label() + " event of " + step.node()
                     + (handled == null ? "" : " for the message sent in " + line(handled));
@@ -222,6 +224,48 @@ public final class Explanation {
         return causes;
     }
 
+    /** What is wrong with a message that was sent in a step which the spec has accepted without it. */
+    private List<String> whySentWrongly() {
+        Map<String, Object> msg = event.msg();
+        if (msg == null || !(msg.get("from") instanceof String from) || !(msg.get("term") instanceof Long term)) {
+            return List.of();
+        }
+        int own = Variables.term(likeliest.before(), divergence.spec().cluster().name(from));
+        boolean isResponse = event.action().sends() == null;
+        return isResponse && term != own
+                ? List.of(from + " sent it with term " + term + ", and is in term " + own
+                        + ". A response must carry the" + " currentTerm of its sender (figure 2)")
+                : List.of();
+    }
+
+    private List<String> whyNeverSent() {
+        Map<String, Object> msg = event.msg();
+        String from = msg != null && msg.get("from") instanceof String name ? name : null;
+        if (from != null && divergence.silent().contains(from)) {
+            boolean mayBeEarlier = event.action().sends() != null && missing().isEmpty();
+            return List.of(
+                    "the trace has no earlier event of " + from + ". If each server has a file, --merge combines them"
+                            + (mayBeEarlier
+                                    ? ". If " + from
+                                            + " sent this request before the trace begins, or has no trace, give the state"
+                                            + " in which it did under \"initial\" in the header"
+                                    : ""));
+        } else if (nearest == null || msg == null) {
+            String sender = from == null ? "" : " by " + from;
+            return nearest == null
+                    ? List.of("no message of this type was ever sent" + sender + " to " + event.node())
+                    : List.of();
+        }
+        List<String> differing = new ArrayList<>();
+        for (Map.Entry<String, Object> field : msg.entrySet()) {
+            String sent = ValueText.of(nearest.fields().get(field.getKey()));
+            if (!sent.equals(ValueText.of(field.getValue()))) {
+                differing.add(field.getKey() + " " + sent + ", not " + ValueText.of(field.getValue()));
+            }
+        }
+        return List.of("the most similar message, sent in " + line(nearest) + ", has " + String.join("; ", differing));
+    }
+
     private String line(SentMessage message) {
         TraceLocation sentAt = message.sentAt();
         return sentAt.file().equals(divergence.where().file()) ? "line " + sentAt.line() : sentAt.toString();
@@ -235,7 +279,14 @@ public final class Explanation {
             lines.add(
                     "  AnyRaft.tla, which allows more design choices than Raft.tla, does not allow this event either");
         }
-        causes().forEach(cause -> lines.add("  likely: " + cause));
+        String why = why();
+        for (String cause : causes()) {
+            // The headline may have the fact, which leaves the advice.
+            String rest = cause.startsWith(why) ? cause.substring(why.length()).replaceFirst("^\\. ", "") : cause;
+            if (!rest.isEmpty()) {
+                lines.add("  likely: " + rest);
+            }
+        }
         SentMessage handled = best.handled();
         if (handled != null) {
             int term = Variables.term(likeliest.before(), diagnosis.values.node);
@@ -243,15 +294,15 @@ public final class Explanation {
             lines.add("  message (sent in " + line(handled) + "): " + ValueText.of(handled.fields())
                     + (isOtherTerm ? "; " + event.node() + " is in term " + term : ""));
         }
+        if (!rule.isEmpty()) {
+            lines.add("  rule: " + rule);
+        }
         FalseGuard guard = best.falseGuard();
         if (guard != null && !neverSent) {
-            lines.add("  condition at " + guard.location() + ": " + guard.text());
+            lines.add("  condition at " + guard.location() + ": " + condition(guard));
         }
         if (!best.definitions().isEmpty() && !neverSent) {
             lines.add("  in the spec: " + values(best.definitions()));
-        }
-        if (!rule.isEmpty()) {
-            lines.add("  rule: " + rule);
         }
         state(verbose).forEach((server, state) -> lines.add("  before, " + server + ": " + state));
         List<String> others = reasons.stream()
@@ -261,8 +312,8 @@ public final class Explanation {
                 .toList();
         for (int k = 0; k < others.size(); k++) {
             if (!verbose && (k == 4 || lines.size() >= LINES - 1)) {
-                lines.add(
-                        "  and " + (others.size() - k) + " more attempts to explain the event (shown with --verbose)");
+                lines.add("  and " + (others.size() - k) + " more attempts to explain the event"
+                        + (isComplete ? "" : " (shown with --verbose)"));
                 break;
             }
             lines.add("  or" + others.get(k));
@@ -305,7 +356,7 @@ public final class Explanation {
         String state = ValueText.of(Variables.role(before, name)) + ", term " + Variables.term(before, name)
                 + variables(name, "votedFor", "commitIndex") + ", log of " + Plurals.of(length, "entries")
                 + (length == 0 ? "" : " ending in " + ValueText.of(Entries.get(log, length)));
-        if (Variables.leads(before, name)) {
+        if (Variables.leads(before, name) && servers().size() > 1) {
             Value match = Variables.valueAt(before, "matchIndex", name);
             return servers().stream()
                     .filter(peer -> !peer.equals(server))

@@ -244,29 +244,29 @@ class HintsTest {
     }
 
     @Test
-    void hintMentionsMissingStepDownOrElection() throws IOException {
-        String cause = "n1 is not the leader of term 1 at this point: either it has stepped down, "
-                + "or events of its election are missing";
+    void hintNamesRoleThatEventNeeds() throws IOException {
+        String follows = " (figure 2), but n1 is a follower in term 1";
         String down = "{'event':'StepDown','node':'n1','state':{'role':'Follower'}}\n";
         assertEquals(
-                List.of(cause),
+                List.of("only a leader appends new entries" + follows),
                 causes(down + "{'event':'Propose','node':'n1','value':'x','state':{'log':{'length':3}}}"));
         assertEquals(
-                List.of(cause),
+                List.of("only a leader sends entries and heartbeats" + follows),
                 causes(down + "{'event':'SendHeartbeat','node':'n1','msg':{'to':'n3','leaderCommit':0}}"));
         assertEquals(
-                List.of("n1 is the leader of term 1 at this point; if it has stepped down, the trace needs a StepDown"
-                        + " event"),
+                List.of("n1 is the leader of term 1, and nothing in this step ends its leadership. If it steps down on"
+                        + " purpose, report that in a StepDown event after this one"),
                 causes("{'event':'AdvanceCommitIndex','node':'n1','state':{'role':'Follower'}}"));
     }
 
     @Test
-    void hintMentionsMissingRestartIfCommitIndexGoesBack() throws IOException {
+    void hintAdvisesNoRestartThatWouldNotHelp() throws IOException {
         String commits =
                 "{'event':'HandleAppendEntriesResponse','node':'n1','msg':{'from':'n3'},'state':{'commitIndex':1}}\n";
         assertEquals(
                 List.of("n1 knew that index 1 is committed, but now reports commitIndex 0. "
-                        + "Only a restart may lower it; a Restart event may be missing"),
+                        + "Only a restart may lower it. If it keeps those entries, which is safe, report commitIndex 1 until it is"
+                        + " reached again"),
                 causes(commits
                         + "{'event':'Propose','node':'n1','value':'x','state':{'log':{'length':3},'commitIndex':0}}"));
     }
@@ -318,6 +318,36 @@ class HintsTest {
         String commit = explain("{'event':'AdvanceCommitIndex','node':'n1','state':{'commitIndex':1}}", false)
                 .text(false);
         assertTrue(commit.contains("  rule: The leader commits what it could have committed earlier.\n"), commit);
+    }
+
+    @Test
+    void ruleInWordsComesBeforeAnyCondition() throws IOException {
+        String text = explain("{'event':'SendHeartbeat','node':'n1','msg':{'to':'n3','leaderCommit':1}}", false)
+                .text(false);
+        assertTrue(text.startsWith("t:9: n1 SendHeartbeat: a leader announces only what it has committed (5.3)"), text);
+        assertTrue(text.indexOf("  rule: ") < text.indexOf("[i]"), text);
+    }
+
+    @Test
+    void candidateWithQuorumGetsNoAdviceOnNoOp() throws IOException {
+        String stays = TRACE.lines().limit(4).collect(Collectors.joining("\n")).replace("'Leader'", "'Candidate'");
+        assertEquals(
+                List.of("n1 has the votes of n1, n3, and needs 2 of 3 servers, so it becomes leader (5.2)"),
+                explainTrace(stays, true).causes());
+    }
+
+    @Test
+    void hintSaysThatChunkOfSnapshotCommitsNothing() throws IOException {
+        List<String> causes = causes("""
+            {'event':'HandleAppendEntriesResponse','node':'n1','msg':{'from':'n3'},'state':{'commitIndex':1}}
+            {'event':'SendAppendEntries','node':'n1','msg':{'to':'n2','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':1},'leaderCommit':1}}
+            {'event':'HandleAppendEntries','node':'n2','msg':{'from':'n1'},'state':{'currentTerm':1,'commitIndex':1}}
+            """);
+        assertEquals(
+                List.of(
+                        "n2 commits index 1, but has the leader's entries only up to index 0: it has not stored those of"
+                                + " this message. A snapshot, or a chunk of one, commits nothing until it is installed"),
+                causes);
     }
 
     @Test

@@ -104,7 +104,7 @@ class MembershipExplanationTest {
                         "'quorums':{'election':4,'commit':1}")
                 .replace("'version':3", "'version':2");
         Explanation explanation = explain(header, VOTE.formatted("c", "Candidate") + VOTE.formatted("d", "Leader"));
-        assertTrue(explanation.why().startsWith("requires MayLead"), explanation::toString);
+        assertTrue(explanation.text(false).contains("MayLead(i, granted), which is false"), explanation::toString);
         assertTrue(
                 explanation.causes().get(0).contains("the votes of 4 of 4 servers to lead; it has those of a, c, d"),
                 explanation::toString);

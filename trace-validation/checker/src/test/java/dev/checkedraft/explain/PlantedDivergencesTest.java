@@ -15,7 +15,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -192,6 +194,13 @@ class PlantedDivergencesTest {
             new Planted("event missing: the send", 5, "", ""),
             new Planted("event missing: an election", 10, "", ""),
             new Planted("events of a server out of order", 4, "", ""));
+
+    /** The trace with each mistake, by its name. */
+    static Map<String, String> traces() {
+        Map<String, String> traces = new LinkedHashMap<>();
+        TABLE.forEach(planted -> traces.put(planted.name, String.join("\n", planted.lines())));
+        return traces;
+    }
 
     private static Verdict validate(List<String> lines) throws IOException {
         byte[] bytes = String.join("\n", lines).getBytes(StandardCharsets.UTF_8);

@@ -77,11 +77,7 @@ final class PortTrace {
     /** Removes advice from a line that only applies to traces of existing implementations. */
     private static String forPort(String line) {
         return line.replace(
-                        "; if yours does not, validate without --strict",
-                        "; if yours does not, use version 3 of the protocol")
-                .replace("; if it has stepped down, the trace needs a StepDown event", "")
-                .replaceFirst("\\. If this leader lowers it on purpose, .* in a separate Ignore event$", "")
-                .replace(". Only a restart may lower it; a Restart event may be missing", ". It must never go back");
+                "; if yours does not, validate without --strict", "; if yours does not, use version 3 of the protocol");
     }
 
     /** Rewrites an explanation, whose terms and indexes are relative to those with which the cluster started. */

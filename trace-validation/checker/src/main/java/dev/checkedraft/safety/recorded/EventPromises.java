@@ -30,16 +30,16 @@ final class EventPromises {
     private final Map<String, ReportedState> states = new HashMap<>();
     private final Map<String, Long> firstTerms = new HashMap<>();
 
-    /** The last acknowledgement of each server. */
+    /** The last acknowledgement of each server, or its last commit as leader. */
     private final Map<String, Mark> acknowledged = new HashMap<>();
 
     /** The highest index that anybody has treated as committed. */
     private long committed;
 
-    /** The first event that may have a promise of an unknown term, and the first that lacks another field of one. */
+    /** The first event that may have a promise of an unknown term, and the first other promise that is not clear. */
     private @Nullable Source unknownTerm;
 
-    private @Nullable String missingField;
+    private @Nullable String unclear;
 
     /** For each server, the first of its responses that another server has handled. */
     private final Map<String, Source> heardFrom = new LinkedHashMap<>();
@@ -106,7 +106,7 @@ final class EventPromises {
         if (term != null) {
             unchecked.add("quorums, because " + term.where() + " has no term: report currentTerm in every event");
         }
-        String field = missingField;
+        String field = unclear;
         if (field != null) {
             unchecked.add(field);
         }
@@ -120,7 +120,7 @@ final class EventPromises {
     }
 
     void add(TraceEvent event, Source source) {
-        ReportedState state = states.computeIfAbsent(event.node(), first -> new ReportedState(header));
+        ReportedState state = states.computeIfAbsent(event.node(), first -> new ReportedState(header, event.node()));
         Position before = state.last;
         state.update(event);
         Map<String, Object> msg = event.msg();
@@ -157,8 +157,12 @@ final class EventPromises {
     }
 
     private void lacks(Step step, String field) {
-        if (missingField == null) {
-            missingField = "the message at " + step.source.where() + ", which lacks " + field;
+        cannotCheck("the message at " + step.source.where() + ", which lacks " + field);
+    }
+
+    private void cannotCheck(String what) {
+        if (unclear == null) {
+            unclear = what;
         }
     }
 
@@ -260,6 +264,7 @@ final class EventPromises {
         }
         if (step.state.field(step.event, "commitIndex") instanceof Long index) {
             announce(term, index, step);
+            mustKeep(new Position(term.term, index), step); // if it has counted itself
         }
     }
 
@@ -335,6 +340,10 @@ final class EventPromises {
             }
             return 0;
         }
+        boolean hasLeadersLog = last != null && last.term() == terms.get(0).term && match <= last.index();
+        if (match > Math.max(covered, step.state.highestCommit) && !hasLeadersLog) {
+            cannotCheck("the acknowledgement at " + step.source.where() + ", which goes beyond its request");
+        }
         accepts(terms.get(0), Math.min(match, covered), step);
         return Math.min(match, covered);
     }
@@ -349,16 +358,20 @@ final class EventPromises {
                 term.senders.putIfAbsent(leader, step.source);
             }
         }
-        Position last = step.state.reportedLast;
+        Position last = step.state.last;
         boolean isLate = step.state.highestTerm > term.term;
         if (last != null && last.index() < upTo && !isLate) {
             disagrees(step);
         }
         term.acknowledge(step.node(), upTo, step.source);
-        Mark mark = new Mark(new Position(term.term, upTo), step.source);
         if (!isLate) {
-            acknowledged.merge(step.node(), mark, (old, now) -> old.position().isAtLeast(now.position()) ? old : now);
+            mustKeep(new Position(term.term, upTo), step);
         }
+    }
+
+    private void mustKeep(Position position, Step step) {
+        Mark mark = new Mark(position, step.source);
+        acknowledged.merge(step.node(), mark, (old, now) -> old.position().isAtLeast(now.position()) ? old : now);
     }
 
     private void receivesAcknowledgement(Step step) {
@@ -381,7 +394,10 @@ final class EventPromises {
         Mark promised = acknowledged.get(step.node());
         Position last = step.state.reportedLast;
         long stored = number(step.event.state(), TraceEvent.STORED);
-        boolean isOnDisk = stored != UNKNOWN && (last == null || stored < last.index());
+        // A leader may commit what only others have on disk.
+        boolean hasLed = promised != null
+                && promises.in(promised.position().term()).leaders.containsKey(step.node());
+        boolean isOnDisk = stored != UNKNOWN && !hasLed && (last == null || stored < last.index());
         long length = isOnDisk ? stored : last == null ? Long.MAX_VALUE : last.index();
         if (promised != null && length < promised.position().index() && step.state.term != UNKNOWN) {
             Loss loss = new Loss(promised, length, isOnDisk ? "disk" : "log", step.source);
@@ -410,16 +426,18 @@ final class EventPromises {
         if (!(step.state.field(step.event, "commitIndex") instanceof Long index) || index == 0) {
             return;
         }
-        Commit commit;
+        Commit commit = null;
         if (index <= accepted) {
             long term = Math.max(number(step.msg, "term"), number(step.sent, "term"));
             commit = new Commit(step.node(), term == UNKNOWN ? step.state.term : term, index, true, step.source);
         } else if (last != null && last.isKnown() && index <= last.index()) {
             commit = new Commit(step.node(), last.term(), index, step.state.reportedLast != null, step.source);
-        } else {
-            return;
         }
-        if (step.state.term != UNKNOWN) {
+        if (commit == null || step.state.term == UNKNOWN) {
+            if (index > committed) {
+                cannotCheck("the commit at " + step.source.where() + ", which lacks the term, the role or the entry");
+            }
+        } else {
             TermPromises term = promises.in(step.state.highestTerm);
             term.commit(commit);
             if (step.msg.containsKey("leaderCommit")) {

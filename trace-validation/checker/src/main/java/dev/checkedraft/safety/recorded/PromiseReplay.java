@@ -228,10 +228,12 @@ final class PromiseReplay {
         }
         term.commits.values().forEach(this::commit);
         term.losses.forEach((server, loss) -> {
-            Position position = loss.acknowledged().position();
+            Position told = loss.acknowledged().position();
+            long index = Math.min(told.index(), monitor.acknowledged(server, told.term()));
+            Position position = new Position(told.term(), index);
             citations.with(
                     loss.acknowledged().source(),
-                    server + " acknowledges " + position,
+                    server + (monitor.leads(server, told.term()) ? " commits " : " acknowledges ") + told,
                     () -> check(loss.source(), () -> monitor.keep(server, position, loss.length(), loss.where())));
         });
     }
@@ -246,6 +248,10 @@ final class PromiseReplay {
     private void commit(Commit commit) {
         if (commit.isCertain() || coverage.kind() == Coverage.Kind.ASSUMED_COMPLETE) {
             Position position = monitor.positionAt(commit.logTerm(), commit.index());
+            boolean isTrace = coverage.kind() != Coverage.Kind.MESSAGES;
+            if (!position.isKnown() && commit.index() > coverage.committed() && isTrace && unchecked.isEmpty()) {
+                unchecked.add("the commit at " + commit.source().where() + ", since no line has the term of its entry");
+            }
             boolean needsQuorum =
                     position.index() > coverage.committed() && !monitor.isOnAll(position, coverage.servers());
             check(commit.source(), () -> monitor.commit(commit.server(), position, needsQuorum));

@@ -12,8 +12,8 @@ import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * What the events of a server say about its state after the last of them. The header's initial state is not used, and a
- * field is forgotten when an event shows that it is out of date: the trace may have been cut, or may lack events.
+ * What the events of a server say about its state after the last of them. The trace may have been cut, or may lack events.
+ * So term and role are not taken from the header, and are forgotten when an event shows that they are out of date.
  */
 final class ReportedState {
     /** The value of a number that is not known. */
@@ -27,7 +27,7 @@ final class ReportedState {
 
     boolean leads;
 
-    /** The end of the log; null if its length is unknown. */
+    /** The end of the log if no event is missing; null if its length is unknown. */
     @Nullable
     Position last;
 
@@ -35,8 +35,13 @@ final class ReportedState {
     @Nullable
     Position reportedLast;
 
-    ReportedState(TraceHeader header) {
+    /** The highest commit index that the server has reported. */
+    long highestCommit;
+
+    ReportedState(TraceHeader header, String server) {
         this.header = header;
+        Position initial = end(header.initial().getOrDefault(server, Map.of()).get("log"));
+        last = initial == null ? Position.EMPTY : initial;
     }
 
     void update(TraceEvent event) {
@@ -57,6 +62,7 @@ final class ReportedState {
         leads = field(event, "role") instanceof String role
                 ? role.equals("Leader")
                 : leads && isUnchanged(event, "role");
+        highestCommit = Math.max(highestCommit, number(event.state(), "commitIndex"));
         highestTerm = Math.max(highestTerm, Math.max(term, Math.max(shown, received)));
     }
 

@@ -1,0 +1,155 @@
+package dev.checkedraft.explain;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.Value;
+
+/** Hints on a server's commit index. */
+final class CommitHints extends Hints {
+    CommitHints(Case of) {
+        super(of);
+    }
+
+    @Override
+    void find() {
+        if (!(event.state().get("commitIndex") instanceof Long index)
+                || event.action().is(Action.RESTART)
+                || isUnsent()) {
+            return;
+        }
+        int commit = index.intValue();
+        boolean actsAsLeader = after("role").equals(Variables.LEADER)
+                || (leads() && !isFromLeader())
+                || (isDisabled() && "Leader".equals(reportedRole()));
+        if (commit < commitIndex()) {
+            goesBack(commit);
+        } else if (commit == commitIndex()) {
+            return;
+        } else if (event.action() == TraceAction.IGNORE) {
+            cause("an Ignore event cannot raise commitIndex: a follower raises it when it handles a message of the"
+                    + " leader that covers the entry, and a leader when a quorum holds the entry");
+        } else if (actsAsLeader) {
+            leaderCommits(commit);
+        } else if (isFromLeader()) {
+            followerCommits(commit);
+        }
+    }
+
+    private void goesBack(int commit) {
+        String fact =
+                node + " knew that index " + commitIndex() + " is committed, but now reports commitIndex " + commit;
+        String advice = reportedOf(at("log")) < commitIndex()
+                ? ""
+                : ifOnly(
+                        "commitIndex",
+                        ". If it keeps those entries, which is safe, report commitIndex " + commitIndex()
+                                + " until it is reached again");
+        if (losesCommitted()) {
+            return;
+        } else if (Long.valueOf(commit).equals(handled().get("leaderCommit"))) {
+            cause(
+                    fact + ", the leaderCommit of the message. A new leader may know of fewer commits; that must not"
+                            + " lower the commitIndex of a follower",
+                    advice);
+        } else if (event.action().is(Action.HANDLE_APPEND_ENTRIES) && spec.isFixed()) {
+            cause(
+                    fact + ". A message may cover fewer entries than are committed; that must not lower commitIndex",
+                    advice);
+        } else {
+            fact(fact + ". Only a restart may lower it", advice);
+        }
+    }
+
+    private void leaderCommits(int commit) {
+        Value log = after("log");
+        Integer length = values.logLength();
+        boolean appends = isDisabled()
+                && commit > logLength()
+                && (length == null || length >= commit)
+                && (!leads()
+                        || event.action() == TraceAction.CHANGE_VOTERS
+                        || event.action().is(Action.PROPOSE));
+        if (appends && !isQuorum(Quorums::commit, List.of(node))) {
+            fact(node + " appends the entry at index " + commit + " in this step, so no other server has it yet; it can"
+                    + " be committed once " + needed(Quorums::commit) + " hold it");
+        } else if (commit > LogValue.length(log) && !appends) {
+            fact("index " + commit + " is beyond the end of the leader's log, index " + LogValue.length(log));
+        } else if (!appends) {
+            countHolders(commit, log);
+        }
+    }
+
+    private void countHolders(int commit, Value log) {
+        Map<String, Object> response = uncountedResponse();
+        // A leader that steps down in this step forgets the matches.
+        Value matches = after("role").equals(Variables.LEADER) ? after("matchIndex") : at("matchIndex");
+        List<String> held = new ArrayList<>();
+        List<String> holders = new ArrayList<>();
+        for (String server : spec.cluster().servers()) {
+            boolean itself = server.equals(node);
+            long upTo = itself ? LogValue.length(log) : ((IntValue) Variables.at(matches, server)).val;
+            if (server.equals(response.get("from")) && response.get("matchIndex") instanceof Long index) {
+                upTo = Math.max(upTo, index);
+            }
+            held.add(server + (itself ? " itself " : " ") + upTo);
+            if (upTo >= commit) {
+                holders.add(server);
+            }
+        }
+        int term = ((IntValue) after("currentTerm")).val;
+        long entryTerm = Entries.get(log, commit).term();
+        boolean isAboutCommit = isDisabled() || reason.differsIn("commitIndex");
+        if (isAboutCommit && (!isQuorum(Quorums::commit, holders) || entryTerm != term)) {
+            fact("index " + commit + " can be committed once " + needed(Quorums::commit) + " hold it; " + node
+                    + " knows of " + (spec.isFixed() ? holders.size() : String.join(", ", holders))
+                    + " (matchIndex: " + String.join(", ", held) + ")"
+                    + (entryTerm == term
+                            ? ""
+                            : ". Its entry is of term " + entryTerm + ", not of the leader's term " + term
+                                    + ", so it is committed only together with a later entry of term " + term
+                                    + " (5.4.2)"));
+        } else if (holders.remove(node) && !isQuorum(Quorums::commit, holders) && stored() < commit) {
+            cause(node + " counts itself among the servers that hold index " + commit
+                    + ", but its disk has the log only up to index " + stored());
+        }
+    }
+
+    /** How much of the log is on disk after the event, as far as the trace says. */
+    private long stored() {
+        if (event.state().get(TraceEvent.STORED) instanceof Long reported) {
+            return reported;
+        }
+        return isReportedUnchanged(TraceEvent.STORED) ? LogValue.commonPrefix(at("log"), at("stored")) : Long.MAX_VALUE;
+    }
+
+    private void followerCommits(int commit) {
+        Map<String, Object> msg = handled();
+        long previous = msg.get("prevLogIndex") instanceof Long index ? index : 0;
+        long covered = previous + (msg.get("entries") instanceof List<?> entries ? entries.size() : 0);
+        long announced = msg.get("leaderCommit") instanceof Long index ? index : 0;
+        int checked = reportedOf(after("log"));
+        String commits = node + " commits index " + commit;
+        if (!reason.differsIn("commitIndex") && !reason.differsIn("log")) {
+            return;
+        } else if (commit > announced) {
+            fact(commits + ", but the leader has announced only index " + announced + " (figure 2)");
+        } else if (commit <= covered && checked < commit && reason.differsIn("log")) {
+            boolean isSnapshot = previous == 0 && announced == covered;
+            fact(commits + ", but has the leader's entries only up to index " + checked
+                    + ": it has not stored those of this message"
+                    + (isSnapshot ? ". A snapshot, or a chunk of one, commits nothing until it is installed" : ""));
+        } else if (commit > covered && event.action().is(Action.HANDLE_APPEND_ENTRIES)) {
+            fact(commits + ", but this message covers its log only up to index " + covered
+                    + ", and later entries may differ from the leader's (figure 2)");
+        }
+    }
+}

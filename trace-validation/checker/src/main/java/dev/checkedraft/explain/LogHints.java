@@ -1,0 +1,117 @@
+package dev.checkedraft.explain;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import tlc2.value.impl.LogValue;
+import tlc2.value.impl.Value;
+
+/** Hints on a server's log and its disk. */
+final class LogHints extends Hints {
+    LogHints(Case of) {
+        super(of);
+    }
+
+    @Override
+    void find() {
+        if (event.action().is(Action.RESTART)) {
+            lostEntries();
+        } else if (reason.differsIn("log") && reportedOf(at("log")) < logLength()) {
+            removes();
+        } else if (losesCommitted()) {
+            removesCommitted();
+        }
+        keepsConflict();
+        followerAppends();
+        noOp();
+        acknowledgedBeforeStored();
+    }
+
+    /** The part of the log that a crash must not lose. Only AnyRaft.tla models disks. */
+    private void lostEntries() {
+        if (divergence.any() && difference("log") != null && reportedOf(at("log")) < logLength()) {
+            fact(node + " acknowledged its log up to index " + LogValue.length(at("stored"))
+                    + ", or counted itself for it as leader: a crash may lose only later entries");
+        }
+    }
+
+    private void removes() {
+        int kept = reportedOf(at("log"));
+        Integer length = values.logLength();
+        String which = event.state().get("log") instanceof LogSize && length != null && length > kept
+                ? "the entry at index " + length
+                : "the entries after index " + kept;
+        boolean specKeeps = LogValue.commonPrefix(at("log"), after("log")) > kept;
+        if (losesCommitted()) {
+            removesCommitted();
+        } else if (after("role").equals(Variables.LEADER) && !"Follower".equals(reportedRole())) {
+            cause(node + " leads term " + ValueText.of(after("currentTerm")) + " and removes " + which
+                    + " from its log: a leader only appends (5.3), because followers may have the entries and commit"
+                    + " them later");
+        } else if (specKeeps && event.action().is(Action.HANDLE_APPEND_ENTRIES)) {
+            fact(node + " removes " + which + ", although the message has no other entry there. A late or repeated"
+                    + " message must not cut off later entries (5.3)");
+        } else if (specKeeps) {
+            fact(node + " removes " + which + " from its log, without an AppendEntries that conflicts with them (5.3)");
+        }
+    }
+
+    private void removesCommitted() {
+        fact(node + " removes an entry that it knows to be committed (its commitIndex is " + commitIndex()
+                + "): this loses acknowledged writes");
+    }
+
+    /** A follower that keeps the rest of its log after it has replaced conflicting entries. */
+    private void keepsConflict() {
+        Value log = after("log");
+        int end = LogValue.length(log);
+        Integer length = values.logLength();
+        if (event.action().is(Action.HANDLE_APPEND_ENTRIES)
+                && length != null
+                && end < length
+                && length == logLength()
+                && LogValue.commonPrefix(at("log"), log) < end) {
+            fact(
+                    "the message conflicts with the log of " + node + ", so the entries after index " + end
+                            + " must be removed, too",
+                    ifOnly(
+                            "log",
+                            ". If " + node + " does remove them when it installs a snapshot, report a log that ends at"
+                                    + " index " + end));
+        }
+    }
+
+    private void followerAppends() {
+        Integer length = values.logLength();
+        if (event.action() == TraceAction.IGNORE && !leads() && length != null && length > logLength()) {
+            fact(node + " adds entries to its log although it is not the leader, and handles no AppendEntries");
+        }
+    }
+
+    /** A new leader that leaves its log as it is, which only Raft.tla forbids. */
+    private void noOp() {
+        Integer length = values.logLength();
+        boolean isUnchanged = (length == null || length == logLength()) && reportedOf(at("log")) == logLength();
+        if (!divergence.any()
+                && !leads()
+                && after("role").equals(Variables.LEADER)
+                && isUnchanged
+                && !reason.differences().isEmpty()
+                && reason.differences().stream()
+                        .allMatch(each -> each.baseField().equals("log"))) {
+            cause("the leader of Raft.tla appends a no-op entry when it is elected; if yours does not, validate"
+                    + " without --strict");
+        }
+    }
+
+    /** A server that acknowledges entries which are not on its disk, so that a crash can lose them. */
+    private void acknowledgedBeforeStored() {
+        long acknowledged = Differences.acknowledged(event);
+        if (event.state().get(TraceEvent.STORED) instanceof Long stored && stored < acknowledged) {
+            cause(node + " acknowledged the log up to index " + acknowledged + ", but its disk has it only up to index "
+                    + stored);
+        }
+    }
+}

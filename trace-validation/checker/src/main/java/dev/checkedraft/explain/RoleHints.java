@@ -1,0 +1,207 @@
+package dev.checkedraft.explain;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.TraceAction;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import tlc2.tool.TLCState;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.Value;
+
+/** Hints on terms, votes and roles. */
+final class RoleHints extends Hints {
+    RoleHints(Case of) {
+        super(of);
+    }
+
+    @Override
+    void find() {
+        if (isDisabled()) {
+            hasOtherRole();
+        }
+        singleServer();
+        skipsTerms();
+        countsVotes();
+        stepsDown();
+        staysLeader();
+        staysCandidate();
+        newLeaderMatchIndex();
+        // Only AnyRaft.tla models disks.
+        if (divergence.any() && event.action().is(Action.RESTART)) {
+            lostTermOrVote();
+        }
+    }
+
+    private void hasOtherRole() {
+        Map<String, Object> msg = event.msg();
+        String is = node + " is a " + Variables.text(at("role")).toLowerCase(Locale.ROOT) + " in term " + term();
+        if (event.action().isSend() && msg != null && msg.get("term") instanceof Long term && term < term()) {
+            fact(node + " is in term " + term() + ", and may send a late message of term " + term
+                    + " only with the entries and the commit index that it had as the leader of that term");
+        } else if (values.isOfLeader() && !leads()) {
+            notLeader(is);
+        } else if (event.action() == TraceAction.LEAD && !at("role").equals(Variables.CANDIDATE)) {
+            fact("only a candidate becomes leader, in a term that it has started (5.2), but " + is);
+        } else if (event.action() == TraceAction.STEP_DOWN && at("role").equals(Variables.FOLLOWER)) {
+            fact("only a candidate or a leader can step down, but " + is);
+        } else if (isFromLeader()
+                && leads()
+                && Long.valueOf(term()).equals(handled().get("term"))) {
+            fact("a term has one leader (5.2), but " + is + ", and follows "
+                    + handled().get("from") + " in it");
+        }
+    }
+
+    private void notLeader(String is) {
+        String deed = event.action().isSend()
+                ? "sends entries and heartbeats"
+                : event.action() == TraceAction.ADVANCE_COMMIT_INDEX ? "commits by itself" : "appends new entries";
+        String fact = "only a leader " + deed + " (figure 2), but " + is;
+        TLCState before = attempt.before();
+        for (String other : spec.cluster().servers()) {
+            Value name = spec.cluster().name(other);
+            if (Variables.leads(before, name) && Variables.term(before, name) == term()) {
+                Map<String, Object> msg = event.msg();
+                boolean mayPassOn = event.action().is(Action.SEND_APPEND_ENTRIES)
+                        && msg != null
+                        && !other.equals(msg.get("to"))
+                        && MessageHints.whyUnsendable(other, name, before, msg) == null;
+                String advice =
+                        ". If it passes on the entries of " + other + ", which is safe, write this as an event of "
+                                + other + ", and " + other + " as the sender wherever the message is handled";
+                cause(fact + ", which " + other + " leads", mayPassOn ? advice : "");
+                return;
+            }
+        }
+        fact(fact);
+    }
+
+    /** In a cluster of one server, its own vote and its own log are a majority. */
+    private void singleServer() {
+        boolean isBehind = !"Leader".equals(reportedRole())
+                || (event.state().get("commitIndex") instanceof Long index
+                        ? index < ((IntValue) after("commitIndex")).val && index <= commitIndex()
+                        : isReportedUnchanged("commitIndex"));
+        if ((event.action().is(Action.START_ELECTION) || event.action().is(Action.PROPOSE))
+                && spec.cluster().servers().size() == 1
+                && (reason.differsIn("role") || (reason.differsIn("commitIndex") && isBehind && !divergence.any()))) {
+            fact(node + " is the only server, so it is a majority by itself: it becomes leader as soon as it"
+                    + " starts an election, and commits each entry when it appends it");
+        }
+    }
+
+    private void skipsTerms() {
+        if (event.action().is(Action.START_ELECTION)
+                && event.state().get("currentTerm") instanceof Long term
+                && term > term() + 1L) {
+            Map<String, Object> sent = event.sent();
+            boolean isOnlyTerm = reason.differences().stream()
+                            .allMatch(each -> each.field().equals("currentTerm")
+                                    || each.field().equals("sent.term"))
+                    && !"Leader".equals(reportedRole())
+                    && (sent == null || term.equals(sent.getOrDefault("term", term)));
+            String advice = ". If it skips terms on purpose, which is safe, write an Ignore event before this one, as a"
+                    + " Follower with currentTerm " + (term - 1) + " and no vote";
+            fact(
+                    "an election raises the term by 1 (5.2), but " + node + " goes from term " + term() + " to " + term,
+                    divergence.any() && isOnlyTerm ? advice : "");
+        }
+    }
+
+    /** A candidate that leads without a quorum, or does not lead with one. */
+    private void countsVotes() {
+        boolean starts = event.action().is(Action.START_ELECTION);
+        if (isUnsent() || (!starts && !at("role").equals(Variables.CANDIDATE))) {
+            return;
+        }
+        String granted = ValueText.of(at("votesGranted")).replaceAll("[\\[\\]]", "");
+        Set<String> votes = new TreeSet<>(starts ? List.of(node) : List.of(granted.split(", ", -1)));
+        votes.remove("");
+        if (Boolean.TRUE.equals(handled().get("voteGranted"))
+                && Long.valueOf(term()).equals(handled().get("term"))
+                && handled().get("from") instanceof String from) {
+            votes.add(from);
+        }
+        String names = votes.isEmpty() ? "nobody" : String.join(", ", votes);
+        boolean isElected = isQuorum(Quorums::election, votes);
+        if ("Leader".equals(reportedRole()) && !isElected) {
+            cause(
+                    node + " needs the votes of " + needed(Quorums::election) + " to lead; it has those of " + names,
+                    mayListOthers(votes.size()) ? ". The header may list servers that do not vote" : "");
+        } else if (isElected && reason.differsIn("role") && after("role").equals(Variables.LEADER) && !starts) {
+            cause(node + " has the votes of " + names + ", and needs " + needed(Quorums::election)
+                    + ", so it becomes leader (5.2)");
+        }
+    }
+
+    /** Whether so many votes are a majority of the servers that have had an event. */
+    private boolean mayListOthers(int votes) {
+        int active = spec.cluster().servers().size() - divergence.silent().size();
+        return spec.isFixed() && spec.hasMajorities() && votes > 1 && 2 * votes > active && divergence.any();
+    }
+
+    private void stepsDown() {
+        if (leads() && after("role").equals(Variables.LEADER) && "Follower".equals(reportedRole()) && !isDisabled()) {
+            fact(
+                    node + " is the leader of term " + term() + ", and nothing in this step ends its leadership",
+                    ifOnly("role", ". If it steps down on purpose, report that in a StepDown event after this one"));
+        }
+    }
+
+    private void staysLeader() {
+        if (!leads()
+                || !"Leader".equals(reportedRole())
+                || !reason.differsIn("role")
+                || event.action().is(Action.RESTART)) {
+            return;
+        } else if (handled().get("term") instanceof Long newer && newer > term()) {
+            cause(node + " leads term " + term() + " and gets a message of term " + newer
+                    + ", so it must become a follower (5.1)");
+        } else if (!spec.isFixed() && ((IntValue) after("commitIndex")).val > commitIndex()) {
+            cause("this step commits the change that removes " + node + " from the voters, after which a leader steps"
+                    + " down (6)");
+        }
+    }
+
+    /** A candidate that accepts the leader of its term, and keeps the name of its role. */
+    private void staysCandidate() {
+        Map<String, Object> sent = event.sent();
+        if (reason.differsIn("role")
+                && "Candidate".equals(reportedRole())
+                && isFromLeader()
+                && sent != null
+                && Boolean.TRUE.equals(sent.get("success"))) {
+            cause(
+                    node + " accepts a leader, so its own election must end (5.2)"
+                            + (spec.isFixed() ? "" : ": with that leader's entries, it could win the same term"),
+                    ifOnly("role", ". If it cannot win any more, report it as a Follower"));
+        }
+    }
+
+    /** A new leader that already counts entries of other servers. */
+    private void newLeaderMatchIndex() {
+        if (!leads() && "Leader".equals(reportedRole()) && reason.differsIn("matchIndex")) {
+            fact("a new leader starts with matchIndex 0 for all servers (figure 2): entries that they acknowledged"
+                    + " in an earlier term may have been replaced since");
+        }
+    }
+
+    /** A crash that loses a term or vote on which others may already depend, or leaves a vote that was never given. */
+    private void lostTermOrVote() {
+        long term = event.state().get("currentTerm") instanceof Long reported ? reported : term();
+        Difference vote = difference("votedFor");
+        boolean lostTerm = term < term();
+        if (lostTerm || (vote != null && vote.trace().equals("null"))) {
+            fact(node + " lost its " + (lostTerm ? "term" : "vote") + " in the restart: term and vote must be synced to"
+                    + " disk before a server sends a message or commits an entry that depends on them (figure 2)");
+        } else if (vote != null) {
+            fact(node + " restarts with a vote that it did not give in term " + term
+                    + ": a crash must not leave the term of one write with the vote of another");
+        }
+    }
+}

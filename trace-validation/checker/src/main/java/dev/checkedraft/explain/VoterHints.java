@@ -1,0 +1,60 @@
+package dev.checkedraft.explain;
+
+import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.replay.tlc.Entries;
+import dev.checkedraft.trace.TraceEvent;
+import tlc2.value.impl.LogValue;
+
+/** Hints on changes of the voters. */
+final class VoterHints extends Hints {
+    VoterHints(Case of) {
+        super(of);
+    }
+
+    @Override
+    void find() {
+        Voters appended = event.voters();
+        Difference voters = difference(TraceEvent.VOTERS);
+        if (appended != null && isDisabled() && leads()) {
+            change(appended);
+        } else if (voters != null && event.action().is(Action.RESTART)) {
+            cause("a server takes the voters from its snapshot and its log (6), which give " + voters.spec() + ", but "
+                    + node + " restarts with " + voters.trace());
+        } else if (voters != null
+                && event.state().get(TraceEvent.VOTERS) instanceof Voters reported
+                && votersBefore().contains(reported)
+                && LogValue.commonPrefix(at("log"), after("log")) < logLength()) {
+            cause("this event removes the entry with the voters " + reported + " from the log of " + node
+                    + ", which must go back to " + voters.spec());
+        }
+    }
+
+    private void change(Voters appended) {
+        if (logLength() - commitIndex() > MAX_COMPARED) {
+            return;
+        }
+        int pending = logLength();
+        while (pending > commitIndex() && Entries.get(at("log"), pending).voters() == null) {
+            pending--;
+        }
+        boolean hasCommitted = commitIndex() > 0
+                && commitIndex() <= logLength()
+                && Entries.get(at("log"), commitIndex()).term() == term();
+        if (pending > commitIndex()) {
+            cause("a leader changes the voters only once the previous change is committed, but that is at index "
+                    + pending + ", and the commitIndex of " + node + " is " + commitIndex());
+        } else if (spec.membership().onAppend() && !hasCommitted) {
+            cause(node + " changes the voters before it has committed an entry of its term, so a change by an earlier"
+                    + " leader may still take effect"
+                    + (appended.sets().size() > 1
+                            ? ". The paper allows that for entering joint consensus, but the proof of AnyRaft.tla does"
+                                    + " not cover it"
+                            : ", with quorums that do not overlap"));
+        } else if (!(event.state().get("commitIndex") instanceof Long commit && commit != commitIndex())
+                || votersBefore().stream().noneMatch(appended::overlap)) {
+            cause("a quorum of the new voters " + appended + " and a quorum of the current voters "
+                    + Differences.oneOf(votersBefore()) + " may have no server in common");
+        }
+    }
+}

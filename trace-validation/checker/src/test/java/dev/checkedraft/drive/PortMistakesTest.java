@@ -1,0 +1,87 @@
+package dev.checkedraft.drive;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLimits;
+import dev.checkedraft.trace.TraceReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Checks that a report blames the port of an existing Raft only if its answers leave room for that. */
+class PortMistakesTest {
+    private static final String ASKS = """
+        {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['currentTerm','votedFor','role','log']}
+        {'event':'StartElection','node':'a','state':{'currentTerm':1,'votedFor':'a','role':'Candidate'}}
+        """;
+
+    private static final String REQUEST =
+            "'msg':{'type':'RequestVote','term':1,'from':'a','to':'b','lastLogIndex':0,'lastLogTerm':0}";
+
+    private static final String LEADS = ASKS + """
+        {'event':'HandleRequestVote','node':'b',%s,'sent':{'term':1,'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
+        {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b'},'state':{'role':'Leader','log':{'length':1}}}
+        {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':0,'entries':{'length':1},'leaderCommit':0}}
+        {'event':'HandleAppendEntries','node':'b','msg':{'from':'a'},'sent':{'success':true,'matchIndex':1},'state':{'log':{'length':1}}}
+        """.formatted(REQUEST);
+
+    /** The text of the first finding, and whether it blames the port. */
+    private static void assertReport(String text, boolean blamesPort, String trace) throws IOException {
+        RunFindings findings = new RunFindings(Set.of(), failure -> true);
+        SpecChecker checker = new SpecChecker(SpecChecker.Spec.ANY_RAFT, findings);
+        byte[] bytes = trace.replace('\'', '"').getBytes(UTF_8);
+        try (TraceReader reader = TraceReader.open(new ByteArrayInputStream(bytes), "t", TraceLimits.DEFAULT)) {
+            checker.start(reader.header());
+            checker.rewordWith((divergence, lines) -> PortMistakes.explain(checker, divergence, lines));
+            for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+                checker.accept(event);
+            }
+        }
+        Failure first = findings.all().get(0);
+        String report = first.text() + "\n" + String.join("\n", first.details());
+        assertTrue(report.contains(text) && !report.contains("no such message"), report);
+        assertEquals(blamesPort, report.contains("check your port"), report);
+    }
+
+    @Test
+    void oldTermInImmediateResponseIsTheRaftsFault() throws IOException {
+        assertReport(
+                "the response carries term 0, the term from before the update", false, ASKS + """
+            {'event':'HandleRequestVote','node':'b',%s,'sent':{'term':0,'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
+            """.formatted(REQUEST));
+    }
+
+    @Test
+    void responseWithoutTermIsBlamedOnItsSender() throws IOException {
+        assertReport("b sent it with term 0, and is in term 1", false, LEADS + """
+            {'event':'HandleAppendEntriesResponse','node':'a','msg':{'term':0,'from':'b','success':false,'matchIndex':0}}
+            """);
+    }
+
+    @Test
+    void lateVoteMayBeThePortsFaultOnlyIfRequestIsUnanswered() throws IOException {
+        String votes = "{'event':'Ignore','node':'b','state':{'currentTerm':1,'votedFor':'a'}}";
+        assertReport("votedFor", false, ASKS + votes);
+        assertReport("before the vote", true, ASKS + "{'event':'Ignore','node':'b'," + REQUEST + "}\n" + votes);
+    }
+
+    @Test
+    void entriesThatAreRemovedAtStartAreTheRaftsFault() throws IOException {
+        assertReport("b changes the log on its disk while it starts", false, LEADS + """
+            {'event':'Restart','node':'b'}
+            {'event':'Ignore','node':'b','state':{'log':{'length':0}}}
+            """);
+    }
+
+    @Test
+    void leaderMayHaveEntriesInMemory() throws IOException {
+        assertReport("a leader may send entries before it writes them", true, LEADS + """
+            {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':1,'prevLogTerm':1,'entries':[{'term':1,'value':'x'}],'leaderCommit':0}}
+            """);
+    }
+}
