@@ -64,14 +64,12 @@ class ValidateGradesTest {
     }
 
     private static CommandRun withInput(String input, String... args) {
-        synchronized (CommandRun.class) {
-            InputStream before = System.in;
-            System.setIn(new ByteArrayInputStream(input.getBytes(UTF_8)));
-            try {
-                return raft(args);
-            } finally {
-                System.setIn(before);
-            }
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(input.getBytes(UTF_8)));
+        try {
+            return raft(args);
+        } finally {
+            System.setIn(before);
         }
     }
 

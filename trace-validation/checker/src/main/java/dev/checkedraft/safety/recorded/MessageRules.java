@@ -36,31 +36,34 @@ public final class MessageRules {
     /** Adds the next message. */
     public void add(LoggedMessage message, TraceLocation where) {
         Source source = promises.next(where);
-        String from = message.from();
-        if (message instanceof LoggedMessage.Refusal) {
-            return;
-        }
-        Terms own = terms.get(from);
-        if (own == null) {
-            own = new Terms(message.term());
-            terms.put(from, own);
-        }
-        own.isAscending &= message.term() >= own.last;
-        own.last = message.term();
-        TermPromises term = promises.in(message.term());
         if (message instanceof LoggedMessage.Entries request) {
+            TermPromises term = in(request.from(), request.term());
             term.hasLeader = true;
-            term.senders.putIfAbsent(from, source);
+            term.senders.putIfAbsent(request.from(), source);
             Position previous = new Position(request.prevLogTerm(), request.prevLogIndex());
             promises.send(term, previous, request.entries(), Long.MAX_VALUE, source);
-            term.announce(from, request.leaderCommit(), source);
-        } else if (message instanceof LoggedMessage.Acknowledgement response && !from.equals(response.to())) {
-            term.acknowledge(from, response.matchIndex(), source);
+            term.announce(request.from(), request.leaderCommit(), source);
+        } else if (message instanceof LoggedMessage.Acknowledgement response
+                && !response.from().equals(response.to())) {
+            in(response.from(), response.term()).acknowledge(response.from(), response.matchIndex(), source);
         } else if (message instanceof LoggedMessage.Request request) {
-            promises.ask(from, term.term, new Position(request.lastLogTerm(), request.lastLogIndex()), source);
+            Position last = new Position(request.lastLogTerm(), request.lastLogIndex());
+            promises.ask(request.from(), in(request.from(), request.term()).term, last, source);
         } else if (message instanceof LoggedMessage.Vote vote) {
-            term.vote(new Ballot(from, vote.to()), source);
+            in(vote.from(), vote.term()).vote(new Ballot(vote.from(), vote.to()), source);
         }
+    }
+
+    /** The promises of the term in which a server sends its next message. */
+    private TermPromises in(String server, long term) {
+        Terms own = terms.get(server);
+        if (own == null) {
+            own = new Terms(term);
+            terms.put(server, own);
+        }
+        own.isAscending &= term >= own.last;
+        own.last = term;
+        return promises.in(term);
     }
 
     /** The number of messages so far. */

@@ -81,7 +81,7 @@ final class PromiseReplay {
 
     private void replay(TermPromises term) {
         Map<String, Source> leaders = leaders(term);
-        String leader = leaders.keySet().stream().findFirst().orElse(null);
+        String leader = leaders.isEmpty() ? null : leaders.keySet().iterator().next();
         boolean isHidden = leader == null && coverage.mayHideLeader(term);
         boolean mayHaveLeader = term.hasLeader || isHidden;
         if (leader == null && !term.senders.isEmpty() && coverage.kind() != Coverage.Kind.ASSUMED_COMPLETE) {

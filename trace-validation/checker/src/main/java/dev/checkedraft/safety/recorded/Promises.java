@@ -72,23 +72,28 @@ final class Promises {
      */
     void send(TermPromises term, Position previous, Object entries, long upTo, Source source) {
         add(term, term.sent, previous, source);
-        if (entries instanceof LogSize size && size.length() > 0 && previous.index() + size.length() <= upTo) {
+        if (entries instanceof LogSize size) {
             Position last = new Position(size.lastTerm(), previous.index() + size.length());
-            add(term, term.sent, last, source);
-            if (size.length() == 1) {
+            if (size.length() > 0 && last.index() <= upTo) {
+                add(term, term.sent, last, source);
                 follows(term, previous, last, source);
             }
-        } else if (entries instanceof List<?> list) {
-            Position before = previous;
-            for (Object element : list) {
-                if (element instanceof Entry entry && before.index() < upTo) {
-                    Position position = new Position(entry.term(), before.index() + 1);
-                    add(term, term.sent, position, source);
-                    follows(term, before, position, source);
-                    compare(term, position, entry, source);
-                    before = position;
-                }
+            return;
+        }
+        List<?> list = (List<?>) entries;
+        long count = Math.min(list.size(), upTo - previous.index());
+        Position before = previous;
+        for (int k = 0; k < count && list.get(k) instanceof Entry entry; k++) {
+            Position position = new Position(entry.term(), before.index() + 1);
+            if (position.term() != before.term()) {
+                add(term, term.sent, before, source);
+                add(term, term.sent, position, source);
+                follows(term, before, position, source);
+            } else if (k == count - 1) {
+                add(term, term.sent, position, source);
             }
+            compare(term, position, entry, source);
+            before = position;
         }
     }
 
@@ -115,7 +120,7 @@ final class Promises {
 
     /** Where the term changes between two entries, the earlier one is the base of the later one's term. */
     private void follows(TermPromises term, Position before, Position entry, Source source) {
-        boolean isKnown = before.term() > 0 || before.index() == 0;
+        boolean isKnown = (before.term() > 0 || before.index() == 0) && before.index() + 1 == entry.index();
         if (isKnown && before.term() < entry.term() && entry.term() > 0 && entry.term() <= term.term) {
             TermPromises its = in(entry.term());
             if (its.base == null) {
@@ -135,13 +140,16 @@ final class Promises {
 
     /** The length of the log with which the first candidate asks for votes. A cluster may start with these entries. */
     long firstLength() {
-        return terms.values().stream()
-                .filter(term -> !term.requests.isEmpty())
-                .limit(1)
-                .flatMap(term -> term.requests.keySet().stream())
-                .mapToLong(request -> request.last().index())
-                .max()
-                .orElse(0);
+        for (TermPromises term : terms.values()) {
+            long longest = -1;
+            for (Request request : term.requests.keySet()) {
+                longest = Math.max(longest, request.last().index());
+            }
+            if (longest >= 0) {
+                return longest;
+            }
+        }
+        return 0;
     }
 
     /** The last index that an AppendEntries covers. */

@@ -20,19 +20,37 @@ final class SentValues {
         final @Nullable String[] files = new @Nullable String[PAGE_SIZE];
         final long[] lines = new long[PAGE_SIZE];
         final long[] orders = new long[PAGE_SIZE];
+        final long term;
+        final long first;
+
+        Page(long term, long first) {
+            this.term = term;
+            this.first = first;
+        }
     }
 
-    /** The pages by their first positions. */
-    private final Map<Position, Page> pages = new LinkedHashMap<>(16, 0.75f, true);
+    /** The pages by the term and the index of their first positions. */
+    private final Map<Long, Page> pages = new LinkedHashMap<>(16, 0.75f, true);
+
+    private @Nullable Page recent;
+
+    private Page page(long term, long first) {
+        Page page = recent;
+        if (page == null || page.term != term || page.first != first) {
+            page = pages.computeIfAbsent((term << Integer.SIZE) | first, key -> new Page(term, first));
+            recent = page;
+            if (pages.size() > MAX_PAGES) {
+                pages.remove(pages.keySet().iterator().next());
+            }
+        }
+        return page;
+    }
 
     /** Returns the line that had another value at this position; null if there is none. */
     @Nullable
     Source add(Position position, String value, Source source) {
         int slot = (int) (position.index() % PAGE_SIZE);
-        Page page = pages.computeIfAbsent(new Position(position.term(), position.index() - slot), first -> new Page());
-        if (pages.size() > MAX_PAGES) {
-            pages.remove(pages.keySet().iterator().next());
-        }
+        Page page = page(position.term(), position.index() - slot);
         String file = page.files[slot];
         if (file == null) {
             page.hashes[slot] = value.hashCode();

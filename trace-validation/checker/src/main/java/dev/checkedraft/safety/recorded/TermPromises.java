@@ -97,9 +97,9 @@ final class TermPromises {
     @Nullable
     OtherValue otherValue;
 
-    final Map<String, Mark> acknowledgements = new TreeMap<>();
+    final Map<String, Mark> acknowledgements = new LinkedHashMap<>();
     /** Has every server that has accepted a leader of this term, with index 0 if it has acknowledged nothing. */
-    final Map<String, Mark> possibleAcknowledgements = new TreeMap<>();
+    final Map<String, Mark> possibleAcknowledgements = new LinkedHashMap<>();
     /** The servers whose votes or acknowledgements in this term were recorded without their fields. */
     final Set<String> unclear = new HashSet<>();
 
@@ -138,15 +138,18 @@ final class TermPromises {
     }
 
     void acknowledge(String server, long index, Source source) {
-        mayAcknowledge(server, index, source);
-        raise(acknowledgements, server, index, source);
+        if (raise(acknowledgements, server, index, source)) {
+            mayAcknowledge(server, index, source);
+        }
     }
 
-    private void raise(Map<String, Mark> marks, String server, long index, Source source) {
+    private boolean raise(Map<String, Mark> marks, String server, long index, Source source) {
         Mark before = marks.get(server);
-        if (before == null || index > before.position.index()) {
+        boolean isHigher = before == null || index > before.position.index();
+        if (isHigher) {
             marks.put(server, new Mark(new Position(term, index), source));
         }
+        return isHigher;
     }
 
     void announce(String server, long index, Source source) {

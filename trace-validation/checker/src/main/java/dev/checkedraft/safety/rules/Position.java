@@ -2,6 +2,7 @@ package dev.checkedraft.safety.rules;
 
 import dev.checkedraft.core.Entry;
 import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The term and the index of an entry. They determine the whole log up to it. */
 public record Position(long term, long index) {
@@ -27,6 +28,17 @@ public record Position(long term, long index) {
     /** Whether a log that ends here is at least as up to date as one that ends at the other position (5.4.1). */
     public boolean isAtLeast(Position other) {
         return term == other.term ? index >= other.index : term > other.term;
+    }
+
+    // The generated equals and hashCode take much longer to start and to run before the JVM has optimized them.
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Position position && term == position.term && index == position.index;
+    }
+
+    @Override
+    public int hashCode() {
+        return 1_000_003 * Long.hashCode(term) + Long.hashCode(index);
     }
 
     @Override

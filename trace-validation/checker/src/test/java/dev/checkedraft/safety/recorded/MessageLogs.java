@@ -75,7 +75,7 @@ public final class MessageLogs {
         return all;
     }
 
-    /** @param keys further keys of the header */
+    /** The first line of a log, with some further keys. */
     public static String header(List<String> servers, Map<String, Object> keys) {
         Map<String, Object> header = new LinkedHashMap<>();
         header.put("format", "checked-raft-messages");
