@@ -32,6 +32,9 @@ final class HarmSearch {
     private static final int MOST_STARTS = 50;
     private static final int RUNS_WITHOUT_SLICES = 100;
 
+    /** Random scenes rarely bring about two elections in one term, so one run in this many does just that. */
+    private static final int ELECT_TWICE_EVERY = 100;
+
     private final TestCluster cluster;
     private final ConformOptions options;
     private final Rng rng;
@@ -106,7 +109,11 @@ final class HarmSearch {
     }
 
     private RunResult nextRun() throws InterruptedException {
-        if (!unsafe.isEmpty() && rng.chance(0.5)) {
+        if (runs % ELECT_TWICE_EVERY == 0) {
+            Setup three = resized(cluster.setup(new RandomRun(options, 1)), 3);
+            return cluster.executeWithoutSteps(
+                    three, run -> new SceneSteps(run, options.seed() + runs).playTwoElections());
+        } else if (!unsafe.isEmpty() && rng.chance(0.5)) {
             return continued(Scene.any(rng, unsafe));
         } else if (!found.isEmpty() && rng.chance(0.4)) {
             LinkedSchedule start = Scene.any(rng, found);

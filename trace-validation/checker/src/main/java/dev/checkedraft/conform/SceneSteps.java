@@ -112,6 +112,20 @@ final class SceneSteps {
         play(Scene.of(first, voters, followers, rng.below(3), rng.oneOf(Reach.SOME, Reach.COMMIT, Reach.ALL)));
     }
 
+    /** A bare majority elects a leader, and its other voters restart. Then a server that has heard of nothing asks them, too. */
+    void playTwoElections() {
+        SortedSet<Integer> voters = Scene.group(rng, nodes, Set.of(1), nodes / 2 + 1);
+        play(Scene.of(1, voters, voters, 0, Reach.ELECTED));
+        SortedSet<Integer> others =
+                new TreeSet<>(IntStream.rangeClosed(2, nodes).boxed().toList());
+        others.stream()
+                .filter(node -> !voters.contains(node))
+                .findFirst()
+                .ifPresent(rival -> play(new Scene(rival, others, others, others, 0, Reach.ELECTED)));
+        playRivals();
+        playLast();
+    }
+
     /** The votes in flight arrive. Then each server that leads replicates a value to a majority without the others. */
     void playRivals() {
         deliver(inFlight(message -> message.kind() == MessageKind.REQUEST_VOTE_RESPONSE));
