@@ -33,6 +33,11 @@ public final class MessageLogReader {
         return usual != null ? usual : parser.message();
     }
 
+    /** The length of the last line, in bytes. */
+    public int lineBytes() {
+        return in.lines.length();
+    }
+
     /** The line of the last message returned. */
     public TraceLocation where() {
         return new TraceLocation(in.name, in.lines.number());

@@ -6,9 +6,6 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.recorded.MessageRules;
 import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.recorded.TraceRules;
-import dev.checkedraft.trace.LoggedMessage;
-import dev.checkedraft.trace.MessageLogHeader;
-import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLocation;
@@ -129,20 +126,7 @@ public final class CompleteTraces {
     }
 
     private static TraceReport checkMessages(String name, List<TraceInput> inputs, long began) throws IOException {
-        List<MessageLogReader> readers = new ArrayList<>();
-        for (TraceInput input : inputs) {
-            readers.add(input.messages());
-        }
-        MessageLogHeader header = readers.get(0).header();
-        MessageRules rules = new MessageRules(header);
-        for (MessageLogReader reader : readers) {
-            if (!reader.header().equals(header)) {
-                throw new IOException(reader.where() + ": expected the same header as in the other logs of this run");
-            }
-            for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
-                rules.add(message, reader.where());
-            }
-        }
+        MessageRules rules = MessageFiles.read(inputs);
         RuleVerdict verdict = rules.verdict(true);
         return TraceReport.ofMessages(name, rules.messages(), verdict, secondsSince(began));
     }

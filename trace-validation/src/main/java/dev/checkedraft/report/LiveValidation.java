@@ -37,6 +37,9 @@ public final class LiveValidation {
     /** The maximum memory for reading a trace, in bytes: a line and its event. */
     private static final long BYTES_PER_TRACE = 8L << 20;
 
+    /** The most events of standard input that are collected for a grade unless it is asked for, since that takes memory. */
+    private static final long MAX_GRADED = 100_000;
+
     private final ValidatorOptions options;
 
     /** The maximum size of the events read from one merged trace ahead of the others, in bytes. */
@@ -253,6 +256,7 @@ public final class LiveValidation {
             events++;
             boolean goesOn;
             if (all == null) {
+                rules = events > MAX_GRADED && !failsOnlyIfUnsafe ? null : rules;
                 TraceRules checked = rules;
                 if (checked != null) {
                     checked.add(event, where);

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  * Compares the time of {@code ./raft validate}, including its start, with that of Python's {@code json} reading the
  * same file, and with that of another version of Checked Raft:
  *
- * <pre>java -cp trace-validation/target/test-classes:cluster/target/checked-raft-cluster.jar \
+ * <pre>java -cp trace-validation/target/test-classes:trace-validation/checker/target/test-classes:cluster/target/checked-raft-cluster.jar \
  *     dev.checkedraft.cli.RatioBenchmark 10 OTHER</pre>
  *
  * <p>The first argument is the number of rounds; the default is 5. OTHER is the {@code raft} of another checkout or archive,
@@ -76,6 +76,9 @@ public final class RatioBenchmark {
                 VALIDATE,
                 "--strict",
                 dir.resolve("1000000.ndjson").toString());
+        Path messages = dir.resolve("messages.ndjson");
+        ValidatorBenchmark.writeMessages(messages, 1_000_000);
+        print("1,000,000 messages", true, VALIDATE, messages.toString());
         Path partial = dir.resolve("partial.ndjson");
         ValidatorBenchmark.write(partial, 3, 5000, 20_000, Set.of("votedFor", "votesGranted", "matchIndex"));
         print("5,000 events, some fields omitted", false, VALIDATE, partial.toString());

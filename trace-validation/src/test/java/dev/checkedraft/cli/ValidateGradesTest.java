@@ -132,6 +132,13 @@ class ValidateGradesTest {
     }
 
     @Test
+    void longLogIsCheckedToItsLastLine() throws IOException {
+        String votes = HEADER + VOTE.repeat(20_000);
+        assertHas(1, ":20002: unsafe: b votes for a and for c", raft("validate", file("u", votes + OTHER_VOTE)));
+        assertHas(2, ":20002:1: expected a message", raft("validate", file("e", votes + "end")));
+    }
+
+    @Test
     void saysWhereLogsOfMessagesCannotBeUsed() throws IOException {
         String log = file("m", HEADER + VOTE);
         assertHas(2, "found a log of messages", raft("validate", "--merge", log, file("t", DEVIATES)));

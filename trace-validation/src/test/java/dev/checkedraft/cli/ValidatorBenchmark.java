@@ -3,9 +3,11 @@ package dev.checkedraft.cli;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.recorded.MessageLogs;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.FaultProfile;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
@@ -129,6 +131,23 @@ public final class ValidatorBenchmark {
                 throw new IllegalStateException("only " + written[0] + " events in " + steps + " steps");
             }
         }
+    }
+
+    /** Writes the first messages of a run with the same faults, as a log of messages. */
+    static void writeMessages(Path file, int messages) throws IOException {
+        Setup setup = Setup.of(3, 1);
+        List<String> lines = new ArrayList<>();
+        lines.add(MessageLogs.header(setup.traceHeader(Map.of()).servers(), Map.of("complete", "run")));
+        new Plan(setup, FaultProfile.steady(0.05, 0.02, 0.001, 0), 1, 5 * messages).run(event -> {
+            Map<String, Object> message = MessageLogs.sentBy(event);
+            if (message != null && lines.size() <= messages) {
+                lines.add(JsonWriter.text(message));
+            }
+        });
+        if (lines.size() <= messages) {
+            throw new IllegalStateException("only " + (lines.size() - 1) + " messages");
+        }
+        Files.write(file, lines);
     }
 
     private static TraceEvent without(TraceEvent event, Set<String> fields) {

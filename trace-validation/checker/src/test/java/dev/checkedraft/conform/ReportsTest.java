@@ -189,6 +189,17 @@ class ReportsTest {
     }
 
     @Test
+    void reportFoldsTicksWithoutEffect() throws InterruptedException {
+        Schedule schedule =
+                Schedule.parse("nodes 3\n" + "tick n1\ntick n2\n".repeat(3) + "timeout n1\ndeliver n1 n2\n");
+        String report = String.join(
+                "\n",
+                replay(schedule, answer -> answer.replace("\"voteGranted\":true", "\"voteGranted\":false"))
+                        .lines());
+        assertTrue(report.contains("   1  clocks tick without effect, up to step 6\n   7  n1's election"), report);
+    }
+
+    @Test
     void reportSaysThatShorteningReachedItsLimit() throws InterruptedException {
         Pipe.Launcher votesTwice = changed(answer -> answer.replace("\"voteGranted\":false", "\"voteGranted\":true"));
         ConformOptions options = PortingKit.options(3, 50, Level.ALL);

@@ -3,6 +3,7 @@ package dev.checkedraft.explain;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Entry;
@@ -78,6 +79,24 @@ class ReportedTracesTest {
         return rules.verdict(new TraceLocation("t", divergence)) instanceof RuleVerdict.Kept kept
                 ? kept.unchecked().isEmpty() ? "deviates" : "incomplete"
                 : "unsafe";
+    }
+
+    @Test
+    void noPartOfGoodTraceIsUnsafe() throws IOException {
+        for (SampleTrace trace : SampleTrace.reported()) {
+            List<TraceEvent> events = trace.events();
+            for (int k = 0; k < events.size() && trace.name().endsWith(".ok"); k++) {
+                List<TraceEvent> without = new ArrayList<>(events);
+                String node = without.remove(k).node();
+                List<TraceEvent> others = events.stream()
+                        .filter(event -> !event.node().equals(node))
+                        .toList();
+                for (List<TraceEvent> part : List.of(events.subList(k, events.size()), without, others)) {
+                    assertNotEquals(
+                            "unsafe", grade(trace.with(part), 2), trace.name() + ", event " + k + ": " + part.size());
+                }
+            }
+        }
     }
 
     /** MESSAGES.md has these numbers. */

@@ -48,7 +48,8 @@ public final class MessageRules {
             in(response.from(), response.term()).acknowledge(response.from(), response.matchIndex(), source);
         } else if (message instanceof LoggedMessage.Request request) {
             Position last = new Position(request.lastLogTerm(), request.lastLogIndex());
-            promises.ask(request.from(), in(request.from(), request.term()).term, last, source);
+            sends(request.from(), request.term());
+            promises.ask(request.from(), request.term(), last, source);
         } else if (message instanceof LoggedMessage.Vote vote) {
             in(vote.from(), vote.term()).vote(new Ballot(vote.from(), vote.to()), source);
         }
@@ -56,6 +57,11 @@ public final class MessageRules {
 
     /** The promises of the term in which a server sends its next message. */
     private TermPromises in(String server, long term) {
+        sends(server, term);
+        return promises.in(term);
+    }
+
+    private void sends(String server, long term) {
         Terms own = terms.get(server);
         if (own == null) {
             own = new Terms(term);
@@ -63,7 +69,6 @@ public final class MessageRules {
         }
         own.isAscending &= term >= own.last;
         own.last = term;
-        return promises.in(term);
     }
 
     /** The number of messages so far. */

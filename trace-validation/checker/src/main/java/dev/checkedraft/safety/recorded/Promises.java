@@ -8,6 +8,7 @@ import dev.checkedraft.safety.recorded.TermPromises.Span;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceLocation;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -25,6 +26,16 @@ final class Promises {
     @Nullable
     Source disagreement;
 
+    private record LoneRequest(Request request, Source source) {}
+
+    /** The terms with nothing but one request for votes. A server that is cut off may go through very many. */
+    private final Map<Long, LoneRequest> loneRequests = new HashMap<>();
+
+    /** The lowest term with a request for votes, and the longest log in such a request. */
+    private long firstTerm = Long.MAX_VALUE;
+
+    private long firstLength;
+
     private final SentValues values = new SentValues();
     private TermPromises recent = new TermPromises(-1);
     private long lines;
@@ -41,13 +52,29 @@ final class Promises {
     TermPromises in(long term) {
         if (recent.term != term) {
             recent = terms.computeIfAbsent(term, TermPromises::new);
+            LoneRequest lone = loneRequests.remove(term);
+            if (lone != null) {
+                recent.requests.put(lone.request, lone.source);
+            }
         }
         return recent;
     }
 
     /** A candidate asks for votes with a log that ends at a position. */
     void ask(String candidate, long term, Position last, Source source) {
-        if (in(term).requests.putIfAbsent(new Request(candidate, last), source) == null && last.term() < term) {
+        if (term <= firstTerm) {
+            firstLength = Math.max(term < firstTerm ? 0 : firstLength, last.index());
+            firstTerm = term;
+        }
+        Request request = new Request(candidate, last);
+        if (terms.containsKey(term)
+                || !loneRequests
+                        .computeIfAbsent(term, first -> new LoneRequest(request, source))
+                        .request
+                        .equals(request)) {
+            in(term).requests.putIfAbsent(request, source);
+        }
+        if (last.term() < term) {
             exists(new Mark(last, source));
         }
     }
@@ -140,16 +167,7 @@ final class Promises {
 
     /** The length of the log with which the first candidate asks for votes. A cluster may start with these entries. */
     long firstLength() {
-        for (TermPromises term : terms.values()) {
-            long longest = -1;
-            for (Request request : term.requests.keySet()) {
-                longest = Math.max(longest, request.last().index());
-            }
-            if (longest >= 0) {
-                return longest;
-            }
-        }
-        return 0;
+        return firstLength;
     }
 
     /** The last index that an AppendEntries covers. */

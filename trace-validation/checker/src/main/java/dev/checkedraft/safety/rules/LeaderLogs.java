@@ -2,7 +2,9 @@ package dev.checkedraft.safety.rules;
 
 import dev.checkedraft.core.Entry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
@@ -14,6 +16,14 @@ import java.util.TreeMap;
 final class LeaderLogs {
     /** For each term that has a leader, the end of the log with which it was elected. */
     private final NavigableMap<Long, Position> bases = new TreeMap<>();
+
+    /**
+     * A term from which {@link #at} may go on instead of the base's, and the number of terms in between. The lengths are
+     * those of a skew binary list, so that a search through n terms takes log n steps.
+     */
+    private record Shortcut(long term, long length) {}
+
+    private final Map<Long, Shortcut> shortcuts = new HashMap<>();
 
     boolean hasLeader(long term) {
         return bases.containsKey(term);
@@ -41,6 +51,13 @@ final class LeaderLogs {
             return false;
         }
         Position known = bases.putIfAbsent(term, base);
+        Shortcut first = shortcuts.get(base.term());
+        Shortcut second = first == null ? null : shortcuts.get(first.term);
+        shortcuts.putIfAbsent(
+                term,
+                first != null && second != null && first.length == second.length
+                        ? new Shortcut(second.term, 2 * first.length + 1)
+                        : new Shortcut(base.term(), 1));
         return known == null || known.equals(base);
     }
 
@@ -62,7 +79,10 @@ final class LeaderLogs {
     Position at(long leaderTerm, long index) {
         long term = leaderTerm;
         while (term > 0 && index <= base(term).index()) {
-            term = base(term).term();
+            Shortcut far = shortcuts.get(term);
+            term = far != null && far.term > 0 && index <= base(far.term).index()
+                    ? far.term
+                    : base(term).term();
         }
         return new Position(term, index);
     }

@@ -156,6 +156,21 @@ class MessageRulesTest {
         assertTrue(e.line() == 2 && e.problem().contains(problem), e.getMessage());
     }
 
+    /** The log of the last leader has an entry of each term, so its entries are looked up through all earlier leaders. */
+    @Test
+    void findsTermOfEveryEntryInLogOfManyTerms() throws IOException {
+        int terms = 40;
+        StringBuilder run = new StringBuilder();
+        for (int term = 1; term <= terms; term++) {
+            run.append("a asks %d %d@%2$d; b votes %1$d a; a sends %1$d %2$d@%2$d %1$d 0;".formatted(term, term - 1));
+        }
+        for (int index = 1; index < terms; index++) {
+            String sends = run + "a sends " + terms + " " + (index - 1) + "@" + (index - 1) + " ";
+            assertEquals(new RuleVerdict.Kept(List.of()), check("run", messages(sends + index + " 0")));
+            assertInstanceOf(RuleVerdict.Broken.class, check("run", messages(sends + (index + 1) + " 0")));
+        }
+    }
+
     /** A space before a line makes the fast scanner leave it to the parser. */
     @Test
     void damagedLogsGetVerdictOrOneLineFromScannerAndParserAlike() throws IOException {
