@@ -89,6 +89,16 @@ class ValidateGradesTest {
     }
 
     @Test
+    void commitOfConflictingEntryDoesNotPassWithoutTerm() throws IOException {
+        String trace = file("t", """
+            {"format":"checked-raft-trace","version":2,"servers":["a","b","c"],"observes":["log"],"initial":{"a":{"currentTerm":2,"role":"Leader","commitIndex":1,"log":{"length":1,"lastTerm":2}},"c":{"currentTerm":2,"log":{"length":1,"lastTerm":2}},"b":{"currentTerm":2,"log":{"length":1,"lastTerm":1}}}}
+            {"event":"SendAppendEntries","node":"a","msg":{"term":2,"to":"b","prevLogIndex":0,"prevLogTerm":0,"entries":{"length":1,"lastTerm":2},"leaderCommit":1}}
+            {"event":"HandleAppendEntries","node":"b","msg":{"from":"a","term":2},"state":{"commitIndex":1}}
+            """);
+        assertHas(3, "b treats index 1 of term 1 as committed", raft("validate", "--fail-on", "unsafe", trace));
+    }
+
+    @Test
     void unreadableRestIsNotTakenAsSafe() throws IOException {
         String cut = file("c", DEVIATES + "{\"event\":");
         assertHas(1, "not checked: the rest, which cannot be read", raft("validate", cut));

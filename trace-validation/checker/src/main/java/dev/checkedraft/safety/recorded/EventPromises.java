@@ -3,6 +3,7 @@ package dev.checkedraft.safety.recorded;
 import static dev.checkedraft.safety.recorded.ReportedState.UNKNOWN;
 import static dev.checkedraft.safety.recorded.ReportedState.number;
 
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.recorded.TermPromises.Ballot;
 import dev.checkedraft.safety.recorded.TermPromises.Commit;
 import dev.checkedraft.safety.recorded.TermPromises.Loss;
@@ -69,7 +70,9 @@ final class EventPromises {
     void start(Source source) {
         header.initial().forEach((server, state) -> {
             Position last = ReportedState.end(state.get("log"));
-            if (last != null) {
+            if (state.get("log") instanceof LogChange whole) {
+                promises.startWith(whole.entries(), source);
+            } else if (last != null) {
                 promises.exists(new Mark(last, source));
             }
             committed = Math.max(committed, number(state, "commitIndex"));
@@ -426,14 +429,17 @@ final class EventPromises {
         if (!(step.state.field(step.event, "commitIndex") instanceof Long index) || index == 0) {
             return;
         }
+        // Without its term, it is not known which acknowledgements came before.
+        boolean hasTerm = step.state.term != UNKNOWN;
         Commit commit = null;
         if (index <= accepted) {
             long term = Math.max(number(step.msg, "term"), number(step.sent, "term"));
-            commit = new Commit(step.node(), term == UNKNOWN ? step.state.term : term, index, true, step.source);
+            commit = new Commit(step.node(), term == UNKNOWN ? step.state.term : term, index, hasTerm, step.source);
         } else if (last != null && last.isKnown() && index <= last.index()) {
-            commit = new Commit(step.node(), last.term(), index, step.state.reportedLast != null, step.source);
+            commit = new Commit(
+                    step.node(), last.term(), index, hasTerm && step.state.reportedLast != null, step.source);
         }
-        if (commit == null || step.state.term == UNKNOWN) {
+        if (commit == null || step.state.highestTerm == UNKNOWN) {
             if (index > committed) {
                 cannotCheck("the commit at " + step.source.where() + ", which lacks the term, the role or the entry");
             }

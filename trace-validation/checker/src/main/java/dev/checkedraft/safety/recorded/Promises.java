@@ -124,6 +124,15 @@ final class Promises {
         }
     }
 
+    /** A server starts with this log, which shows where the entries of each term begin. */
+    void startWith(List<Entry> log, Source source) {
+        for (int index = 1; index <= log.size(); index++) {
+            Position entry = Position.in(log, index);
+            exists(new Mark(entry, source));
+            follows(in(entry.term()), Position.in(log, index - 1), entry, source);
+        }
+    }
+
     /** The leader of a term reports that its log ends at a position. */
     void hold(TermPromises term, Position last, Source source) {
         add(term, term.held, last, source);
