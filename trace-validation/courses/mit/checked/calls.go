@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/gob"
+	"fmt"
 	"math/rand"
 	"reflect"
 	"runtime"
@@ -16,6 +17,7 @@ import (
 // envelope is any request or response. conform.Port needs the types of messages in advance.
 type envelope struct {
 	Method string
+	Text   string `json:",omitempty"` // for reports, if nothing describes the message
 	Gob    []byte
 	read   reflect.Value // a copy that only the adapter reads; invalid until it needs one
 }
@@ -23,7 +25,11 @@ type envelope struct {
 func pack(method string, v any) *envelope {
 	var b bytes.Buffer
 	check(gob.NewEncoder(&b).Encode(v))
-	return &envelope{Method: method[strings.LastIndex(method, ".")+1:], Gob: b.Bytes()}
+	e := &envelope{Method: method[strings.LastIndex(method, ".")+1:], Gob: b.Bytes()}
+	if known.level == nothing {
+		e.Text = strings.TrimPrefix(fmt.Sprintf("%+v", v), "&")
+	}
+	return e
 }
 
 // The parameters of a handler.

@@ -48,7 +48,7 @@ func describe(m pb.Message) object {
 	case pb.MessageType_MsgAppend:
 		var all []pb.Entry
 		for _, e := range m.Entries {
-			if isRepeated := len(all) > 0 && e.Index > 0 && e.Index <= all[len(all)-1].Index; !isRepeated { // a follower may go by Index
+			if e.Index == 0 || e.Index == m.Index+uint64(len(all))+1 { // a follower may go by Index, and skip the others
 				all = append(all, *e)
 			}
 		}

@@ -56,6 +56,22 @@ func (d *disk) Snapshot() (pb.Snapshot, error) {
 	return pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: d.applied, Term: term, ConfState: d.confState()}}, err
 }
 
+// logFrom describes the log from the first of some entries that were written.
+func (d *disk) logFrom(written []pb.Entry) object {
+	from, _ := d.LastIndex()
+	last := from
+	for _, e := range written {
+		if e.Index < from {
+			from = e.Index
+		}
+	}
+	if first, _ := d.FirstIndex(); from < first {
+		from = first
+	}
+	all, _ := d.Entries(from, last+1)
+	return object{"from": from, "entries": entries(all)}
+}
+
 func (d *disk) write(r record) {
 	if r.Snapshot != nil { // like PeerStorage, and unlike MemoryStorage, this takes any snapshot
 		hard, _, _ := d.InitialState()
@@ -65,7 +81,9 @@ func (d *disk) write(r record) {
 		check(d.ApplySnapshot(pb.Snapshot{Metadata: &at}))
 		check(d.SetHardState(hard))
 	}
-	check(d.Append(r.Entries))
+	for k := range r.Entries { // like PeerStorage, this puts each entry at its own index
+		check(d.Append(r.Entries[k : k+1]))
+	}
 	if r.Hard != nil {
 		check(d.SetHardState(*r.Hard))
 	}

@@ -25,7 +25,7 @@ type peer struct {
 	disk       *disk
 	random     *rand.Rand
 	held       int  // the ticks until the election timeout, once the Raft's own timer is about to expire
-	compacting bool // the raftstore compacts while it applies an entry, before Advance
+	compacting bool // the raftstore compacts only between Ready and Advance
 	did        []object
 }
 
@@ -49,12 +49,14 @@ func newPeer(s *start) *peer {
 
 func (p *peer) answer(i input) object {
 	p.did = []object{}
+	rand.Seed(p.random.Int63()) // for a Raft that keeps its random part in electionElapsed
 	p.handle(i)
-	for round := 0; round < mostReadies && p.node.HasReady(); round++ {
+	for round := 0; round < mostReadies && (p.node.HasReady() || p.compacting); round++ {
 		ready := p.node.Ready()
 		p.persist(ready)
 		p.send(ready.Messages)
 		p.apply(ready.CommittedEntries)
+		p.compact()
 		p.node.Advance(ready)
 	}
 	state := p.state()
@@ -110,22 +112,19 @@ func (p *peer) persist(ready raft.Ready) {
 	if !raft.IsEmptySnap(&ready.Snapshot) {
 		at := ready.Snapshot.Metadata
 		r.Snapshot, is["snapshot"] = &ready.Snapshot, object{"index": at.Index, "term": at.Term}
-		is["log"] = object{"from": at.Index + 1, "entries": []object{}}
 	}
-	if len(r.Entries) > 0 {
-		is["log"] = object{"from": r.Entries[0].Index, "entries": entries(r.Entries)}
-	}
-	if len(is) > 0 {
+	if len(is) > 0 || len(r.Entries) > 0 {
 		p.save(r, is)
 	}
 }
 
+// save adds the change of the log to the description.
 func (p *peer) save(r record, is object) {
-	write := object{"write": encode(r)}
-	if is != nil {
-		write["is"] = is
-	}
+	write := object{"write": encode(r), "is": is}
 	p.disk.write(r)
+	if r.Snapshot != nil || len(r.Entries) > 0 {
+		is["log"] = p.disk.logFrom(r.Entries)
+	}
 	p.did = append(p.did, write, object{"sync": true})
 }
 
@@ -146,11 +145,15 @@ func (p *peer) apply(committed []pb.Entry) {
 	for _, e := range committed {
 		p.did = append(p.did, object{"apply": object{"index": e.Index, "value": string(e.Data)}})
 	}
-	r := record{Applied: committed[len(committed)-1].Index}
-	if first, _ := p.disk.FirstIndex(); p.compacting && r.Applied > first {
-		r.Compact, p.compacting = r.Applied-1, false
+	p.save(record{Applied: committed[len(committed)-1].Index}, nil)
+}
+
+// compact keeps the last applied entry, as the raftstore does.
+func (p *peer) compact() {
+	if first, _ := p.disk.FirstIndex(); p.compacting && p.disk.applied > first {
+		p.save(record{Compact: p.disk.applied - 1}, nil)
 	}
-	p.save(r, nil)
+	p.compacting = false
 }
 
 // encode copies a value at once, since the Raft may change it later.

@@ -70,8 +70,8 @@ final class SceneSteps {
             if (scenes - k >= 3 && nodes >= 3 && rng.chance(0.25)) {
                 playReturnOfLeader();
                 k += 2;
-            } else if (run.hasOption(Extra.SNAPSHOTS) && nodes >= 3 && rng.chance(0.15)) {
-                playUnheardFollowers();
+            } else if (run.hasOption(Extra.SNAPSHOTS) && nodes >= 3 && rng.chance(0.2)) {
+                playWithUnheardFollowers();
             } else {
                 // A former leader has entries that others lack, and may have kept what it knew of them.
                 boolean isFormer = !candidates.isEmpty() && rng.chance(0.3);
@@ -171,18 +171,27 @@ final class SceneSteps {
         }
     }
 
-    /**
-     * Some followers commit and compact entries while their responses wait. The leader sends these entries again, with a
-     * new one, and needs these followers to commit that.
-     */
-    private void playUnheardFollowers() {
+    /** A leader needs some followers for a majority, but their responses wait, and the others make one as well. */
+    private void playWithUnheardFollowers() {
         int leader = 1 + rng.below(nodes);
         SortedSet<Integer> unheard = majorityFor(leader);
         SortedSet<Integer> heard = new TreeSet<>();
         IntStream.rangeClosed(1, nodes)
                 .filter(node -> node == leader || !unheard.contains(node))
                 .forEach(heard::add);
-        play(Scene.of(leader, unheard, heard, 1, Reach.ALL));
+        if (rng.chance(0.5)) {
+            playCompactedFollowers(leader, unheard, heard);
+        } else {
+            playLateSnapshot(leader, unheard, heard);
+        }
+    }
+
+    /**
+     * The unheard followers commit and compact entries. The leader sends these entries again, with a
+     * new one, and needs these followers to commit that.
+     */
+    private void playCompactedFollowers(int leader, SortedSet<Integer> unheard, SortedSet<Integer> heard) {
+        play(Scene.of(leader, unheard, heard, 1 + rng.below(3), Reach.ALL));
         deliverRequests(leader, unheard);
         for (int follower : unheard) {
             if (follower != leader) {
@@ -193,6 +202,36 @@ final class SceneSteps {
         holdBack();
         propose(leader, 1);
         replicate(leader, unheard, SceneSteps::never);
+    }
+
+    /**
+     * Only the unheard followers get the last entry. The leader compacts those before it, and sends a snapshot, which
+     * arrives after it has counted their responses.
+     */
+    private void playLateSnapshot(int leader, SortedSet<Integer> unheard, SortedSet<Integer> heard) {
+        play(Scene.complete(leader, IntStream.rangeClosed(1, nodes).boxed().toList()));
+        List<NetworkMessage> first = proposeAndSend(leader, 2);
+        deliver(first.stream().filter(message -> unheard.contains(message.to())).toList());
+        deliver(proposeAndSend(leader, 1).stream().filter(message -> unheard.contains(message.to())).toList());
+        List<NetworkMessage> responses = inFlight(message -> message.age() >= firstAge && message.to() == leader);
+        holdBack();
+        deliver(first.stream().filter(message -> heard.contains(message.to())).toList());
+        deliver(inFlight(message -> message.age() >= firstAge && message.to() == leader));
+        run.step(new Tick(leader)); // it may apply entries only now
+        run.step(new Compact(leader));
+        List<NetworkMessage> snapshots = proposeAndSend(leader, 1);
+        deliver(responses);
+        deliver(snapshots.stream().filter(message -> unheard.contains(message.to())).toList());
+    }
+
+    /** Returns the messages that a leader sends after some proposals, at once or with its next heartbeat. */
+    private List<NetworkMessage> proposeAndSend(int leader, int count) {
+        holdBack();
+        propose(leader, count);
+        for (int k = 0; k <= run.setup().heartbeatInterval() && run.messages().size() == firstAge; k++) {
+            run.step(new Tick(leader));
+        }
+        return inFlight(message -> message.age() >= firstAge);
     }
 
     private SortedSet<Integer> majorityFor(int candidate) {

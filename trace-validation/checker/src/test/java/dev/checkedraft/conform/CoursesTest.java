@@ -72,6 +72,15 @@ class CoursesTest {
         assertEquals(Grade.DIES, report.grade(), report::text);
     }
 
+    /** The follower has acknowledged entries after the snapshot, and drops them. */
+    @Test
+    void tinyKvRaftThatInstallsSnapshotOfItsOwnEntriesLosesData() throws IOException, InterruptedException {
+        tinyKv();
+        edit("if !l.has(at.Index, at.Term) {", "if at.Index > l.committed {");
+        ConformReport report = checkScenesWithSnapshots("-project", "2C");
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+    }
+
     @Test
     void correctMitRaftConforms() throws IOException, InterruptedException {
         mit();
@@ -88,7 +97,7 @@ class CoursesTest {
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
-    /** The follower acknowledges a request that begins within its snapshot, and does not append the entries. Run 27 consists of scenes. */
+    /** The follower acknowledges a request that begins within its snapshot, and does not append the entries. */
     @Test
     void mitRaftThatSkipsRequestsBelowItsSnapshotLosesData() throws IOException, InterruptedException {
         mit();
@@ -98,11 +107,7 @@ class CoursesTest {
                     return
                 }
                 for _, entry := range args.Entries {""");
-        Path adapter = build();
-        ConformOptions scenes = OPTIONS.withRuns(27, 1000).withExtras(Set.of(Extra.SNAPSHOTS));
-        ConformReport report = new Conformance(
-                        () -> PortProcess.start(List.of(adapter.toString(), "-snapshots")), scenes)
-                .checkFrom(27, totals -> {});
+        ConformReport report = checkScenesWithSnapshots("-snapshots");
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
@@ -236,6 +241,13 @@ class CoursesTest {
         List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments))
                 .toList();
         return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
+    }
+
+    /** Makes only run 27, which consists of scenes. */
+    private ConformReport checkScenesWithSnapshots(String... arguments) throws IOException, InterruptedException {
+        ConformOptions options = OPTIONS.withRuns(27, 1000).withExtras(Set.of(Extra.SNAPSHOTS));
+        List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments)).toList();
+        return new Conformance(() -> PortProcess.start(command), options).checkFrom(27, totals -> {});
     }
 
     private String explain(String... arguments) throws IOException, InterruptedException {
