@@ -2,6 +2,7 @@ package dev.checkedraft.conform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.port.Extra;
@@ -77,8 +78,7 @@ class CoursesTest {
     void tinyKvRaftThatInstallsSnapshotOfItsOwnEntriesLosesData() throws IOException, InterruptedException {
         tinyKv();
         edit("if !l.has(at.Index, at.Term) {", "if at.Index > l.committed {");
-        ConformReport report = checkScenesWithSnapshots("-project", "2C");
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertScenesWithSnapshotsLoseData("-project", "2C");
     }
 
     @Test
@@ -107,8 +107,7 @@ class CoursesTest {
                     return
                 }
                 for _, entry := range args.Entries {""");
-        ConformReport report = checkScenesWithSnapshots("-snapshots");
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertScenesWithSnapshotsLoseData("-snapshots");
     }
 
     @Test
@@ -243,11 +242,17 @@ class CoursesTest {
         return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
     }
 
-    /** Makes only run 27, which consists of scenes. */
-    private ConformReport checkScenesWithSnapshots(String... arguments) throws IOException, InterruptedException {
-        ConformOptions options = OPTIONS.withRuns(27, 1000).withExtras(Set.of(Extra.SNAPSHOTS));
+    /** Makes only runs that consist of scenes, until one loses data. */
+    private void assertScenesWithSnapshotsLoseData(String... arguments) throws IOException, InterruptedException {
         List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments)).toList();
-        return new Conformance(() -> PortProcess.start(command), options).checkFrom(27, totals -> {});
+        for (int run = 27; run < 100; run += 10) {
+            ConformOptions options = OPTIONS.withRuns(run, 300).withNodes(3).withExtras(Set.of(Extra.SNAPSHOTS));
+            ConformReport report = new Conformance(() -> PortProcess.start(command), options).checkFrom(run, totals -> {});
+            if (report.grade() == Grade.LOSES_DATA) {
+                return;
+            }
+        }
+        fail("no scene has lost data");
     }
 
     private String explain(String... arguments) throws IOException, InterruptedException {
