@@ -66,6 +66,7 @@ func (s *server) clientEnd(to int, carry func(to int, request *envelope) *envelo
 		} else if to == s.me { // `conform` drops messages to the sender
 			response = s.handle(pack(method, args))
 		} else {
+			s.reportSave()
 			response = carry(to, pack(method, args))
 		}
 		if response != nil {
@@ -103,6 +104,7 @@ func (s *server) Receive(request any) (any, error) {
 	for k := 0; isSnapshot && k < 10; k++ {
 		runtime.Gosched() // other goroutines may install it, through CondInstallSnapshot
 	}
+	s.reportSave()
 	return response, nil
 }
 

@@ -30,19 +30,13 @@ type command struct {
 
 func (x *exchange) rpc() int { return kind(x.request.Method, x.from.content(x.request, argsParameter)) }
 
-// unheard reports nothing.
-type unheard struct{}
-
-func (unheard) Did(fields)        {}
-func (unheard) Wrote(any, fields) {}
-
 func (s *server) getState() (term int, leads bool) {
 	results := invoke(s.rf.MethodByName("GetState"))
 	return number(results[0]), results[1].Bool()
 }
 
 func (c *cluster) start(me int, last record) *server {
-	s := &server{node: unheard{}, ids: ids, me: me}
+	s := &server{ids: ids, me: me}
 	s.create(last, func(to int, request *envelope) *envelope {
 		time.Sleep(time.Millisecond)
 		x := &exchange{from: s, to: c.servers[to], request: request}
@@ -126,7 +120,7 @@ func (c *cluster) compact() {
 func (c *cluster) restartFollower() {
 	s := c.servers[(c.leader().me+1)%len(ids)]
 	s.Stop()
-	c.start(s.me, record{s.disk.ReadRaftState(), s.disk.ReadSnapshot()})
+	c.start(s.me, read(s.disk))
 }
 
 func (c *cluster) stop() {

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"log"
 	"math/rand"
 	"slices"
 	"time"
@@ -78,7 +79,10 @@ func watchLoneServer() time.Duration {
 			elections++
 		}
 	}
-	if longest == 0 { // a Raft with PreVote stays in its term
+	if len(c.calls) == 0 {
+		log.Fatal("A server without a leader has sent no RPC in 5 seconds. If it sleeps exactly until its deadline and then asks whether" +
+			" that has passed, import 6.5840/checked/conform/time in place of time.")
+	} else if longest == 0 { // a Raft with PreVote stays in its term
 		longest = time.Second
 		attempt(messages, func() {
 			require(!slices.ContainsFunc(c.calls, func(x *exchange) bool { return x.rpc() == voteRPC }), "cannot tell a PreVote from a RequestVote")

@@ -11,7 +11,6 @@ import (
 
 	"6.5840/checked/conform"
 	"6.5840/labrpc"
-	"6.5840/raft"
 )
 
 // prefix marks the commands that the adapter has passed to Start. Any other command is a no-op of the Raft's own.
@@ -20,22 +19,14 @@ const prefix = "="
 // mostSkipped limits the indexes that are reported as skipped before one command.
 const mostSkipped = 1000
 
-// record is the whole content of a Persister.
-type record struct{ State, Snapshot []byte }
-
-// reporter is told what a server does.
-type reporter interface {
-	Did(action fields)
-	Wrote(record any, is fields)
-}
-
 // server is the service around one Raft. Its snapshot is the last applied index, as text.
 type server struct {
-	node    reporter
+	node    *conform.Node // nil in probe
 	ids     []string
 	me      int
 	rf      reflect.Value // invalid during Make
-	disk    *raft.Persister
+	disk    persister
+	saved   record // what was last reported of the disk
 	applied int
 	stopped bool
 	gone    chan struct{} // closed when the service no longer reads applyCh
@@ -49,24 +40,21 @@ func start(node *conform.Node, in *conform.Start) conform.Raft {
 	}
 	s := &server{node: node, ids: in.Servers, me: slices.Index(in.Servers, in.ID)}
 	random := rand.New(rand.NewSource(rand.Int63()))
-	saved := s.create(last, func(to int, request *envelope) *envelope { return call(node, in.Servers[to], request, random) })
+	s.create(last, func(to int, request *envelope) *envelope { return call(node, in.Servers[to], request, random) })
 	if known.level == everything {
 		s.stored = s.view()
 		s.reported = s.stored
 	}
-	if s.disk.Watch(s.saved); saved {
-		s.saved()
+	if disk, ok := s.disk.(interface{ Watch(func()) }); ok {
+		disk.Watch(s.reportSave)
 	}
 	return s
 }
 
-// create calls Make, and returns whether that has saved anything.
-func (s *server) create(last record, carry func(to int, request *envelope) *envelope) (saved bool) {
-	s.disk, s.applied, s.gone, s.offered = &raft.Persister{}, indexOf(last.Snapshot), make(chan struct{}), map[int]int{}
-	if last.State != nil {
-		s.disk.Save(last.State, last.Snapshot)
-	}
-	s.disk.Watch(func() { saved = true })
+// create calls Make.
+func (s *server) create(last record, carry func(to int, request *envelope) *envelope) {
+	s.disk, s.saved, s.applied = newPersister(last), last, indexOf(last.Snapshot)
+	s.gone, s.offered = make(chan struct{}), map[int]int{}
 	var peers []*labrpc.ClientEnd
 	for to := range s.ids {
 		peers = append(peers, s.clientEnd(to, carry))
@@ -74,7 +62,6 @@ func (s *server) create(last record, carry func(to int, request *envelope) *enve
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
 	go s.applyAll(applyCh) // some send during Make
 	s.rf = reflect.ValueOf(invoke(makeRaft, peers, s.me, s.disk, applyCh.Interface())[0].Interface())
-	return saved
 }
 
 func (s *server) applyAll(applyCh reflect.Value) {
@@ -92,11 +79,15 @@ func (s *server) applyAll(applyCh reflect.Value) {
 }
 
 func (s *server) apply(index int, value string) {
+	before := s.applied
+	if s.applied = max(before, index); s.node == nil {
+		return
+	}
+	s.reportSave()
 	// Only the service knows which snapshots it has loaded, and so which commands it has missed.
-	for skipped := max(s.applied+1, index-mostSkipped); *snapshots && skipped < index; skipped++ {
+	for skipped := max(before+1, index-mostSkipped); *snapshots && skipped < index; skipped++ {
 		s.node.Did(fields{"apply": fields{"index": skipped, "value": ""}})
 	}
-	s.applied = max(s.applied, index)
 	s.node.Did(fields{"apply": fields{"index": index, "value": value}})
 }
 
@@ -125,12 +116,6 @@ func (s *server) Compact() {
 	if s.applied > indexOf(s.disk.ReadSnapshot()) {
 		s.compacted = s.applied
 		invoke(s.rf.MethodByName("Snapshot"), s.applied, []byte(strconv.Itoa(s.applied)))
-	}
-}
-
-func (s *server) saved() {
-	if !s.stopped {
-		s.node.Wrote(record{s.disk.ReadRaftState(), s.disk.ReadSnapshot()}, s.describeSave())
 	}
 }
 

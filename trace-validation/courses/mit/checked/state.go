@@ -117,6 +117,7 @@ func (s *server) askedState() fields {
 
 // State takes no lock. The Raft's goroutines all wait, and one of them may hold it.
 func (s *server) State() fields {
+	s.reportSave()
 	if known.level != everything {
 		return s.askedState()
 	}

@@ -212,7 +212,9 @@ final class SceneSteps {
         play(Scene.complete(leader, IntStream.rangeClosed(1, nodes).boxed().toList()));
         List<NetworkMessage> first = proposeAndSend(leader, 2);
         deliver(first.stream().filter(message -> unheard.contains(message.to())).toList());
-        deliver(proposeAndSend(leader, 1).stream().filter(message -> unheard.contains(message.to())).toList());
+        deliver(proposeAndSend(leader, 1).stream()
+                .filter(message -> unheard.contains(message.to()))
+                .toList());
         List<NetworkMessage> responses = inFlight(message -> message.age() >= firstAge && message.to() == leader);
         holdBack();
         deliver(first.stream().filter(message -> heard.contains(message.to())).toList());
@@ -221,7 +223,9 @@ final class SceneSteps {
         run.step(new Compact(leader));
         List<NetworkMessage> snapshots = proposeAndSend(leader, 1);
         deliver(responses);
-        deliver(snapshots.stream().filter(message -> unheard.contains(message.to())).toList());
+        deliver(snapshots.stream()
+                .filter(message -> unheard.contains(message.to()))
+                .toList());
     }
 
     /** Returns the messages that a leader sends after some proposals, at once or with its next heartbeat. */

@@ -116,6 +116,7 @@ class CoursesTest {
         edit("*Persister", "*tester.Persister");
         edit("\"6.5840/labrpc\"", "\"6.5840/labrpc\"\ntester \"6.5840/tester1\"");
         edit("applyCh chan ApplyMsg) *Raft", "applyCh chan ApplyMsg) any");
+        Files.delete(module.resolve("raft/persister.go"));
         Files.move(
                 module.resolve("raft/raft.go"),
                 Files.createDirectory(module.resolve("raft1")).resolve("raft.go"));
@@ -164,6 +165,27 @@ class CoursesTest {
         ConformReport report = check(OPTIONS);
         assertTrue(report.lines().toString().contains("then import the package sync"), report.lines()::toString);
         edit("\"sync\"", "\"6.5840/checked/conform/sync\"");
+        check(OPTIONS.withRuns(3, 150)).mustConform();
+    }
+
+    @Test
+    void mitRaftThatSleepsUntilItsDeadlineNeedsTheOtherTime() throws IOException, InterruptedException {
+        mit();
+        edit("} else if time.Now().After(rf.deadline) {", "} else if false {");
+        edit("rf.postponeElection()\n\tgo func() {", """
+                go func() {
+                    for {
+                        rf.postponeElection()
+                        time.Sleep(time.Until(rf.deadline))
+                        if rf.role != "leader" && time.Now().After(rf.deadline) {
+                            rf.campaign()
+                        }
+                    }
+                }()
+                go func() {""");
+        ConformReport report = check(OPTIONS);
+        assertTrue(report.lines().toString().contains("conform/time in place of time"), report.lines()::toString);
+        edit("\"time\"", "\"6.5840/checked/conform/time\"");
         check(OPTIONS.withRuns(3, 150)).mustConform();
     }
 
@@ -244,10 +266,12 @@ class CoursesTest {
 
     /** Makes only runs that consist of scenes, until one loses data. */
     private void assertScenesWithSnapshotsLoseData(String... arguments) throws IOException, InterruptedException {
-        List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments)).toList();
+        List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments))
+                .toList();
         for (int run = 27; run < 100; run += 10) {
             ConformOptions options = OPTIONS.withRuns(run, 300).withNodes(3).withExtras(Set.of(Extra.SNAPSHOTS));
-            ConformReport report = new Conformance(() -> PortProcess.start(command), options).checkFrom(run, totals -> {});
+            ConformReport report =
+                    new Conformance(() -> PortProcess.start(command), options).checkFrom(run, totals -> {});
             if (report.grade() == Grade.LOSES_DATA) {
                 return;
             }

@@ -1,0 +1,8 @@
+package raft
+
+// Persister has the methods that the lab's has until 2024.
+type Persister struct{ state, snapshot []byte }
+
+func (p *Persister) Save(state, snapshot []byte) { p.state, p.snapshot = state, snapshot }
+func (p *Persister) ReadRaftState() []byte       { return p.state }
+func (p *Persister) ReadSnapshot() []byte        { return p.snapshot }
