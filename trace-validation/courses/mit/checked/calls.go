@@ -26,7 +26,7 @@ func pack(method string, v any) *envelope {
 	var b bytes.Buffer
 	check(gob.NewEncoder(&b).Encode(v))
 	e := &envelope{Method: method[strings.LastIndex(method, ".")+1:], Gob: b.Bytes()}
-	if known.level == nothing {
+	if known.level < messages {
 		e.Text = strings.TrimPrefix(fmt.Sprintf("%+v", v), "&")
 	}
 	return e

@@ -34,65 +34,72 @@ func noteLayouts(s *server) {
 }
 
 func noteCandidate(x *exchange) {
-	if x.rpc() == voteRPC {
+	if x.isVote() {
 		known.candidate = text(field(x.from.rf, "role"))
 	}
 }
 
 // checkVote is called as soon as a request was handled.
 func checkVote(x *exchange) {
-	if x.rpc() == voteRPC && truth(field(x.to.content(x.response, replyParameter), "granted")) {
+	if x.isVote() && truth(field(x.reply(), "granted")) {
 		require(x.to.vote() == ids[x.from.me], "votedFor does not name the candidate that got the vote")
 	}
 }
 
-// checkMessages looks for the election of the leader, and for the last command on its way to a follower and into a commit index.
-func checkMessages(c *cluster) {
+// checkElection looks for a vote in the term of the last command.
+func checkElection(c *cluster) {
+	isElected := false
+	for _, x := range c.calls {
+		if x.response != nil && x.isVote() {
+			is := x.to.describeReply(voteRPC, describeRequest(voteRPC, x.args()), x.reply())
+			isElected = isElected || is["voteGranted"] == true && get(x.args(), "term") == c.commands[len(c.commands)-1].term
+		}
+	}
+	require(isElected, "cannot see the votes that elect a leader")
+}
+
+// checkReplication looks for the last command on its way to a follower and into a commit index.
+func checkReplication(c *cluster) {
 	last := c.commands[len(c.commands)-1]
 	sent := entry{last.term - known.firstTerm, last.value}
-	var isElected, isAccepted, isAnnounced bool
+	var isAccepted, isAnnounced bool
 	for _, x := range c.calls {
 		if x.response == nil {
 			continue
 		}
-		args, reply := x.to.content(x.request, argsParameter), x.to.content(x.response, replyParameter)
-		switch x.rpc() {
-		case voteRPC:
-			isElected = truth(field(reply, "granted")) && term(args, "term") == sent.Term || isElected
-		case appendRPC:
+		args := x.args()
+		rpc := kind(x.request.Method, args)
+		if rpc == appendRPC {
 			if at := slices.Index(entries(field(args, "log")), sent); at >= 0 {
 				shift := last.index - (get(args, "prevLogIndex") + at + 1)
 				if len(c.commands) == 1 && !isAccepted {
-					known.shift = shift
+					known.shift = min(max(shift, 0), 1)
 				}
-				require(shift == known.shift && (shift == 0 || shift == 1), "prevLogIndex does not fit the index that Start returns")
-				isAccepted = truth(field(reply, "success")) && term(args, "term") == sent.Term || isAccepted
+				require(shift == known.shift, "prevLogIndex does not fit the index that Start returns")
+				isAccepted = truth(field(x.reply(), "success")) && term(args, "term") == sent.Term || isAccepted
 			}
 			isAnnounced = isAccepted && get(args, "leaderCommit")+known.shift == last.index || isAnnounced
-		case snapshotRPC:
+		} else if rpc == snapshotRPC {
 			index := get(args, "snapIndex") + known.shift
 			require(slices.ContainsFunc(c.commands, func(other command) bool { return other.index == index }),
 				"the index in a snapshot's RPC was not passed to Snapshot")
 		}
-		describeRequest(x.rpc(), args) // these panic now rather than during a test
-		optional(reply, "term")
+		describeRequest(rpc, args) // these panic now rather than during a test
+		optional(x.reply(), "term")
 	}
-	require(isElected, "cannot see the votes that elect a leader")
 	require(isAccepted, "cannot see the RPC that replicates a command")
 	require(isAnnounced, "cannot see the leader's commit index in its RPCs")
 }
 
-// checkRefusals repeats a request of each kind with an outdated term.
-func checkRefusals(c *cluster) {
-	for _, rpc := range []int{voteRPC, appendRPC} {
-		x := c.calls[slices.IndexFunc(c.calls, func(x *exchange) bool { return x.response != nil && x.rpc() == rpc })]
-		to := c.servers[x.to.me]
-		args := reflect.New(deref(to.unpack(x.request, argsParameter)).Type())
-		args.Elem().Set(deref(to.unpack(x.request, argsParameter)))
-		field(args, "term").Set(reflect.ValueOf(known.firstTerm).Convert(field(args, "term").Type()))
-		reply := to.content(to.handle(pack(x.request.Method, args.Interface())), replyParameter)
-		require(!truth(field(reply, map[int]string{voteRPC: "granted", appendRPC: "success"}[rpc])), "cannot see that an outdated request is refused")
-	}
+// checkRefusal repeats a request with an outdated term. The reply must not have the field that means yes.
+func checkRefusal(c *cluster, isOfKind func(*exchange) bool, yes string) {
+	x := c.calls[slices.IndexFunc(c.calls, func(x *exchange) bool { return x.response != nil && isOfKind(x) })]
+	to := c.servers[x.to.me]
+	args := reflect.New(deref(x.args()).Type())
+	args.Elem().Set(deref(x.args()))
+	field(args, "term").Set(reflect.ValueOf(known.firstTerm).Convert(field(args, "term").Type()))
+	reply := to.content(to.handle(pack(x.request.Method, args.Interface())), replyParameter)
+	require(!truth(field(reply, yes)), "cannot see that an outdated request is refused")
 }
 
 // checkStates compares the fields of all reachable servers with GetState and the commands, which they have all applied.

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"time"
 )
@@ -28,7 +29,10 @@ type command struct {
 	index, term int
 }
 
-func (x *exchange) rpc() int { return kind(x.request.Method, x.from.content(x.request, argsParameter)) }
+func (x *exchange) args() reflect.Value  { return x.from.content(x.request, argsParameter) }
+func (x *exchange) reply() reflect.Value { return x.from.content(x.response, replyParameter) }
+func (x *exchange) isVote() bool         { return isVote(x.request.Method, x.args()) }
+func (x *exchange) isAppend() bool       { return kind(x.request.Method, x.args()) == appendRPC }
 
 func (s *server) getState() (term int, leads bool) {
 	results := invoke(s.rf.MethodByName("GetState"))

@@ -13,18 +13,24 @@ const (
 	snapshotRPC
 )
 
+func isVote(method string, args reflect.Value) bool {
+	name := strings.ToLower(method)
+	if strings.Contains(name, "prevote") || !strings.Contains(name, "vote") && !strings.Contains(name, "elect") {
+		return false
+	}
+	pre := optional(args, "preVote")
+	return !pre.IsValid() || !truth(pre)
+}
+
 func kind(method string, args reflect.Value) int {
-	switch name := strings.ToLower(method); {
-	case strings.Contains(name, "prevote"):
-		return otherRPC
-	case strings.Contains(name, "vote") || strings.Contains(name, "elect"):
-		if pre := optional(args, "preVote"); pre.IsValid() && truth(pre) {
-			return otherRPC
-		}
+	switch {
+	case isVote(method, args):
 		return voteRPC
+	case known.level < messages:
+		return otherRPC
 	case optional(args, "log").IsValid():
 		return appendRPC
-	case strings.Contains(name, "snap"):
+	case strings.Contains(strings.ToLower(method), "snap"):
 		return snapshotRPC
 	}
 	return otherRPC

@@ -13,12 +13,13 @@ type level int
 
 const (
 	nothing level = iota
+	votes
 	messages
 	everything
 )
 
 func (l level) String() string {
-	return []string{"nothing, so only applied commands are checked", "messages, but no state", "messages and state"}[l]
+	return []string{"nothing, so only applied commands are checked", "only votes", "messages, but no state", "messages and state"}[l]
 }
 
 // known is what probe has found out.
@@ -80,12 +81,12 @@ func watchLoneServer() time.Duration {
 		}
 	}
 	if len(c.calls) == 0 {
-		log.Fatal("A server without a leader has sent no RPC in 5 seconds. If it sleeps exactly until its deadline and then asks whether" +
-			" that has passed, import 6.5840/checked/conform/time in place of time.")
+		log.Fatal("A server without a leader has sent no RPC in 5 seconds.\n" +
+			"If it sleeps exactly until its deadline, import 6.5840/checked/conform/time in place of time.")
 	} else if longest == 0 { // a Raft with PreVote stays in its term
 		longest = time.Second
-		attempt(messages, func() {
-			require(!slices.ContainsFunc(c.calls, func(x *exchange) bool { return x.rpc() == voteRPC }), "cannot tell a PreVote from a RequestVote")
+		attempt(votes, func() {
+			require(!slices.ContainsFunc(c.calls, func(x *exchange) bool { return x.isVote() }), "cannot tell a PreVote from a RequestVote")
 		})
 	}
 	return max(longest/20, 10*time.Millisecond).Round(time.Millisecond)
@@ -103,10 +104,11 @@ func watchCluster() {
 		if known.level > nothing {
 			act()
 			ended := c.commit()
-			attempt(messages, func() {
+			attempt(votes, func() {
 				require(ended, "three servers without faults do not all apply a command")
-				checkMessages(c)
+				checkElection(c)
 			})
+			attempt(messages, func() { checkReplication(c) })
 			attempt(everything, func() { checkStates(c) })
 		}
 	}
@@ -117,5 +119,6 @@ func watchCluster() {
 		step(func() { c.reachable = []bool{true, true, true} })
 		step(c.restartFollower)
 	}
-	attempt(messages, func() { checkRefusals(c) })
+	attempt(votes, func() { checkRefusal(c, (*exchange).isVote, "granted") })
+	attempt(messages, func() { checkRefusal(c, (*exchange).isAppend, "success") })
 }

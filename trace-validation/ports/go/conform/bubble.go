@@ -32,8 +32,8 @@ func watchLocks() *time.Timer {
 	var timer *time.Timer
 	timer = time.AfterFunc(lockPatience, func() {
 		if stack := blockedByLock(); stack != "" {
-			log.Fatal(stack, "\n\nThis goroutine waits for a lock for ever. Unless that is a deadlock, the holder sleeps or calls:"+
-				" then import the package sync in the folder conform, in place of the standard one.")
+			log.Fatal(stack, "\n\nThis goroutine waits for a lock for ever.\n"+
+				"If its holder sleeps or calls, then import the package sync in the folder conform, in place of the standard one.")
 		}
 		timer.Reset(lockPatience)
 	})

@@ -70,7 +70,7 @@ final class SceneSteps {
             if (scenes - k >= 3 && nodes >= 3 && rng.chance(0.25)) {
                 playReturnOfLeader();
                 k += 2;
-            } else if (run.hasOption(Extra.SNAPSHOTS) && nodes >= 3 && rng.chance(0.2)) {
+            } else if (run.hasOption(Extra.SNAPSHOTS) && nodes >= 3 && rng.chance(0.25)) {
                 playWithUnheardFollowers();
             } else {
                 // A former leader has entries that others lack, and may have kept what it knew of them.
@@ -179,10 +179,10 @@ final class SceneSteps {
         IntStream.rangeClosed(1, nodes)
                 .filter(node -> node == leader || !unheard.contains(node))
                 .forEach(heard::add);
-        if (rng.chance(0.5)) {
-            playCompactedFollowers(leader, unheard, heard);
-        } else {
-            playLateSnapshot(leader, unheard, heard);
+        switch (rng.below(3)) {
+            case 0 -> playCompactedFollowers(leader, unheard, heard);
+            case 1 -> playLateSnapshot(leader, unheard, heard);
+            default -> playRepeatedSnapshot(leader, unheard, heard);
         }
     }
 
@@ -226,6 +226,21 @@ final class SceneSteps {
         deliver(snapshots.stream()
                 .filter(message -> unheard.contains(message.to()))
                 .toList());
+    }
+
+    /** The unheard followers catch up by a snapshot, and commit another entry. Then the first requests arrive again. */
+    private void playRepeatedSnapshot(int leader, SortedSet<Integer> unheard, SortedSet<Integer> heard) {
+        play(Scene.of(leader, unheard, heard, 2, Reach.ALL));
+        run.step(new Compact(leader));
+        holdBack();
+        replicate(leader, unheard, SceneSteps::never);
+        List<NetworkMessage> requests = run.messages().stream()
+                .filter(message -> message.age() >= firstAge && message.from() == leader && isWithin(message, unheard))
+                .toList();
+        long committed = run.commitIndex(leader);
+        propose(leader, 1);
+        replicate(leader, unheard, () -> run.commitIndex(leader) > committed);
+        deliver(requests);
     }
 
     /** Returns the messages that a leader sends after some proposals, at once or with its next heartbeat. */

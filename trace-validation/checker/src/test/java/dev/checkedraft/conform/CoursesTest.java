@@ -110,6 +110,15 @@ class CoursesTest {
         assertScenesWithSnapshotsLoseData("-snapshots");
     }
 
+    /** The follower installs a snapshot that it has already, and drops the entries after it. */
+    @Test
+    void mitRaftThatInstallsSnapshotTwiceLosesData() throws IOException, InterruptedException {
+        mit();
+        edit("index <= rf.commitIndex {", "index < rf.Offset {");
+        edit("else if index <= rf.last()", "else if index > rf.Offset && index <= rf.last()");
+        assertScenesWithSnapshotsLoseData("-snapshots");
+    }
+
     @Test
     void mitRaftOf2025Conforms() throws IOException, InterruptedException {
         mit();
@@ -195,7 +204,7 @@ class CoursesTest {
             VotedFor             | Ballot                        | messages, but no state | name it with -field votedFor=NAME
             type Durable struct { | type Durable struct { Term int; | messages, but no state | choose with -field currentTerm=NAME
             rf.commitIndex       | rf.done                       | messages, but no state | commitIndex is not the index
-            LeaderCommit         | Done                          | nothing                | name it with -field leaderCommit=NAME
+            LeaderCommit         | Done                          | only votes             | name it with -field leaderCommit=NAME
             reply.Success        | reply.Yes                     | nothing                | cannot see the votes
             """)
     void mitAdapterDescribesLessRatherThanGuess(String before, String after, String level, String reason)
@@ -219,7 +228,7 @@ class CoursesTest {
     @Test
     void mitRaftWithUnknownNamesStillLosesData() throws IOException, InterruptedException {
         mit();
-        edit("LeaderCommit", "Done");
+        edit("LastLogTerm", "Age");
         edit("holders > len(rf.peers)/2", "holders > 0");
         ConformReport report = check(WITH_SEARCH);
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
