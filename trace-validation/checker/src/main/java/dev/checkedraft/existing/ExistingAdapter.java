@@ -118,7 +118,9 @@ public final class ExistingAdapter implements Adapter {
         }
         TraceHeader header = header(nodes, setup);
         run.checker.start(header);
-        run.startRules(nodes.get(0).server().quorums(setup.nodes()));
+        // The rules only need commit quorums that overlap every election quorum. Half of an even cluster does.
+        int election = nodes.get(0).server().quorums(setup.nodes()).election();
+        run.startRules(new Quorums(election, setup.nodes() - election + 1));
         nodes.forEach(node -> node.beginTrace(header));
     }
 

@@ -23,6 +23,7 @@ import dev.checkedraft.schedule.Schedule;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,6 +61,20 @@ class GradesTest {
     @Test
     void serverWithoutHabitsConforms() {
         test(FEW).mustConform();
+    }
+
+    @Test
+    void commitByHalfOfTheServersIsSafeButFewerAreNot() {
+        Supplier<RaftServer> commitsAlone = () -> new ScriptedServer() {
+            @Override
+            public void propose(String value) {
+                super.propose(value);
+                commitIndex = log.size();
+            }
+        };
+        String steps = ELECTION + "propose n1 x\npropose n1 y\n";
+        assertEquals(Grade.DEVIATES, run("nodes 2\n" + steps, commitsAlone).grade());
+        assertEquals(Grade.UNSAFE, run("nodes 3\n" + steps, commitsAlone).grade());
     }
 
     @Test
