@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -8,11 +9,15 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.schedule.Schedule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -59,6 +64,22 @@ class ExtrasTest {
     void examplesConformWithoutOptions(PortingKit.Language language) throws InterruptedException {
         assumeTrue(language.isHere(), "no interpreter here");
         conforms(PortingKit.check(language.command(language.extras), options(Set.of(), 20)));
+    }
+
+    /** Like hashicorp/raft, the port takes no snapshot while a change of voters is pending. */
+    @Test
+    @Tag("long") // 10 runs of processes
+    void portMayDeclineToCompact(@TempDir Path folder) throws IOException, InterruptedException {
+        assumeTrue(PortingKit.hasPython(), "no python3 here");
+        Path ports = PortingKit.PYTHON_PORT.getParent();
+        Files.copy(PortingKit.PYTHON_PORT, folder.resolve(PortingKit.PYTHON_PORT.getFileName()));
+        String compact = "        log.compact({\"index\": index,";
+        String text = Files.readString(ports.resolve("extras.py"));
+        String declining =
+                text.replace(compact, "        if self.raft.voters()[1] > index:\n            return\n" + compact);
+        assertNotEquals(text, declining);
+        Path port = Files.writeString(folder.resolve("extras.py"), declining);
+        conforms(PortingKit.check(PortingKit.python(port), options(Set.of(Extra.MEMBERS, Extra.SNAPSHOTS), 10)));
     }
 
     /** The first run has three recoveries, and is repeated. */

@@ -157,12 +157,12 @@ final class AnswerChecks {
                 || answer.messages().stream().anyMatch(message -> Messages.kind(message) == MessageKind.REQUEST_VOTE);
     }
 
-    /** Checks that the node replaced all applied entries by a snapshot, and did nothing else. */
+    /** Checks that the node replaced all applied entries by a snapshot, or declined to, and did nothing else. */
     private void checkCompacted(Answer.Persist persist) {
         Snapshot snapshot = persist.snapshot();
-        if (snapshot == null || snapshot.index() != state.applied()) {
+        if (snapshot != null && snapshot.index() != state.applied()) {
             throw misbehaved("was asked to compact its log up to index " + state.applied() + ", but persisted "
-                    + (snapshot == null ? "no snapshot" : PortText.value(snapshot)));
+                    + PortText.value(snapshot));
         } else if (state.isChangedBy(
                 new Answer.Persist(persist.currentTerm(), persist.saysVote(), persist.votedFor(), persist.log()))) {
             throw misbehaved("was asked to compact its log, but did more than that");
