@@ -94,12 +94,14 @@ KeepsLeader ==
         THEN IsElectionQuorum(Initial, Rules!Voters(l.term, l.from))
         ELSE \E n \in Nat : ElectsBy(began[l.term], n) /\ IsElectionQuorum(Config(began[l.term], n), Rules!Voters(l.term, l.from))
 
-ChosenByLog(t, k) ==
+ChosenByVoters(t, k) ==
     LET last    == LastConfig(termLog[t], k)
-        holders == {s \in Server : Rules!Acked(s, t, k)}
+        holders == Rules!Holders(t, k)
     IN /\ Rules!Written(t, k)
        /\ \/ \E n \in Nat : Decides(termLog[t], k, n) /\ IsCommitQuorum(Config(termLog[t], n), holders)
           \/ OnAppend /\ Has(termLog[t], t, last) /\ IsCommitQuorum(Config(termLog[t], last - 1), holders)
+
+ChosenByLog(t, k) == ChosenByVoters(t, k) \/ Rules!HeldByAll(t, k)
 
 MayApply(t, k) ==
     IF Configurations = {}
@@ -110,6 +112,7 @@ KeepsCommit ==
     /\ \A i \in Server : \A k \in 1..commitIndex[i] : MayApply(log[i][k].term, k)
     /\ \A m \in Sent("AppendEntries") \cup Sent("Heartbeat") : \A k \in 1..m.leaderCommit : MayApply(Rules!TermAt(m.term, k), k)
     /\ \A m \in Sent("CommitIndex") : MayApply(m.commitTerm, m.commitIndex)
+    /\ Rules!LeadersKeep
 
 ----------------------------------------------------------------------------
 \* An observer of messages learns of a leader only some time after its election. That is no reason for a

@@ -77,11 +77,15 @@ SameWritten == \A t \in Led : \A k \in DOMAIN termLog[t] : Rules!Written(t, k) <
 
 InAcks     == \A t \in Led, s \in Server : \A k \in DOMAIN termLog[t] : Acked(t, s, k) => Rules!Acked(s, t, k)
 
+AllInAcks  == \A t \in Led, s \in Server, k \in Nat : AckedByAll(t, k) => s \in Rules!Holders(t, k)
+AllOfAcks  == \A t \in Led, s \in Server, k \in Nat : Rules!HeldByAll(t, k) => Acked(t, s, k)
+
 InWinners  == \A t \in Nat, s \in Server : <<t, s>> \in elected => \E l \in Winners \cap Requests : l.term = t /\ l.from = s
 InRequests == \A m \in Sent("RequestVote") : \E c \in Requests : c.term = m.term /\ c.from = m.from
 InVoters   == \A t \in Nat, s \in Server : <<t, s>> \in elected => \A v \in electors[t] : v \in Rules!Voters(t, s)
 
 SameElects == \A t \in Led, last, n \in Nat : Elects(began[t], last, n) => ElectsBy(began[t], n)
 SameChosen == \A t \in Led, k \in Nat : Chosen(t, k) => ChosenByLog(t, k) /\ (Configurations = {} => Rules!Chosen(t, k))
+HeldIsKept == Rules!LeadersKeep
 ChosenMayApply == \A t \in Led, k, n \in Nat : Chosen(t, n) /\ 1 <= k /\ k <= n => MayApply(termLog[t][k].term, k)
 =============================================================================

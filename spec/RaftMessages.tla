@@ -66,6 +66,10 @@ AtLeast(last, t, k) == last.term > t \/ (last.term = t /\ last.index >= k)
 
 Voters(term, candidate) == {s \in Server : \E v \in voted : v.term = term /\ v.from = s /\ v.for = candidate}
 Acked(s, t, k) == \E a \in acked : a.from = s /\ a.term = t /\ k <= a.index
+Holders(t, k) == {s \in Server : Acked(s, t, k)}
+
+\* Every server, voter or not, has acknowledged in term t an entry of an earlier term.
+HeldByAll(t, k) == t \in Led /\ k \in DOMAIN base[t] /\ Holders(t, k) = Server
 
 ----------------------------------------------------------------------------
 \* Rule "Up to date". A server votes only for a log that is as up to date as everything that it
@@ -76,6 +80,9 @@ UpToDate ==
         \A t \in Led, k \in Index : t < v.term /\ Written(t, k) /\ Acked(v.from, t, k) =>
             \/ AtLeast(c.last, t, k)
             \/ \E between \in Led : between < v.term /\ Lacks(between, t, k)
+
+\* Rule "Commit", for later leaders. Each of them has acknowledged such an entry itself, and must still have it.
+LeadersKeep == \A t, u \in Led, k \in Index : t < u /\ HeldByAll(t, k) => TermAt(u, k) = TermAt(t, k)
 
 \* Rule "Log", for candidates. A server advertises one log in a term. `Next` adds that this log is empty,
 \* or ends where the leader of an earlier term may have written.
@@ -100,31 +107,34 @@ Lead(c) ==
     /\ base' = [t \in Led \cup {c.term} |->
                    IF t \in Led THEN base[t] ELSE [k \in 1..c.last.index |-> TermAt(c.last.term, k)]]
     /\ UNCHANGED <<asked, voted, acked>>
+    /\ LeadersKeep'
 
-\* Only a server's highest acknowledgement in a term is kept. One that ends before the term's own
-\* entries commits nothing, and is no step.
+\* Only a server's highest acknowledgement in a term is kept.
 AckOf(s, p) == [term |-> p.term, from |-> s, index |-> p.index]
 Acknowledge(s, p) ==
-    /\ ~Acked(s, p.term, p.index)
+    /\ p.term \in Led /\ ~Acked(s, p.term, p.index)
     /\ acked' = {a \in acked : ~(a.from = s /\ a.term = p.term)} \cup {AckOf(s, p)}
     /\ UNCHANGED <<asked, voted, led, base>>
     /\ UpToDate'
+    /\ LeadersKeep'
 
 Init == asked = {} /\ voted = {} /\ led = {} /\ acked = {} /\ base = << >>
 Next ==
     \/ \E s \in Server, term \in Term, last \in Positions \cup {Empty} : Ask(s, term, last)
     \/ \E s \in Server, c \in asked : Vote(s, c)
     \/ \E c \in asked : Lead(c)
-    \/ \E s \in Server, p \in Positions : Acknowledge(s, p)
+    \/ \E s \in Server, p \in [term : Term, index : Index] : Acknowledge(s, p)
 Spec == Init /\ [][Next]_vars
 
 \* Rule "Log", for leaders. Server s may send, in a term, an entry of term t at index k only if it leads
 \* that term, and the entry is part of its one log. To send it changes nothing here.
 MaySend(s, term, t, k) == (\E l \in led : l.term = term /\ l.from = s) /\ TermAt(term, k) = t
 
-\* Rule "Commit". A position is chosen once a quorum has acknowledged it in the position's own term. A
-\* server may apply an entry, or announce it as committed, only if it is in the log up to a chosen position.
-Chosen(t, k) == Written(t, k) /\ IsCommitQuorum(Initial, {s \in Server : Acked(s, t, k)})
+\* Rule "Commit". An index of a term's log is chosen once a quorum has acknowledged it in that term, if the entry
+\* is the term's own; an older entry needs every server (5.4.2). A server may apply an entry, or announce it as
+\* committed, only if it is in the log up to a chosen index.
+ChosenInTerm(t, k) == Written(t, k) /\ IsCommitQuorum(Initial, Holders(t, k))
+Chosen(t, k) == ChosenInTerm(t, k) \/ HeldByAll(t, k)
 MayApply(t, k) == \E u \in Led, n \in Index : Chosen(u, n) /\ k <= n /\ TermAt(u, k) = t
 
 ----------------------------------------------------------------------------
@@ -132,7 +142,8 @@ MayApply(t, k) == \E u \in Led, n \in Index : Chosen(u, n) /\ k <= n /\ TermAt(u
 
 ElectionSafety == \A l, m \in led : l.term = m.term => l.from = m.from /\ l.last = m.last
 
-LeaderCompleteness == \A t \in Led, k \in Index : Chosen(t, k) => \A l \in led : l.term > t => TermAt(l.term, k) = t
+LeaderCompleteness ==
+    \A t \in Led, k \in Index : Chosen(t, k) => \A l \in led : l.term > t => TermAt(l.term, k) = TermAt(t, k)
 
 StateMachineSafety == \A t, u \in Term, k \in Index : MayApply(t, k) /\ MayApply(u, k) => t = u
 

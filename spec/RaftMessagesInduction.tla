@@ -40,7 +40,7 @@ LogMatching ==
 
 IndInv ==
     /\ TypeOK /\ OneRequest /\ AskedWritten /\ OneVote /\ VotedAsked /\ LeaderVotes /\ LedHasLeader
-    /\ AckedLed /\ BaseIsAdvertised /\ LogMatching /\ UpToDate
+    /\ AckedLed /\ BaseIsAdvertised /\ LogMatching /\ UpToDate /\ LeadersKeep
 
 ----------------------------------------------------------------------------
 \* Consequences in a single state.
@@ -61,12 +61,14 @@ UpToDateHas ==
 \* No leader is the first to lack a chosen entry: one of its voters acknowledges the entry.
 NoneIsFirst ==
     \A l \in led, t \in Led, k \in Index :
-        Chosen(t, k) /\ Lacks(l.term, t, k) => \E w \in Led : w < l.term /\ Lacks(w, t, k)
+        ChosenInTerm(t, k) /\ Lacks(l.term, t, k) => \E w \in Led : w < l.term /\ Lacks(w, t, k)
 
 \* But if any leader lacks an entry, one is the first.
 First(t, k) == LET lacking == {u \in Led : Lacks(u, t, k)} IN CHOOSE u \in lacking : \A w \in lacking : u <= w
 
-ChosenKept == \A t, u \in Led, k \in Index : Chosen(t, k) => ~Lacks(u, t, k)
+ChosenKept == \A t, u \in Led, k \in Index : ChosenInTerm(t, k) => ~Lacks(u, t, k)
+
+LaterHas == \A t, u \in Led, k \in Index : t <= u /\ Chosen(t, k) => TermAt(u, k) = TermAt(t, k)
 
 \* So the logs up to two chosen positions agree.
 ChosenAgree ==

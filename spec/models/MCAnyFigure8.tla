@@ -32,6 +32,21 @@ Figure8Init ==
 
 Figure8Spec == Figure8Init /\ [][MCNext]_mcVars
 
+\* A fourth server, which does not vote, has the entry of b. Only a stands in the third term, and only its entry
+\* is replicated. Once that is committed, the fourth server stands.
+Voters == UNION Initial
+First  == CHOOSE i \in Voters : TRUE
+Second == CHOOSE i \in Voters \ {First} : TRUE
+Third  == CHOOSE i \in Voters \ {First, Second} : TRUE
+
+InTurn ==
+    \A i \in Server :
+        /\ role'[i] = Candidate => IF currentTerm'[i] = 3 THEN i = First ELSE i \notin Voters /\ committed # << >>
+        /\ log'[i] # log[i] => i \in Voters /\ log'[i] = log[First]
+
+NonVoterInit == Figure8Init /\ Figure8Servers(First, Second, Third) /\ elected = {<<1, First>>, <<2, Second>>}
+NonVoterSpec == NonVoterInit /\ [][MCNext /\ InTurn]_mcVars
+
 NeverFigure8Start ==
     ~ \E a, b, c \in Server :
           /\ Cardinality({a, b, c}) = 3

@@ -60,4 +60,9 @@ NeverFallsBack ==
 
 \* A leader forgets what a removed server holds.
 NeverForgets == [][\A i, j \in Server : role'[i] = Leader => matchIndex'[i][j] >= matchIndex[i][j]]_mcVars
+
+\* After a change, one server commits alone, although the voters before it can elect a leader without that server.
+NeverCommitsAloneAfterChange ==
+    \A k \in DOMAIN committed :
+        LET holders == {i \in Server : Stores(i, k, committed[k].entry)} IN MeetsElections(Initial, holders)
 =============================================================================

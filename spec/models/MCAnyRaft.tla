@@ -55,6 +55,7 @@ CONSTANTS
 \*   "Learn"      a server learns the commit index from any other server
 \*   "Before"     a leader commits by the voters before its last change; only in MCAnyMembers
 \*   "Former"     a former leader counts late acknowledgements; requires Acknowledged <- MCAcknowledged
+\*   "All"        a leader commits an entry of an earlier term that every server holds
 Offers(freedom) == freedom \in Offer
 
 VARIABLE event  \* the last step, for readers of a run; hidden by ViewEvent
@@ -333,6 +334,10 @@ CountLate ==
     /\ \E i \in Server, term \in 1..MaxTerm, index, commit \in 1..MaxLog :
            CommitLate(i, term, index, commit) /\ Event("CommitLate", i, <<term, index>>)
 
+CountAll ==
+    /\ Offers("All")
+    /\ \E i \in Server, commit \in 1..MaxLog : CommitHeldByAll(i, commit) /\ Event("CommitHeldByAll", i, commit)
+
 GiveUp == Offers("StepDown") /\ \E i \in Server : StepDown(i) /\ Event("StepDown", i, <<>>)
 
 \* A crash leaves what is on disk; with "Tear", it may also leave any part of a flush.
@@ -381,6 +386,7 @@ MCNext ==
        \/ Voteless
        \/ LearnCommit
        \/ CountLate
+       \/ CountAll
        \/ Crash
     /\ Changes
     /\ HistoryNext

@@ -112,4 +112,14 @@ NeverLearns == [][\A i \in Server : ~ (Did("HandleCommitIndex", i) /\ role[i] = 
 NeverCommitsLate ==
     [][\A i \in Server : ~ (/\ Did("CommitLate", i) /\ commitIndex'[i] > Len(committed)
                             /\ log[i][commitIndex'[i]].term < currentTerm[i])]_mcVars
+
+\* A leader is the first to commit an entry, of an earlier term, and has none of its own.
+NeverCommitsOldEntry ==
+    \A i \in Server, k \in DOMAIN committed :
+        role[i] = Leader /\ committed[k].term = currentTerm[i] => LastTerm(log[i]) = currentTerm[i]
+
+\* With a witness, only one other server may have the value of a committed entry.
+NeverOneCopy ==
+    \A witness \in Server, k \in DOMAIN committed :
+        Cardinality({i \in Server \ {witness} : Stores(i, k, committed[k].entry)}) > 1
 =============================================================================

@@ -23,6 +23,9 @@ MCSpec == Init /\ [][MCNext]_vars
 \* No entry may be applied only because a later term chose an entry after it.
 NeverAppliedByLaterTerm == \A t \in Led, k \in Index : MayApply(t, k) => Chosen(t, k)
 
+\* No entry may be applied only because every server holds it.
+NeverHeldByAll == \A t \in Led, k \in Index : HeldByAll(t, k) => \E u \in Led, n \in Index : ChosenInTerm(u, n)
+
 \* No server votes for a log that is behind what it acknowledged. It may, if a leader in between lacked that.
 NeverVotesBehind ==
     \A v \in voted, c \in asked, a \in acked :

@@ -2,10 +2,11 @@
 (***************************************************************************)
 (* Reads within the bounds of MCRaft, one read at a time. ReadSpec has     *)
 (* ReadIndex alone, LeaseSpec leases alone: neither needs the other.       *)
+(* FollowerSpec adds one read at a follower, which may follow the other.   *)
 (***************************************************************************)
 EXTENDS MCRaft
 
-VARIABLES reads, promised, lease
+VARIABLES reads, forwarded, promised, lease
 
 Majority == Cardinality(Server) \div 2 + 1
 
@@ -18,14 +19,14 @@ Reads == INSTANCE Reads WITH
     Configurations <- {},
     OnAppend       <- TRUE
 
-readVars == <<reads, promised, lease>>
+readVars == <<reads, forwarded, promised, lease>>
 raftVars == <<vars, history, restarts>>
 
 MCReadsInit == MCInit /\ Reads!ReadsInit
 
 ReadNext ==
     \/ MCNext /\ Reads!KeepsPromises
-    \/ /\ \/ reads = {} /\ \E i \in Server : Reads!StartRead(i) /\ Event("StartRead", i, <<>>)
+    \/ /\ \/ reads = {} /\ \E i \in Server : Reads!StartRead(i, Reads!Arrival(i)) /\ Event("StartRead", i, <<>>)
           \/ \E read \in reads : Reads!KeepRead(read) /\ Event("KeepRead", read.leader, <<>>)
           \/ \E j \in Server, read \in reads :
                  /\ ~IsMajority(read.heard) /\ j \notin read.heard
@@ -33,6 +34,17 @@ ReadNext ==
        /\ UNCHANGED raftVars
 
 ReadSpec == MCReadsInit /\ [][ReadNext]_<<mcVars, readVars>>
+
+FollowerNext ==
+    \/ ReadNext
+    \/ /\ \E i \in Server :
+             \/ forwarded = {} /\ role[i] # Leader /\ Reads!ForwardRead(i) /\ Event("ForwardRead", i, <<>>)
+             \/ /\ \A read \in reads : read.server = read.leader
+                /\ \E arrival \in forwarded : arrival.server # i /\ Reads!StartRead(i, arrival)
+                /\ Event("StartRead", i, <<>>)
+       /\ UNCHANGED raftVars
+
+FollowerSpec == MCReadsInit /\ [][FollowerNext]_<<mcVars, readVars>>
 
 LeaseNext ==
     \/ MCNext /\ Reads!KeepsPromises
@@ -45,8 +57,9 @@ LeaseNext ==
 
 LeaseSpec == MCReadsInit /\ [][LeaseNext]_<<mcVars, readVars>>
 
-ReadsAreCurrent  == Reads!ReadsAreCurrent
-LeasesAreCurrent == Reads!LeasesAreCurrent
+ReadsAreCurrent   == Reads!ReadsAreCurrent
+AnswersAreCurrent == Reads!AnswersAreCurrent
+LeasesAreCurrent  == Reads!LeasesAreCurrent
 
 \* Three terms are too many for a complete search. In these runs, the second term begins after the first has committed,
 \* and the third after a read has arrived that must include all entries but one.
@@ -67,6 +80,10 @@ NeverAnsweredLater == \A read \in reads : ~(Reads!MayAnswer(read.leader, read) /
 NeverAnsweredKept ==
     \A read \in reads : ~(/\ read.term = 3 /\ role[read.leader] = Leader /\ ~Reads!KnowsCommitted(read.leader)
                           /\ Reads!MayAnswer(read.leader, read) /\ read.index <= commitIndex[read.leader])
+
+\* A follower answers a read that must include every entry.
+NeverAnsweredByFollower ==
+    \A read \in reads : ~(read.server # read.leader /\ Reads!MayServe(read) /\ read.committed = MaxLog)
 
 \* A leader has a lease after another had led.
 NeverLeasedLater == \A i \in Server : ~(Reads!HasLease(i) /\ currentTerm[i] = 2 /\ commitIndex[i] > 1)

@@ -290,6 +290,18 @@ public final class Emitter {
     }
 
     /**
+     * Reports the answer to a read with its index, such as the one up to which a leader tells a follower to wait.
+     *
+     * @param action {@code ANSWER_READ} or {@code LEASE_READ}
+     */
+    public void read(TraceAction action, String name, long index) {
+        if (!action.answersRead()) {
+            throw new IllegalArgumentException(action.label() + " has no index: only AnswerRead and LeaseRead do");
+        }
+        write(List.of(new TraceEvent(action, node, null, null, name, Map.of()).withIndex(index)));
+    }
+
+    /**
      * Reports a crash, during a step or between steps. Messages not yet sent are dropped. Whatever the step made
      * durable is traced as that step, without a response; the rest of its state is unknown.
      */

@@ -26,6 +26,7 @@ final class EventParser extends StateParser {
             .key("msg", in -> in.event.msg = in.message(false))
             .key("sent", in -> in.event.sent = in.message(true))
             .key("value", in -> in.event.value = in.string("the proposed value, a string"))
+            .key("index", in -> in.event.index = in.integer())
             .key("state", in -> in.event.state = in.state())
             .key("unknown", ANY_RAFT, in -> in.event.unknown = in.names(in.observes, "those in \"observes\", "))
             .key(TraceEvent.VOTERS, MEMBERS, in -> in.event.voters = in.voters());
@@ -67,6 +68,7 @@ final class EventParser extends StateParser {
         private @Nullable KnownFields msg;
         private @Nullable KnownFields sent;
         private @Nullable String value;
+        private @Nullable Long index;
         private @Nullable Voters voters;
         private Map<String, Object> state = Map.of();
         private Set<String> unknown = Set.of();
@@ -111,7 +113,11 @@ final class EventParser extends StateParser {
         if ((action == TraceAction.CHANGE_VOTERS) != (voters != null)) {
             throw problem("expected " + (voters == null ? "" : "no ") + "\"voters\" in " + action.label());
         }
-        return new TraceEvent(action, node, event.msg, event.sent, value, voters, event.state, event.unknown);
+        if (event.index != null && !action.answersRead()) {
+            throw problem("expected no \"index\" in " + action.label() + ": only AnswerRead and LeaseRead have one");
+        }
+        return new TraceEvent(
+                action, node, event.msg, event.sent, value, voters, event.state, event.unknown, event.index);
     }
 
     private TraceFormatException incomplete() {

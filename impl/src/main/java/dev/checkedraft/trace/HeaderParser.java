@@ -42,6 +42,7 @@ final class HeaderParser extends StateParser {
             .key("quorums", ANY_RAFT, in -> in.version < MEMBERS ? in.quorums(in.servers.all.size()) : in.bySize())
             .key("initial", ANY_RAFT, in -> in.byServer("an object of servers and their states", in::initial))
             .key("late", ANY_RAFT, in -> in.names(TraceHeader.LATE, ""))
+            .key("witnesses", ANY_RAFT, in -> in.names(in.servers.all, "the servers "))
             .key("voters", MEMBERS, StateParser::voters)
             .key("votersTakeEffect", MEMBERS, in -> in.oneOf(EFFECTS, "\"appended\" or \"committed\""));
 
@@ -128,7 +129,7 @@ final class HeaderParser extends StateParser {
                         + " \"observes\", and report it in every event");
             }
         }
-        return new TraceHeader(
+        TraceHeader parsed = new TraceHeader(
                 version,
                 servers.all,
                 observes,
@@ -137,7 +138,26 @@ final class HeaderParser extends StateParser {
                 header.get("quorums") instanceof Quorums quorums ? quorums : null,
                 header.get("initial", Map.of()),
                 version < MEMBERS ? null : membership(header),
-                late);
+                late,
+                header.get("witnesses", Set.of()));
+        if (!parsed.witnesses().isEmpty() && witnessesCanCommit(parsed)) {
+            throw problem("expected fewer \"witnesses\": these alone are a commit quorum, so no server might have the"
+                    + " value of a committed entry");
+        }
+        return parsed;
+    }
+
+    /** Whether the witnesses are a commit quorum of the first voters. Otherwise {@code ValuesSurvive} holds. */
+    private static boolean witnessesCanCommit(TraceHeader header) {
+        Quorums sizes = header.quorums();
+        Membership given = header.membership();
+        Membership membership = given != null
+                ? given
+                : new Membership(
+                        Voters.of(header.servers()),
+                        true,
+                        sizes == null ? Map.of() : Map.of(header.servers().size(), sizes));
+        return membership.isQuorum(membership.voters(), Quorums::commit, header.witnesses()::contains);
     }
 
     private Membership membership(KnownFields header) throws IOException {

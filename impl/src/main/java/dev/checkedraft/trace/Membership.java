@@ -4,6 +4,8 @@ import dev.checkedraft.core.Voters;
 import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
 
 /**
  * The part of a trace header that describes how the cluster's voters change.
@@ -31,5 +33,15 @@ public record Membership(Voters voters, boolean onAppend, Map<Integer, Quorums> 
     /** The quorum sizes of a set with this number of voters. */
     public Quorums quorums(int size) {
         return quorums.getOrDefault(size, Quorums.majorities(size));
+    }
+
+    /**
+     * Whether some servers are a quorum of a configuration.
+     *
+     * @param size {@link Quorums#election} or {@link Quorums#commit}
+     */
+    public boolean isQuorum(Voters config, ToIntFunction<Quorums> size, Predicate<String> servers) {
+        return config.sets().stream()
+                .allMatch(set -> set.stream().filter(servers).count() >= size.applyAsInt(quorums(set.size())));
     }
 }

@@ -54,6 +54,8 @@ final class ServerFilter {
         initial.keySet().removeAll(servers);
         Set<String> omits = new TreeSet<>(header.omits());
         omits.add(TraceAction.CONFIRM_READ.label());
+        Set<String> witnesses = new TreeSet<>(header.witnesses());
+        witnesses.removeAll(servers);
         return new TraceHeader(
                 TraceHeader.ANY_RAFT,
                 others,
@@ -63,7 +65,8 @@ final class ServerFilter {
                 header.quorums(),
                 initial,
                 null,
-                header.late());
+                header.late(),
+                witnesses);
     }
 
     /** The event without these servers; null if nothing of it remains. */
@@ -86,7 +89,15 @@ final class ServerFilter {
         boolean isOfRemoved = msg != null && (isLeftOut(msg.get("from")) || isLeftOut(msg.get("to")));
         if (!isOfRemoved) {
             return new TraceEvent(
-                    event.action(), event.node(), msg, event.sent(), event.value(), event.voters(), state, unknown);
+                    event.action(),
+                    event.node(),
+                    msg,
+                    event.sent(),
+                    event.value(),
+                    event.voters(),
+                    state,
+                    unknown,
+                    event.index());
         }
         if (state.isEmpty() && unknown.isEmpty()) {
             return null;

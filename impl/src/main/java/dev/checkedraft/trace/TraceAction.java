@@ -90,7 +90,12 @@ public enum TraceAction {
      * Whether this is a step of a client's read, which the event's {@code value} names. Reads change no server's state.
      */
     public boolean isRead() {
-        return this == START_READ || this == CONFIRM_READ || this == ANSWER_READ || this == LEASE_READ;
+        return this == START_READ || this == CONFIRM_READ || answersRead();
+    }
+
+    /** Whether this is the answer to a read. */
+    public boolean answersRead() {
+        return this == ANSWER_READ || this == LEASE_READ;
     }
 
     /** Whether {@code msg} is a message that the server sent, not one that it handled. */

@@ -29,6 +29,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param voters the configuration that the leader appended; null in all actions but {@code ChangeVoters}
  * @param state the fields of the server's state after the action
  * @param unknown the fields that the header lists under {@code observes} but that were not observed here
+ * @param index the last index that the answer to a read includes; null if not observed, and in all other actions
  */
 public record TraceEvent(
         TraceAction action,
@@ -38,7 +39,21 @@ public record TraceEvent(
         @Nullable String value,
         @Nullable Voters voters,
         Map<String, Object> state,
-        Set<String> unknown) {
+        Set<String> unknown,
+        @Nullable Long index) {
+
+    /** An event without an index. */
+    public TraceEvent(
+            TraceAction action,
+            String node,
+            @Nullable Map<String, Object> msg,
+            @Nullable Map<String, Object> sent,
+            @Nullable String value,
+            @Nullable Voters voters,
+            Map<String, Object> state,
+            Set<String> unknown) {
+        this(action, node, msg, sent, value, voters, state, unknown, null);
+    }
 
     /** An event other than {@code ChangeVoters}. */
     public TraceEvent(
@@ -109,6 +124,11 @@ public record TraceEvent(
     /** This event with the configuration that was appended. */
     public TraceEvent withVoters(Voters appended) {
         return new TraceEvent(action, node, msg, sent, value, appended, state, unknown);
+    }
+
+    /** This answer to a read with the last index that it includes. */
+    public TraceEvent withIndex(long included) {
+        return new TraceEvent(action, node, msg, sent, value, voters, state, unknown, included);
     }
 
     /** This event with the proposed value. */

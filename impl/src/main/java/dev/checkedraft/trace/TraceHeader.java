@@ -25,6 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param membership how the voters change; null before version 3, where all servers vote
  * @param late the state fields that are read late: the reported value was current at some time since the server's
  *     previous event. They are known only in events that contain them
+ * @param witnesses the servers that store the terms of entries, but not their values
  */
 public record TraceHeader(
         int version,
@@ -35,7 +36,8 @@ public record TraceHeader(
         @Nullable Quorums quorums,
         Map<String, Map<String, Object>> initial,
         @Nullable Membership membership,
-        Set<String> late) {
+        Set<String> late,
+        Set<String> witnesses) {
     /** The value of the field {@code format}. */
     public static final String FORMAT = "checked-raft-trace";
 
@@ -64,6 +66,7 @@ public record TraceHeader(
         about = Collections.unmodifiableSortedMap(new TreeMap<>(about));
         initial = Collections.unmodifiableMap(new LinkedHashMap<>(initial));
         late = Collections.unmodifiableSortedSet(new TreeSet<>(late));
+        witnesses = Collections.unmodifiableSortedSet(new TreeSet<>(witnesses));
     }
 
     /**
@@ -75,6 +78,20 @@ public record TraceHeader(
     /** What {@code late} may contain: all fields but the log, whose changes must be reported in order. */
     public static final List<String> LATE =
             StateField.NAMES.stream().filter(field -> !field.equals("log")).toList();
+
+    /** A header for a cluster without witnesses. */
+    public TraceHeader(
+            int version,
+            List<String> servers,
+            Set<String> observes,
+            Map<String, String> about,
+            Set<String> omits,
+            @Nullable Quorums quorums,
+            Map<String, Map<String, Object>> initial,
+            @Nullable Membership membership,
+            Set<String> late) {
+        this(version, servers, observes, about, omits, quorums, initial, membership, late, Set.of());
+    }
 
     /** A header for a trace without late fields. */
     public TraceHeader(

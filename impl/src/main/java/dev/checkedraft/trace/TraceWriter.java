@@ -58,6 +58,7 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
                 field("votersTakeEffect", Membership.effect(membership.onAppend()));
                 field("quorums", membership.quorums().isEmpty() ? null : membership.quorums());
             }
+            field("witnesses", header.witnesses().isEmpty() ? null : List.copyOf(header.witnesses()));
             field("initial", header.initial().isEmpty() ? null : header.initial());
             field("about", header.about());
             endLine();
@@ -95,6 +96,7 @@ public final class TraceWriter implements TraceSink, AutoCloseable {
             field("msg", event.msg());
             field("sent", event.sent());
             field("value", event.value());
+            field("index", event.index());
             field(TraceEvent.VOTERS, event.voters());
             field("state", event.state().isEmpty() ? null : event.state());
             field("unknown", event.unknown().isEmpty() ? null : event.unknown());

@@ -151,7 +151,7 @@ final class Obligations {
     private void init() {
         for (ActionPath first : spec.initial(plan.init())) {
             types(first, Place.initial(TYPES, first.translator));
-            Definedness definedness = definedness(first.translator);
+            Definedness definedness = definedness(first.translator, Set.of());
             List<Term> defined = new ArrayList<>(List.of(definedness.ofAll(first.guards)));
             first.ownEffects.forEach(effect -> defined.add(definedness.of(effect)));
             showTogether(
@@ -309,8 +309,8 @@ final class Obligations {
 
     // ------------------------------------------------------------------------------------------------ definedness
 
-    private Definedness definedness(Translator translator) {
-        return new Definedness(translator.symbols, spec.variables());
+    private Definedness definedness(Translator translator, Set<String> total) {
+        return new Definedness(translator.symbols, spec.variables(), total);
     }
 
     /**
@@ -318,7 +318,7 @@ final class Obligations {
      * those about steps.
      */
     private void defined(boolean ofSteps, Translator translator, List<String> uses) {
-        Definedness definedness = definedness(translator);
+        Definedness definedness = definedness(translator, plan.total());
         for (Claim claim : plan.claims()) {
             if ((claim.sort() == Sort.STEP) == ofSteps && (chosen.test(DEFINED) || chosen.test(claim.name()))) {
                 Place at = Place.inState(DEFINED, translator, uses).with(claim.name());
@@ -326,12 +326,16 @@ final class Obligations {
                 showTogether(at, defined, assuming(translator, List.of(), uses));
             }
         }
+        definedness.ofTotal().forEach((operator, defined) -> {
+            Place at = Place.inState(DEFINED, translator, uses).with(operator);
+            showTogether(at, List.of(defined), assuming(translator, List.of(), uses));
+        });
     }
 
     /** Adds the obligations that a step is well-defined. */
     private void definedInStep(ActionPath step, int number) {
         Translator translator = step.translator;
-        Definedness definedness = definedness(translator);
+        Definedness definedness = definedness(translator, Set.of());
         Place at = Place.of(DEFINED, step, number, plan.defined());
         List<Term> guards = List.of(definedness.ofAll(step.ownGuards));
         showTogether(at, guards, assuming(translator, List.of(), plan.defined()));

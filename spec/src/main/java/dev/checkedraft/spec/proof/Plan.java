@@ -27,6 +27,7 @@ import java.util.Set;
  * @param impossible the paths that no step takes, such as "Restart where role[i] = Leader"
  * @param defined the claims that show that no formula has a value that TLA+ leaves unspecified
  * @param definedAfter further claims for that purpose, for formulas about the state after a step
+ * @param total the named operators that are well-defined for all arguments, which is shown once instead of at each use
  * @param refinements the specs that this one refines; at most one
  * @param claims the claims, ordered so that each uses only earlier ones about the same state
  */
@@ -47,6 +48,7 @@ record Plan(
         Set<String> impossible,
         List<String> defined,
         List<String> definedAfter,
+        Set<String> total,
         List<Refinement> refinements,
         List<Claim> claims) {
 
@@ -76,6 +78,7 @@ record Plan(
                 union(base.impossible, impossible),
                 Lists.join(base.defined, defined),
                 Lists.join(base.definedAfter, definedAfter),
+                union(base.total, total),
                 refinements,
                 claims);
     }

@@ -41,6 +41,8 @@ class BuiltOnAnyRaftTest {
             entry("reads-confirmed-by-anyone", List.of("ReadsInv", "ConfirmRead")),
             entry("reads-unconfirmed", List.of("ReadsAreCurrent", "")),
             entry("reads-keep-overtaken-index", List.of("ReadsInv", "KeepRead")),
+            entry("reads-follower-does-not-wait", List.of("AnswersAreCurrent", "")),
+            entry("reads-follower-gets-earlier-index", List.of("ReadsInv", "StartRead")),
             entry("lease-outlives-transfer", List.of("LeaseInv", "Transfer")),
             entry("lease-outlives-promise", List.of("LeaseInv", "EndPromise")),
             entry("lease-votes-again", List.of("LeaseInv", "StartElection")),

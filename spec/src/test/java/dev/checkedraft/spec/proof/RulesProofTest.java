@@ -44,6 +44,7 @@ class RulesProofTest {
         "acknowledgement-unchecked, UpToDate",
         "own-leader-excuses, NoneIsFirst",
         "any-term-counts, NoneIsFirst",
+        "leader-drops-held-entry, LeadersKeep",
         "applies-beyond-chosen, StateMachineSafety"
     })
     @Tag("prover") // a spec read anew for each

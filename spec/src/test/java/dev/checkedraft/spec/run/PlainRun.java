@@ -43,8 +43,8 @@ final class PlainRun {
     private static final Pattern CONFIGURATIONS = Pattern.compile("\\b(Initial|Configurations) = [^=]*}");
 
     /** The steps of Reads.tla, which leave the variables of Raft.tla as they are. */
-    private static final Set<String> READS =
-            Set.of("StartRead", "ConfirmRead", "KeepRead", "Promise", "EndLease", "EndPromise", "Transfer");
+    private static final Set<String> READS = Set.of(
+            "ForwardRead", "StartRead", "ConfirmRead", "KeepRead", "Promise", "EndLease", "EndPromise", "Transfer");
 
     private PlainRun() {}
 

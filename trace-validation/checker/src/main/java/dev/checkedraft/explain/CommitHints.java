@@ -108,6 +108,7 @@ final class CommitHints extends Hints {
         int term = ((IntValue) after("currentTerm")).val;
         long entryTerm = Entries.get(log, commit).term();
         boolean isAboutCommit = isDisabled() || reason.differsIn("commitIndex");
+        String missed = missedFormerVoters(Quorums::election, holders, "elect a leader");
         if (isAboutCommit && (!isQuorum(Quorums::commit, holders) || entryTerm != term)) {
             fact("index " + commit + " can be committed once " + needed(Quorums::commit) + " hold it; " + node
                     + " knows of " + (spec.isFixed() ? holders.size() : String.join(", ", holders))
@@ -116,7 +117,9 @@ final class CommitHints extends Hints {
                             ? ""
                             : ". Its entry is of term " + entryTerm + ", not of the leader's term " + term
                                     + ", so it is committed only together with a later entry of term " + term
-                                    + " (5.4.2)"));
+                                    + ", or once every server holds it (5.4.2)"));
+        } else if (isAboutCommit && missed != null) {
+            cause(missed + ". So these are not enough to commit index " + commit);
         } else if (holders.remove(node) && !isQuorum(Quorums::commit, holders) && stored() < commit) {
             cause(node + " counts itself among the servers that hold index " + commit
                     + ", but its disk has the log only up to index " + stored());

@@ -273,7 +273,10 @@ final class Diagnosis {
     /** Whether the trace counts votes and commits otherwise than Raft.tla, whose steps would then mislead. */
     private boolean hasOtherQuorums() {
         return divergence.any()
-                && !(spec.isFixed() ? spec.hasMajorities() : spec.membership().onAppend());
+                && !(spec.isFixed()
+                        ? spec.hasMajorities()
+                        : spec.membership().onAppend()
+                                && spec.membership().quorums().isEmpty());
     }
 
     private boolean agrees(TLCState before, TLCState after) {

@@ -231,11 +231,21 @@ abstract class Hints {
         if (spec.isFixed()) {
             return servers.size() >= quorum.applyAsInt(spec.quorums());
         }
-        Membership membership = spec.membership();
-        return votersInUse().stream()
-                .anyMatch(voters -> voters.sets().stream()
-                        .allMatch(set -> set.stream().filter(servers::contains).count()
-                                >= quorum.applyAsInt(membership.quorums(set.size()))));
+        return votersInUse().stream().anyMatch(voters -> spec.membership().isQuorum(voters, quorum, servers::contains));
+    }
+
+    /**
+     * Says that these servers miss a quorum of the voters before an uncommitted change; null if they do not.
+     *
+     * @param verb what such a quorum can do
+     */
+    @Nullable
+    String missedFormerVoters(ToIntFunction<Quorums> quorum, Collection<String> servers, String verb) {
+        Voters former = spec.isFixed() ? null : spec.formerVoters(attempt.before(), values.node);
+        return former == null || !spec.membership().isQuorum(former, quorum, server -> !servers.contains(server))
+                ? null
+                : node + " does not know that its last change of voters is committed, and the former voters " + former
+                        + " can " + verb + " without " + String.join(", ", servers);
     }
 
     /**

@@ -1,10 +1,15 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
+import java.util.List;
+import java.util.Map;
 import tlc2.value.impl.LogValue;
 import tlc2.value.impl.Value;
 
@@ -23,6 +28,7 @@ final class LogHints extends Hints {
         } else if (losesCommitted()) {
             removesCommitted();
         }
+        lacksValues();
         keepsConflict();
         followerAppends();
         noOp();
@@ -61,6 +67,35 @@ final class LogHints extends Hints {
     private void removesCommitted() {
         fact(node + " removes an entry that it knows to be committed (its commitIndex is " + commitIndex()
                 + "): this loses acknowledged writes");
+    }
+
+    /** A follower that gets or stores the leader's entries without their values. */
+    private void lacksValues() {
+        Map<String, Object> msg = event.msg();
+        if (event.action().is(Action.SEND_APPEND_ENTRIES)
+                && msg != null
+                && msg.get("to") instanceof String to
+                && msg.get("prevLogIndex") instanceof Long previous
+                && msg.get("entries") instanceof List<?> entries) {
+            lacksValues(to, at("log"), previous, entries, "msg.entries");
+        } else if (event.action().is(Action.HANDLE_APPEND_ENTRIES)
+                && event.state().get("log") instanceof LogChange log) {
+            lacksValues(node, after("log"), log.from() - 1, log.entries(), "log");
+        }
+    }
+
+    private void lacksValues(String follower, Value log, long previous, List<?> reported, String field) {
+        List<Entry> entries = previous + reported.size() > LogValue.length(log)
+                ? List.of()
+                : Entries.list(LogValue.subSeq(log, (int) previous + 1, (int) previous + reported.size()));
+        List<Entry> withoutValues = entries.stream()
+                .map(entry -> entry.voters() == null ? new Entry(entry.term(), Entry.NO_OP) : entry)
+                .toList();
+        if (withoutValues.equals(reported) && !entries.equals(reported)) {
+            cause(
+                    follower + " gets these entries without their values, as only a witness may",
+                    ifOnly(field, ". If " + follower + " is one, name it under \"witnesses\" in the header"));
+        }
     }
 
     /** A follower that keeps the rest of its log after it has replaced conflicting entries. */

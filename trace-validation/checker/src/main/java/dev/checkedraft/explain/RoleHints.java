@@ -129,10 +129,13 @@ final class RoleHints extends Hints {
         }
         String names = votes.isEmpty() ? "nobody" : String.join(", ", votes);
         boolean isElected = isQuorum(Quorums::election, votes);
+        String missed = missedFormerVoters(Quorums::commit, votes, "commit an entry");
         if ("Leader".equals(reportedRole()) && !isElected) {
             cause(
                     node + " needs the votes of " + needed(Quorums::election) + " to lead; it has those of " + names,
                     mayListOthers(votes.size()) ? ". The header may list servers that do not vote" : "");
+        } else if ("Leader".equals(reportedRole()) && missed != null) {
+            cause(missed + ". So their votes are not enough to lead");
         } else if (isElected && reason.differsIn("role") && after("role").equals(Variables.LEADER) && !starts) {
             cause(node + " has the votes of " + names + ", and needs " + needed(Quorums::election)
                     + ", so it becomes leader (5.2)");

@@ -148,6 +148,7 @@ public final class Merger {
                 header.quorums(),
                 header.initial(),
                 header.membership(),
-                header.late());
+                header.late(),
+                header.witnesses());
     }
 }

@@ -78,6 +78,21 @@ class AdviceTest {
             return replace(trace, event(last(trace).action(), m.group(1), msg, Map.of()));
         });
         REPAIRS.put("If (\\S+) sent this request before .* under \"initial\"", AdviceTest::giveInitialState);
+        REPAIRS.put("If (\\S+) is one, name it under \"witnesses\"", (trace, m) -> {
+            TraceHeader old = trace.header();
+            TraceHeader header = new TraceHeader(
+                    old.version(),
+                    old.servers(),
+                    old.observes(),
+                    old.about(),
+                    old.omits(),
+                    old.quorums(),
+                    old.initial(),
+                    old.membership(),
+                    old.late(),
+                    Set.of(m.group(1)));
+            return new SampleTrace(trace.name(), header, trace.events(), false);
+        });
         REPAIRS.put("The header may list servers that do not vote", (trace, m) -> {
             List<String> active =
                     trace.events().stream().map(TraceEvent::node).distinct().toList();

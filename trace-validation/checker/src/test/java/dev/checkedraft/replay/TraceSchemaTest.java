@@ -59,6 +59,7 @@ class TraceSchemaTest {
                 "{\"event\":\"Propose\",\"node\":\"n1\"}",
                 "{\"event\":\"Restart\",\"node\":\"n1\",\"value\":\"x\"}",
                 "{\"event\":\"AnswerRead\",\"node\":\"n1\"}",
+                "{\"event\":\"StartRead\",\"node\":\"n1\",\"value\":\"r\",\"index\":1}",
                 "{\"event\":\"AnswerRead\",\"node\":\"n1\",\"value\":\"r\",\"state\":{\"commitIndex\":1}}",
                 "{\"event\":\"Restart\",\"node\":\"n1\",\"state\":{\"role\":\"Boss\"}}",
                 "{\"event\":\"Restart\",\"node\":\"n1\",\"state\":{\"currentTerm\":-1}}",
@@ -96,6 +97,8 @@ class TraceSchemaTest {
                 "{'event':'HandleHeartbeat','node':'a','msg':{'type':'Heartbeat','leaderCommit':1},'sent':{'matchIndex':0}}",
                 "{'event':'Ignore','node':'a','msg':{'type':'RequestVote','term':1}}",
                 "{'event':'Ignore','node':'a'}",
+                "{'event':'AnswerRead','node':'a','value':'r','index':3}",
+                "{'format':'checked-raft-trace','version':2,'servers':['a','b','w'],'witnesses':['w']}",
                 "{'format':'checked-raft-trace','version':2,'servers':['a'],'observes':['role'],'late':['commitIndex']}",
                 "{'format':'checked-raft-trace','version':3,'servers':['a','b'],'voters':[['a']],"
                         + "'votersTakeEffect':'appended','quorums':{'2':{'election':2,'commit':1}}}",

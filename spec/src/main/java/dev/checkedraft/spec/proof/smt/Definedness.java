@@ -7,6 +7,7 @@ import dev.checkedraft.spec.proof.smt.Term.Variable;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,13 +29,18 @@ public final class Definedness {
     /** The condition for each symbol with a definition so far, in terms of its parameters. */
     private final Map<String, Term> ofNamed = new HashMap<>();
 
+    private final Set<String> total;
+    private final Map<String, Term> ofTotal = new LinkedHashMap<>();
+
     /**
      * Creates a generator for formulas about these variables.
      *
      * @param variables the types of the spec's variables
+     * @param total the named operators whose conditions are left to {@link #ofTotal}
      */
-    public Definedness(Symbols symbols, Map<String, Kind> variables) {
+    public Definedness(Symbols symbols, Map<String, Kind> variables, Set<String> total) {
         this.symbols = symbols;
+        this.total = total;
         variables.forEach((name, kind) -> {
             if (kind instanceof Kind.Fun function && function.partial()) {
                 partial.addAll(List.of(name, name + "'"));
@@ -51,6 +57,11 @@ public final class Definedness {
                 });
             }
         });
+    }
+
+    /** For each total operator that was used so far, the condition that it is defined for all arguments. */
+    public Map<String, Term> ofTotal() {
+        return new LinkedHashMap<>(ofTotal);
     }
 
     /** The condition that all formulas are defined, each under the assumption that the previous ones hold. */
@@ -101,6 +112,10 @@ public final class Definedness {
             Term condition = ofNamed.get(function);
             if (condition == null) {
                 condition = meaning(function, named);
+                if (total.contains(named.base())) {
+                    ofTotal.put(function, Term.forall(named.variables(), condition));
+                    condition = Term.TRUE;
+                }
                 ofNamed.put(function, condition);
             }
             return Term.substitute(condition, named.variables(), apply.arguments());

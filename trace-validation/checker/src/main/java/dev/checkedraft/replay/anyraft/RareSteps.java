@@ -6,6 +6,7 @@ import static dev.checkedraft.replay.anyraft.AnySteps.number;
 
 import dev.checkedraft.replay.anyraft.AnySteps.AnyStep;
 import dev.checkedraft.replay.tlc.Agreement;
+import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.PackedMessage;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
@@ -14,6 +15,8 @@ import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -105,6 +108,7 @@ public final class RareSteps {
             case SEND_APPEND_ENTRIES, SEND_HEARTBEAT -> sendLate();
             default -> {}
         }
+        commitOldEntry();
         return found;
     }
 
@@ -280,6 +284,75 @@ public final class RareSteps {
         return states;
     }
 
+    /**
+     * Tries to commit an entry of an earlier term that every voter holds: after the step of the event, or before a
+     * message that shows the commit index.
+     */
+    private void commitOldEntry() {
+        String choice = "a leader commits an entry of an earlier term that every voter holds";
+        PackedMessage sent = values.event.action().isSend() ? values.sent : null;
+        int commit = query.known("commitIndex") instanceof IntValue known
+                ? known.val
+                : sent == null ? 0 : sent.get(PackedMessage.LEADER_COMMIT);
+        if (commit <= query.commitIndex() || !found.isEmpty()) {
+            return;
+        } else if (sent != null) {
+            tryAfter(withOldEntryCommitted(before, commit), choice);
+            return;
+        }
+        Map<String, Object> fields = new HashMap<>(values.event.state());
+        fields.put("commitIndex", (long) query.commitIndex());
+        StepQuery withoutCommit = new StepQuery(
+                spec, query.agreement(), values.reporting(fields, spec.cluster()), before, message, query.sent());
+        for (AnyStep step : new AnySteps(withoutCommit, false).find()) {
+            accept(withSent(withOldEntryCommitted(step.after(), commit), step), choice);
+        }
+    }
+
+    /**
+     * The state after a leader has committed such an entry; null if it cannot. If there are other servers than the
+     * voters, the spec also requires that a quorum held the entry in the entry's own term. In any other case, a leader
+     * that commits an old entry almost always has the bug of Figure 8, so it is not tried.
+     */
+    private @Nullable TLCState withOldEntryCommitted(TLCState state, int commit) {
+        TLCState flushed = Variables.leads(state, node) ? query.flushed(state, commit) : null;
+        if (flushed == null || !isHeldByEveryVoter(flushed, commit)) {
+            return null;
+        }
+        TLCState committed = query.step("CommitHeldByAll", flushed, node, number(commit));
+        if (committed == null) {
+            int term = (int) Entries.get(Variables.log(flushed, node), commit).term();
+            SetEnumValue held = new SetEnumValue(possibleAcknowledgements(term, commit), false);
+            committed = spec.anyRaftStepGiven(
+                    "CommitLate", flushed, held, node, number(term), number(commit), number(commit));
+        }
+        return committed;
+    }
+
+    private boolean isHeldByEveryVoter(TLCState state, int index) {
+        return spec.votersInUse(state, node).stream()
+                .anyMatch(voters -> voters.sets().stream()
+                        .flatMap(Collection::stream)
+                        .map(spec.cluster()::name)
+                        .allMatch(voter -> voter.equals(node) || Variables.matchIndex(state, node, voter) >= index));
+    }
+
+    /** The acknowledgements of an index that servers could have sent at the end of a term, whether or not they did. */
+    private Value[] possibleAcknowledgements(int term, int index) {
+        List<Value> possible = new ArrayList<>();
+        for (Value server : spec.cluster().names()) {
+            for (TLCState then : earlier.of(server)) {
+                TLCState flushed =
+                        Variables.term(then, server) == term ? DiskVariables.flushed(spec, then, server, index) : null;
+                spec.cluster().names().stream()
+                        .flatMap(to -> Stream.ofNullable(sentBy("Acknowledge", flushed, server, to, number(index))))
+                        .limit(1)
+                        .forEach(possible::add);
+            }
+        }
+        return possible.toArray(Value[]::new);
+    }
+
     /** The commit index that the event reports, if it is higher than before and the server does not lead; or null. */
     private @Nullable Integer raisedCommitIndex() {
         return query.known("commitIndex") instanceof IntValue commit
@@ -398,14 +471,7 @@ public final class RareSteps {
             for (AnyStep step : new AnySteps(earlierQuery, false).find()) {
                 // What the response acknowledges is on the disk, as far as the log still has it.
                 int stored = LogValue.commonPrefix(Variables.stored(step.after(), node), Variables.log(before, node));
-                TLCState flushed = query.flushed(before, stored);
-                Value[] responses =
-                        step.sent().stream().map(spec.cluster()::message).toArray(Value[]::new);
-                accept(
-                        flushed == null
-                                ? null
-                                : Variables.bind(flushed, Variables.NO_EVENT, new SetEnumValue(responses, false)),
-                        "a response of an earlier term is sent late");
+                accept(withSent(query.flushed(before, stored), step), "a response of an earlier term is sent late");
             }
         }
     }
@@ -415,6 +481,12 @@ public final class RareSteps {
     /** The current state, and the earlier states of a server. */
     private List<TLCState> statesOf(Value server) {
         return Stream.concat(Stream.of(before), earlier.of(server).stream()).toList();
+    }
+
+    /** A state in which the messages of another step were sent; null without a state. */
+    private @Nullable TLCState withSent(@Nullable TLCState state, AnyStep step) {
+        Value[] sent = step.sent().stream().map(spec.cluster()::message).toArray(Value[]::new);
+        return state == null ? null : Variables.bind(state, Variables.NO_EVENT, new SetEnumValue(sent, false));
     }
 
     /** Whether the server is missing from a configuration that it may be using. */

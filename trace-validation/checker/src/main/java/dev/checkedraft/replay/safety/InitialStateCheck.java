@@ -107,9 +107,12 @@ public final class InitialStateCheck {
         return state(server).get(field) instanceof Long reported ? reported : 0;
     }
 
-    /** A server's log; null if the header gives only its length and last term. */
+    /** A server's log; null if the header gives only its length and last term, or the server stores no values. */
     private @Nullable List<Entry> log(String server) {
         Object reported = state(server).get("log");
-        return reported == null ? List.of() : reported instanceof LogChange whole ? whole.entries() : null;
+        if (reported == null) {
+            return List.of();
+        }
+        return reported instanceof LogChange whole && !header.witnesses().contains(server) ? whole.entries() : null;
     }
 }

@@ -1,11 +1,9 @@
 package dev.checkedraft.replay.safety;
 
-import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
-import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -17,8 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.ToIntFunction;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
@@ -29,7 +27,7 @@ import tlc2.value.impl.Value;
  * Checks that the reads in a trace are linearizable. The server that answers a read must know every entry that was
  * committed when the read arrived. It must also have the confirmations that {@code spec/Reads.tla} requires, which is
  * proved for every implementation that AnyRaft.tla allows. An answer without them is a violation even if it happens to
- * be correct.
+ * be correct. A follower may answer once it has reached the index with which a leader has answered a later read.
  *
  * <p>In merged traces, the order of events at different servers is unknown, so only the confirmations are checked. They
  * do not need that order: the trace of each server shows in which term it confirmed a read, and the leader's trace
@@ -37,6 +35,8 @@ import tlc2.value.impl.Value;
  */
 public final class ReadSafety {
     private static final String COMMIT_INDEX = StateField.COMMIT_INDEX.label();
+
+    private static final String NO_OWN_COMMIT = " has not committed an entry of its term";
 
     /** The maximum number of finished reads whose names are kept, to recognize late confirmations. */
     private static final int MAX_FINISHED = 10_000;
@@ -47,10 +47,13 @@ public final class ReadSafety {
      * @param number the number of earlier reads
      * @param committed the highest commit index that any server had reported when the read arrived
      * @param term the term that the server led then; 0 if it did not lead
-     * @param voters the configurations that it may have been using then
-     * @param index the least index that it could choose: its commit index, or that of its term's first entry
+     * @param quorums those of the configurations that it may have been using then
+     * @param index the least index that it could choose: its commit index, or that of the last entry of earlier terms
+     * @param ownIndex the least commit index for an answer without an index, which includes its term's first entry, if
+     *     it has one. Rafts wait for that entry, so an earlier answer almost always comes from a bug
      */
-    private record Read(String node, long number, long committed, int term, Set<Voters> voters, int index) {}
+    private record Read(
+            String node, long number, long committed, int term, Set<ReadQuorums> quorums, int index, int ownIndex) {}
 
     /** A leader had committed an entry of this term when this many reads had arrived, so these have a known index. */
     private record Indexed(int term, long reads) {}
@@ -72,8 +75,10 @@ public final class ReadSafety {
     /** Whether the trace has an event for each confirmation. */
     private final boolean hasConfirmations;
 
-    /** The reads without an answer, by name. */
-    private final Map<String, Read> pending = new HashMap<>();
+    /** The reads without an answer, by name and server: a follower's read may have the same name at the leader. */
+    private final Map<String, Map<String, Read>> pending = new HashMap<>();
+
+    private final ReadIndexes indexes = new ReadIndexes();
 
     private final Set<String> finished = Collections.newSetFromMap(new LinkedHashMap<>() {
         private static final long serialVersionUID = 1;
@@ -139,14 +144,7 @@ public final class ReadSafety {
             commits.remove(event.node());
         }
         if (event.action() == TraceAction.RESTART && !pending.isEmpty()) {
-            Set<String> ended = new TreeSet<>();
-            pending.forEach((id, read) -> {
-                if (read.node.equals(event.node())) {
-                    ended.add(id);
-                }
-            });
-            pending.keySet().removeAll(ended);
-            finished.addAll(ended);
+            new TreeSet<>(pending.keySet()).forEach(id -> finish(id, event.node()));
         }
     }
 
@@ -162,10 +160,12 @@ public final class ReadSafety {
      */
     public boolean isReady(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
-        Read read = pending.get(id);
         return switch (values.event.action()) {
-            case CONFIRM_READ -> read != null || finished.contains(id);
-            case ANSWER_READ -> read == null || whyNotAnswerable(read, values, states) == null;
+            case CONFIRM_READ -> atLeader(id, states) != null || finished.contains(id);
+            case ANSWER_READ -> {
+                Read read = answeredBy(values.event);
+                yield read == null || whyNotAnswerable(read, values, states) == null;
+            }
             default -> true;
         };
     }
@@ -178,74 +178,152 @@ public final class ReadSafety {
      */
     public @Nullable String check(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
-        switch (values.event.action()) {
-            case START_READ -> {
-                int term = 0;
-                Set<Voters> voters = new HashSet<>();
-                int index = Integer.MAX_VALUE;
-                long number = started++;
-                for (TLCState state : states) {
-                    if (Variables.leads(state, values.node)) {
-                        term = Variables.term(state, values.node);
-                        voters.addAll(voters(state, values.node));
-                        index = Math.min(index, readIndex(state, values.node));
-                        recordIndex(values, state);
-                    }
-                }
-                Read read = new Read(values.event.node(), number, committed, term, voters, index);
-                return pending.put(id, read) == null
-                        ? null
-                        : "the read " + id + " was started twice without an answer in between";
-            }
+        return switch (values.event.action()) {
+            case START_READ -> start(id, values, states);
             case CONFIRM_READ -> {
-                Read read = pending.get(id);
-                if (read != null) {
-                    for (TLCState state : states) {
-                        int term = Variables.term(state, values.node);
-                        confirmed.merge(new Confirmer(read.node, values.event.node(), term), read.number, Math::max);
-                    }
-                }
-                return null;
+                confirm(id, values, states);
+                yield null;
             }
-            case ANSWER_READ -> {
-                Read read = pending.remove(id);
-                if (read == null) {
-                    return "the read " + id + " has not started, or was answered before";
-                }
-                finished.add(id);
-                String violation = staleness(values.event, read.committed);
-                return violation == null ? whyNotAnswerable(read, values, states) : violation;
-            }
-            case LEASE_READ -> {
-                String violation = staleness(values.event, committed);
-                return violation == null ? whyNotAnswerable(null, values, states) : violation;
-            }
+            case ANSWER_READ -> answer(id, values, states);
+            case LEASE_READ -> answerByLease(values, states);
             default -> throw new IllegalArgumentException(values.event.action() + " is not of a read");
+        };
+    }
+
+    private @Nullable String start(String id, EventValues values, List<TLCState> states) {
+        String node = values.event.node();
+        int term = 0;
+        Set<ReadQuorums> quorums = new HashSet<>();
+        int index = Integer.MAX_VALUE;
+        int ownIndex = Integer.MAX_VALUE;
+        long number = started++;
+        for (TLCState state : states) {
+            if (Variables.leads(state, values.node)) {
+                term = Variables.term(state, values.node);
+                quorums.addAll(ReadQuorums.of(spec, state, values.node));
+                int earlier = lastOfEarlierTerms(state, values.node);
+                int firstOwn = Math.min(earlier + 1, LogValue.length(Variables.log(state, values.node)));
+                index = Math.min(
+                        index, Math.max(earlier, commits.getOrDefault(node, 0L).intValue()));
+                ownIndex = Math.min(ownIndex, Math.max(firstOwn, Variables.commitIndex(state, values.node)));
+                recordIndex(values, state);
+            }
         }
+        Read read = new Read(node, number, committed, term, quorums, index, ownIndex);
+        return pending.computeIfAbsent(id, first -> new LinkedHashMap<>(2)).put(node, read) == null
+                ? null
+                : "the read " + id + " was started twice without an answer in between";
+    }
+
+    /** The last read of this name whose server led when it arrived, or may lead now; null if there is none. */
+    private @Nullable Read atLeader(String id, List<TLCState> states) {
+        Read last = null;
+        for (Read read : pending.getOrDefault(id, Map.of()).values()) {
+            Value node = spec.cluster().name(read.node);
+            if (read.term > 0 || states.stream().anyMatch(state -> Variables.leads(state, node))) {
+                last = read;
+            }
+        }
+        return last;
+    }
+
+    private void confirm(String id, EventValues values, List<TLCState> states) {
+        Read read = atLeader(id, states);
+        if (read != null) {
+            for (TLCState state : states) {
+                int term = Variables.term(state, values.node);
+                confirmed.merge(new Confirmer(read.node, values.event.node(), term), read.number, Math::max);
+            }
+        }
+    }
+
+    /** The read of an answer: the one that arrived at its server, or else any of its name; null if there is none. */
+    private @Nullable Read answeredBy(TraceEvent answer) {
+        Map<String, Read> reads = pending.getOrDefault(String.valueOf(answer.value()), Map.of());
+        Read own = reads.get(answer.node());
+        return own != null || reads.isEmpty() ? own : reads.values().iterator().next();
+    }
+
+    private void finish(String id, String node) {
+        Map<String, Read> reads = pending.get(id);
+        if (reads != null && reads.remove(node) != null && reads.isEmpty()) {
+            pending.remove(id);
+            finished.add(id);
+        }
+    }
+
+    private @Nullable String answer(String id, EventValues values, List<TLCState> states) {
+        Read read = answeredBy(values.event);
+        if (read == null) {
+            return "the read " + id + " has not started, or was answered before";
+        }
+        finish(id, read.node);
+        boolean isByLeader = isByLeader(read, values, states.get(0));
+        String violation = staleness(values.event, isByLeader, read.committed);
+        if (violation == null) {
+            violation = whyNotAnswerable(read, values, states);
+        } else if (mayNameIndex(read, values, states.get(0))) {
+            violation += ". If this answer only names an index to wait for, report that as \"index\"";
+        }
+        if (isByLeader) {
+            Long told = values.event.index();
+            long least = read.term > 0 ? read.index : lastOfEarlierTerms(states.get(0), values.node);
+            indexes.add(read.number, told == null ? least : told);
+        }
+        return violation;
+    }
+
+    /** Whether an answer without an index comes from a new leader, which may have told another server to wait. */
+    private static boolean mayNameIndex(Read read, EventValues values, TLCState state) {
+        return values.event.index() == null
+                && Variables.leads(state, values.node)
+                && !knowsCommitted(state, values.node)
+                && lastOfEarlierTerms(state, values.node) >= read.committed;
+    }
+
+    private @Nullable String answerByLease(EventValues values, List<TLCState> states) {
+        Long told = values.event.index();
+        indexes.add(started++, told == null ? commits.getOrDefault(values.event.node(), 0L) : told);
+        String violation = staleness(values.event, true, committed);
+        return violation == null ? whyNotAnswerable(null, values, states) : violation;
+    }
+
+    /** Whether a leader answers, which may name an index beyond its commit index. A follower must have reached it. */
+    private static boolean isByLeader(Read read, EventValues values, TLCState state) {
+        return read.term > 0 || Variables.leads(state, values.node);
     }
 
     /** Whether it was possible to decide if this event of a read is correct. */
     public boolean isDecided(TraceEvent event) {
-        boolean isAnswer = event.action() == TraceAction.ANSWER_READ || event.action() == TraceAction.LEASE_READ;
-        return !isAnswer || (hasOrder && commits.containsKey(event.node()));
+        return !event.action().answersRead()
+                || (hasOrder && (event.index() != null || commits.containsKey(event.node())));
     }
 
-    private @Nullable String staleness(TraceEvent answer, long then) {
-        Long commitIndex = commits.get(answer.node());
-        return !hasOrder || commitIndex == null || commitIndex >= then
+    /** @param then the number of committed entries when the read arrived */
+    private @Nullable String staleness(TraceEvent answer, boolean isByLeader, long then) {
+        Long told = answer.index();
+        Long commitIndex = told != null && isByLeader ? null : commits.get(answer.node());
+        String has = told != null && told < then
+                ? "it has the index " + told
+                : commitIndex != null && commitIndex < then ? answer.node() + " has commitIndex " + commitIndex : null;
+        return !hasOrder || has == null
                 ? null
-                : "the answer to the read " + answer.value() + " is out of date: " + answer.node() + " has commitIndex "
-                        + commitIndex + ", but " + then + " entries were committed when the read arrived";
+                : "the answer to the read " + answer.value() + " is out of date: " + has + ", but " + then
+                        + " entries were committed when the read arrived";
     }
 
-    /** Why the server must not answer a read yet, in every state; null if it may in some state. */
+    /**
+     * Why the server must not answer a read yet, in every state; null if it may in some state.
+     *
+     * @param read null for a read by lease
+     */
     private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, List<TLCState> states) {
         if (read != null && !hasConfirmations) {
             return null;
         }
         String first = null;
         for (TLCState state : states) {
-            String reason = whyNotAnswerable(read, values, state);
+            String reason = read == null ? whyNoLease(values, state) : whyNotAnswerable(read, values, state);
             if (reason == null) {
                 return null;
             }
@@ -254,13 +332,77 @@ public final class ReadSafety {
         return first == null ? null : "the read " + values.event.value() + " was answered too early: " + first;
     }
 
-    private static int readIndex(TLCState state, Value leader) {
-        Value log = Variables.log(state, leader);
-        int index = Math.max(1, Variables.commitIndex(state, leader));
-        while (index <= LogValue.length(log) && Entries.get(log, index).term() < Variables.term(state, leader)) {
-            index++;
+    private static @Nullable String whyNoLease(EventValues values, TLCState state) {
+        if (!Variables.leads(state, values.node)) {
+            return values.event.node() + " is not the leader";
         }
-        return index;
+        return knowsCommitted(state, values.node) ? null : values.event.node() + NO_OWN_COMMIT;
+    }
+
+    /** Why {@code MayServe} of Reads.tla holds neither for this read, nor for a later one that stands for it. */
+    private @Nullable String whyNotAnswerable(Read read, EventValues values, TLCState state) {
+        String node = values.event.node();
+        Long told = values.event.index();
+        long commit = Variables.commitIndex(state, values.node);
+        boolean isByLeader = isByLeader(read, values, state);
+        long index = told == null ? commit : isByLeader ? told : Math.min(told, commit);
+        // Merged traces do not show which reads at a leader began after one at a follower.
+        Long later = hasOrder ? indexes.leastAfter(read.number) : isByLeader ? null : indexes.leastAfter(-1);
+        if (later != null && later <= index) {
+            return null;
+        } else if (isByLeader) {
+            return whyNotConfirmed(read, index, values, state);
+        }
+        return later == null
+                ? node + " is not the leader, and no leader has answered a read that began after this one"
+                : "the leader's index for it is " + later + ", but " + node + " has only reached " + index;
+    }
+
+    /** Why {@code MayAnswer(i, read)} of Reads.tla does not hold with this index; null if it does. */
+    private @Nullable String whyNotConfirmed(Read read, long index, EventValues values, TLCState state) {
+        String node = values.event.node();
+        boolean isTold = values.event.index() != null;
+        if (read.node.equals(node)
+                && (isTold ? read.index : read.ownIndex) <= index
+                && read.quorums.stream().anyMatch(quorums -> quorums.include(confirming(read, node, read.term)))) {
+            return null;
+        }
+        if (!Variables.leads(state, values.node)) {
+            return node + " is not the leader, and lacks confirmations of its term, or a commit";
+        }
+        int term = Variables.term(state, values.node);
+        boolean isKept = keepsIndex(read, values, state);
+        if (isTold) {
+            int least = term == read.term || isKept ? read.index : lastOfEarlierTerms(state, values.node);
+            if (index < least) {
+                return "it has the index " + index + ", but the entries up to " + least + " may be committed";
+            }
+        } else if (!knowsCommitted(state, values.node)
+                && !isKept
+                && index < LogValue.length(Variables.log(state, values.node))) {
+            return node + NO_OWN_COMMIT;
+        }
+        Set<String> confirming = confirming(read, node, term);
+        return ReadQuorums.of(spec, state, values.node).stream().anyMatch(quorums -> quorums.include(confirming))
+                ? null
+                : "only " + String.join(", ", confirming) + " confirmed it in term " + term + ", which is not a quorum"
+                        + inOtherTerms(read, node, confirming);
+    }
+
+    /** The index of the last entry in a leader's log that is of an earlier term; 0 if there is none. */
+    private static int lastOfEarlierTerms(TLCState state, Value leader) {
+        Value log = Variables.log(state, leader);
+        int low = 0;
+        int high = LogValue.length(log);
+        while (low < high) {
+            int middle = (low + high + 1) >>> 1;
+            if (Entries.get(log, middle).term() < Variables.term(state, leader)) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
     }
 
     private static boolean knowsCommitted(TLCState state, Value node) {
@@ -299,50 +441,16 @@ public final class ReadSafety {
         return confirming;
     }
 
-    /**
-     * Why {@code MayAnswer(i, read)} of Reads.tla does not hold; null if it does. For a read by lease, {@code read} is
-     * null, and no confirmations are needed.
-     */
-    private @Nullable String whyNotAnswerable(@Nullable Read read, EventValues values, TLCState state) {
-        String node = values.event.node();
-        int term = Variables.term(state, values.node);
-        if (read != null
-                && read.node.equals(node)
-                && read.index <= Variables.commitIndex(state, values.node)
-                && read.voters.stream().anyMatch(voters -> isQuorum(voters, confirming(read, node, read.term)))) {
-            return null;
-        }
-        if (!Variables.leads(state, values.node)) {
-            return node + " is not the leader"
-                    + (read == null ? "" : ", and lacks confirmations of its term, or a commit");
-        }
-        if (!knowsCommitted(state, values.node) && (read == null || !keepsIndex(read, values, state))) {
-            return node + " has not committed an entry of its term";
-        }
-        if (read == null) {
-            return null;
-        }
-        Set<String> confirming = confirming(read, node, term);
-        return voters(state, values.node).stream().anyMatch(voters -> isQuorum(voters, confirming))
-                ? null
-                : "only " + String.join(", ", confirming) + " confirmed it in term " + term + ", which is not a quorum";
-    }
-
-    private Set<Voters> voters(TLCState state, Value node) {
-        return spec.isFixed() ? Set.of(spec.membership().voters()) : spec.votersInUse(state, node);
-    }
-
-    /**
-     * Whether the servers that confirmed a read are enough: an election quorum or a commit quorum. Every later leader
-     * needs a vote from one of them.
-     */
-    private boolean isQuorum(Voters voters, Set<String> servers) {
-        return has(voters, servers, Quorums::election) || has(voters, servers, Quorums::commit);
-    }
-
-    private boolean has(Voters voters, Set<String> servers, ToIntFunction<Quorums> quorum) {
-        return voters.sets().stream()
-                .allMatch(set -> set.stream().filter(servers::contains).count()
-                        >= quorum.applyAsInt(spec.membership().quorums(set.size())));
+    /** Names the servers whose confirmations do not count because of their terms; empty if there are none. */
+    private String inOtherTerms(Read read, String leader, Set<String> counted) {
+        Map<String, Integer> terms = new TreeMap<>();
+        confirmed.forEach((confirmer, number) -> {
+            if (confirmer.leader.equals(leader) && number >= read.number && !counted.contains(confirmer.server)) {
+                terms.merge(confirmer.server, confirmer.term, Math::max);
+            }
+        });
+        StringBuilder text = new StringBuilder();
+        terms.forEach((server, term) -> text.append("; " + server + " confirmed it, too, but in term " + term));
+        return text.toString();
     }
 }

@@ -305,6 +305,18 @@ public final class SpecEvaluator {
         return voters;
     }
 
+    /**
+     * The configuration before a server's last one, by which others may still go; null if the server uses that last one
+     * only once it knows it to be committed, or knows that. See {@code MeetsFormerElections} in AnyRaft.tla.
+     */
+    public @Nullable Voters formerVoters(TLCState state, Value node) {
+        Value log = Variables.log(state, node);
+        int last = LogValue.lastConfig(log, LogValue.length(log));
+        return membership.onAppend() && last > Variables.commitIndex(state, node)
+                ? votersAt(log, LogValue.lastConfig(log, last - 1))
+                : null;
+    }
+
     private Voters votersAt(Value log, int index) {
         Voters appended = index == 0 ? null : Entries.get(log, index).voters();
         return appended == null ? membership.voters() : appended;

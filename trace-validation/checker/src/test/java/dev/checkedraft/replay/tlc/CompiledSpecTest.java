@@ -117,6 +117,7 @@ class CompiledSpecTest {
                 "SendCommitIndex",
                 "HandleCommitIndex",
                 "CommitByFormerVoters",
+                "CommitHeldByAll",
                 "CommitLate"));
         for (TraceAction action : TraceAction.values()) {
             if (!action.isRead()) {
