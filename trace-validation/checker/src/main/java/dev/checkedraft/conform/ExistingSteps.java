@@ -54,7 +54,7 @@ final class ExistingSteps implements Scheduler {
             return decision instanceof CrashDuring crash ? adapt(crash.input(), run) : new Tick(decision.node());
         }
         if (run.hasOption(Extra.READS) && rng.chance(0.2)) {
-            readFromDeposedLeaders(run);
+            readWhereCommitsAreMissing(run);
         }
         if (decision instanceof CrashDuring crash) {
             Decision input = adapt(crash.input(), run);
@@ -75,7 +75,7 @@ final class ExistingSteps implements Scheduler {
                 return new Compact(anyNode(run));
             } else if (run.hasOption(Extra.TRANSFER) && rng.chance(0.02)) {
                 return new Transfer(decision.node(), anyNode(run));
-            } else if (run.hasOption(Extra.READS) && run.leads(decision.node()) && rng.chance(0.3)) {
+            } else if (run.hasOption(Extra.READS) && mayRead(decision.node(), run) && rng.chance(0.3)) {
                 return new Read(decision.node());
             }
             return new Tick(decision.node());
@@ -88,15 +88,19 @@ final class ExistingSteps implements Scheduler {
         return message != null && message.message().get("entries") instanceof LogSize;
     }
 
-    /** Sends reads to deposed leaders, which must not answer them: other servers have committed more entries since. */
-    private void readFromDeposedLeaders(ClusterRun run) {
+    private static boolean mayRead(int node, ClusterRun run) {
+        return run.leads(node) || (run.isUp(node) && run.setup().options().contains(PortCapabilities.FOLLOWER_READS));
+    }
+
+    /** Sends reads to deposed leaders and lagging followers, which must not answer them as they are. */
+    private void readWhereCommitsAreMissing(ClusterRun run) {
         long committed = 0;
         for (int node = 1; node <= run.setup().nodes(); node++) {
             committed = Math.max(committed, run.commitIndex(node));
         }
-        for (int leader : run.leaders()) {
-            if (run.commitIndex(leader) < committed) {
-                run.step(new Read(leader));
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            if (mayRead(node, run) && run.commitIndex(node) < committed) {
+                run.step(new Read(node));
             }
         }
     }

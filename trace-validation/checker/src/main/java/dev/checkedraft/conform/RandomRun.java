@@ -94,6 +94,7 @@ record RandomRun(ConformOptions options, int number) {
         }
         boolean mayShrinkToOne = can.remove(PortCapabilities.ONE_VOTER);
         boolean hasLearners = can.remove(PortCapabilities.LEARNERS);
+        boolean followersRead = can.remove(PortCapabilities.FOLLOWER_READS);
         List<String> with = new ArrayList<>(options.extras().isEmpty() ? can : Extra.names(options.extras()));
         if (options.extras().isEmpty() && !is(0, 3)) {
             with.remove(PortCapabilities.MEMBERS);
@@ -102,6 +103,9 @@ record RandomRun(ConformOptions options, int number) {
             with.removeIf(option -> is(1, 3) || (alone.isEmpty() ? rng.chance(0.5) : !option.equals(alone)));
         }
         with.remove(PortCapabilities.SLICES);
+        if (followersRead && with.contains(Extra.READS.label())) {
+            with.add(PortCapabilities.FOLLOWER_READS);
+        }
         if (with.remove(PortCapabilities.MEMBERS)) {
             if (mayShrinkToOne) {
                 with.add(PortCapabilities.ONE_VOTER);

@@ -5,6 +5,7 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
 import dev.checkedraft.schedule.Decision.Crash;
@@ -358,6 +359,16 @@ final class SceneSteps {
     private void readFromLeaders() {
         if (run.hasOption(Extra.READS) && rng.chance(0.6)) {
             run.leaders().forEach(leader -> run.step(new Read(leader)));
+            readFromFollowers();
+        }
+    }
+
+    /** Only the messages of these reads arrive: the request, a round of confirmations, and the index. */
+    private void readFromFollowers() {
+        for (int node = 1; node <= nodes && run.setup().options().contains(PortCapabilities.FOLLOWER_READS); node++) {
+            if (!run.leads(node) && run.step(new Read(node))) {
+                followUp(4);
+            }
         }
     }
 

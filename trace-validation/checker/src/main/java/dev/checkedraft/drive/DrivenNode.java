@@ -89,6 +89,11 @@ public abstract class DrivenNode {
         return false;
     }
 
+    /** Whether the node stores only the terms of entries, and applies nothing. */
+    protected boolean isWitness() {
+        return false;
+    }
+
     /** Whether a read that this node has accepted in the current step must still be answered. */
     protected boolean owesRead() {
         return false;

@@ -213,7 +213,7 @@ final class RecoveryCheck {
     private @Nullable String missingValue(long index) {
         for (int node = 1; node <= run.setup().nodes(); node++) {
             long last = run.monitor.machines.lastApplied(node);
-            if (last < index) {
+            if (last < index && !run.node(node).isWitness()) {
                 return "a new value is applied at index " + index + ", but " + NodeIds.name(node) + " has applied "
                         + (last == 0 ? "nothing" : "only up to index " + last);
             }

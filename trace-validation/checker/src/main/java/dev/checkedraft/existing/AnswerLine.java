@@ -45,6 +45,7 @@ final class AnswerLine {
 
     private StateFields state = new StateFields();
     private List<Entry> firstLog = List.of();
+    private boolean isWitness = false;
 
     AnswerLine(String node, List<String> servers) {
         this.node = node;
@@ -59,6 +60,11 @@ final class AnswerLine {
     /** The log that came with the last state. */
     List<Entry> firstLog() {
         return firstLog;
+    }
+
+    /** Whether any state so far has said so. */
+    boolean isWitness() {
+        return isWitness;
     }
 
     /**
@@ -121,13 +127,15 @@ final class AnswerLine {
         if (!text.equals(stateText)) {
             JsonFields fields = JsonFields.of(PortJson.read(text), "state");
             firstLog = fields.has("log") ? fields.logChange("log").entries() : List.of();
+            isWitness |= fields.isTrue("witness");
             state = state(fields);
             stateText = text;
         }
     }
 
     private StateFields state(JsonFields fields) throws ProtocolException {
-        fields.only(List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "voters", "log"));
+        fields.only(
+                List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "voters", "log", "witness"));
         StateFields read = new StateFields();
         // A server that has reported a field must go on with that.
         Predicate<String> isDue = field -> fields.has(field) || state.map().containsKey(field);
@@ -218,9 +226,13 @@ final class AnswerLine {
             JsonFields apply = deed.only(List.of("apply")).object("apply").only(List.of("index", "value"));
             actions.applied(apply.number("index", 1), apply.string("value"));
         } else if (deed.has("read")) {
-            JsonFields read = deed.only(List.of("read")).object("read").only(List.of("event", "value"));
+            JsonFields read = deed.only(List.of("read")).object("read").only(List.of("event", "value", "index"));
             TraceAction event = READS.get(READ_LABELS.indexOf(read.oneOf("event", READ_LABELS)));
-            actions.add(new Deeds.Told(event, read.string("value")));
+            if (read.has("index") && !event.answersRead()) {
+                throw new ProtocolException(path + ".read has an index, so its event must be AnswerRead or LeaseRead");
+            }
+            actions.add(
+                    new Deeds.Told(event, read.string("value"), read.has("index") ? read.number("index", 0) : null));
         } else if (deed.has("state")) {
             JsonFields between = deed.only(List.of("state")).object("state");
             actions.stepped(between.has("log") ? state(between).log(between.logChange("log")) : state(between));

@@ -58,7 +58,8 @@ final class DeedText {
         } else if (deed instanceof Applied applied && !applied.value().isEmpty()) {
             return "applies " + JsonFields.shorten(applied.value());
         } else if (deed instanceof Told read) {
-            return read.event().label() + " " + JsonFields.shorten(read.read());
+            String index = read.index() == null ? "" : " with index " + read.index();
+            return read.event().label() + " " + JsonFields.shorten(read.read()) + index;
         } else if (deed instanceof Deeds.Handles handles) {
             return "handles " + JsonFields.shorten(String.valueOf(handles.message()));
         } else if (deed instanceof Deeds.Synced synced) {

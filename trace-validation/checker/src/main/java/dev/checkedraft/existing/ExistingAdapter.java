@@ -116,7 +116,7 @@ public final class ExistingAdapter implements Adapter {
         if (!nodes.stream().allMatch(ExistingNode::reportsState)) {
             goWithoutStates(run);
         }
-        TraceHeader header = header(nodes, setup);
+        TraceHeader header = header(nodes, setup, run.witnesses());
         run.checker.start(header);
         // The rules only need commit quorums that overlap every election quorum. Half of an even cluster does.
         int election = nodes.get(0).server().quorums(setup.nodes()).election();
@@ -147,7 +147,7 @@ public final class ExistingAdapter implements Adapter {
     }
 
     /** Creates the header of a run's trace, from what the servers have reported at their first start. */
-    private TraceHeader header(List<ExistingNode> nodes, Setup setup) {
+    private TraceHeader header(List<ExistingNode> nodes, Setup setup, Set<String> witnesses) {
         Set<String> observes = new TreeSet<>(nodes.get(0).state().keySet());
         Map<String, Map<String, Object>> initial = new LinkedHashMap<>();
         for (ExistingNode node : nodes) {
@@ -177,6 +177,8 @@ public final class ExistingAdapter implements Adapter {
                 Set.of(),
                 setup.voters() > 0 ? null : quorums.get(setup.nodes()),
                 initial,
-                setup.voters() > 0 ? new Membership(setup.firstVoters(), capabilities.onAppend(), quorums) : null);
+                setup.voters() > 0 ? new Membership(setup.firstVoters(), capabilities.onAppend(), quorums) : null,
+                Set.of(),
+                witnesses);
     }
 }

@@ -34,7 +34,6 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.StateFields;
-import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +71,8 @@ final class ExistingNode extends DrivenNode {
     /** Null if it reports its term, its role and its commit index. */
     private @Nullable GuessedState guessed = null;
 
+    private boolean isWitness = false;
+
     /** An AppendEntries with a slice of a leader's log, which the test sends in the leader's name. */
     record Slice(AppendEntries message) {}
 
@@ -90,6 +91,7 @@ final class ExistingNode extends DrivenNode {
         run.checker.setActiveNode(name);
         start();
         disk.setInitialLog(server().firstLog());
+        isWitness = server().isWitness();
     }
 
     /** Whether the server's state has what the check of steps needs. */
@@ -191,14 +193,19 @@ final class ExistingNode extends DrivenNode {
             Voters next = voters().next(change.names());
             // Many Rafts may stay without a quorum if one of two voters is removed, so a port must ask for that.
             boolean mayHaveOne = run.setup().options().contains(PortCapabilities.ONE_VOTER);
-            if ((change.names().size() == 1 && !mayHaveOne) || next.equals(voters())) {
+            // If half of the voters are witnesses, only they may have an entry that a candidate needs.
+            long witnesses =
+                    change.names().stream().filter(run.witnesses()::contains).count();
+            if ((change.names().size() == 1 && !mayHaveOne)
+                    || 2 * witnesses >= change.names().size()
+                    || next.equals(voters())) {
                 return false;
             }
             give(its -> its.changeVoters(next), Cause.OTHER, crash);
         } else if (input instanceof Transfer transfer) {
             give(its -> its.transfer(NodeIds.name(transfer.to())), Cause.OTHER, crash);
         } else if (input instanceof Read) {
-            if (!leads()) {
+            if (isWitness || !(leads() || run.setup().options().contains(PortCapabilities.FOLLOWER_READS))) {
                 return false;
             }
             String read = "r" + reads.incrementAndGet();
@@ -365,7 +372,7 @@ final class ExistingNode extends DrivenNode {
             if (arriving != null) {
                 run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
             }
-        } else if (deed instanceof Applied applied) {
+        } else if (deed instanceof Applied applied && !isWitness) {
             run.counts.applied++;
             String wrong = run.monitor.applies(this, applied.index(), applied.value());
             if (wrong != null && run.checker.seeksDeviations() && !hidesSnapshots()) {
@@ -382,10 +389,8 @@ final class ExistingNode extends DrivenNode {
     }
 
     private void answerRead(Deed deed) {
-        if (deed instanceof Deeds.Told told
-                && !hidesSnapshots()
-                && (told.event() == TraceAction.ANSWER_READ || told.event() == TraceAction.LEASE_READ)) {
-            run.monitor.answers(this, told.read(), commitIndex());
+        if (deed instanceof Deeds.Told told && told.event().answersRead() && !hidesSnapshots()) {
+            run.monitor.answers(this, told.read(), Objects.requireNonNullElse(told.index(), commitIndex()));
         }
     }
 
@@ -423,6 +428,11 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected boolean isUp() {
         return server != null;
+    }
+
+    @Override
+    protected boolean isWitness() {
+        return isWitness;
     }
 
     @Override

@@ -114,4 +114,9 @@ final class ProcessServer implements RaftServer {
     public List<Entry> firstLog() {
         return answers.firstLog();
     }
+
+    @Override
+    public boolean isWitness() {
+        return answers.isWitness();
+    }
 }

@@ -53,6 +53,14 @@ public interface RaftServer {
         return List.of();
     }
 
+    /**
+     * Whether the server, once started, is a witness: it votes and acknowledges entries, but gets and stores only their
+     * terms, and changes of voters.
+     */
+    default boolean isWitness() {
+        return false;
+    }
+
     /** The options that it supports, such as members or reads. TEST-A-RAFT.md lists them. */
     default List<String> abilities() {
         return List.of();

@@ -250,8 +250,13 @@ final class StepEvents {
     void traceReads(List<Deed> deeds, StateFields lastState) {
         for (Deed deed : deeds) {
             if (deed instanceof Told read) {
-                checkKnowsCommitted(read, lastState);
-                emitter.read(read.event(), read.read());
+                Long index = read.index();
+                if (index == null) {
+                    checkKnowsCommitted(read, lastState);
+                    emitter.read(read.event(), read.read());
+                } else {
+                    emitter.read(read.event(), read.read(), index);
+                }
             }
         }
     }
@@ -259,7 +264,7 @@ final class StepEvents {
     /** The validator cannot see that a leader has forgotten commits in a restart, since the trace keeps them. */
     private void checkKnowsCommitted(Told read, StateFields lastState) {
         long forgotten = states.forgottenCommits(lastState);
-        if (forgotten > 0 && (read.event() == TraceAction.ANSWER_READ || read.event() == TraceAction.LEASE_READ)) {
+        if (forgotten > 0 && read.event().answersRead()) {
             long commit = number(lastState.map(), "commitIndex");
             throw specChecker.staleRead(
                     read.event(),

@@ -32,9 +32,12 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
     /** Each server that is not a voter is a learner: the leader replicates its log to it. */
     public static final String LEARNERS = "learners";
 
+    /** A server that does not lead may be asked for a read, too. */
+    public static final String FOLLOWER_READS = "follower-reads";
+
     /** All names that {@link #with} may contain. */
     public static final List<String> NAMES = Stream.concat(
-                    Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, NOT_ALONE, LEARNERS))
+                    Extra.NAMES.stream(), Stream.of(SLICES, ONE_VOTER, NOT_ALONE, LEARNERS, FOLLOWER_READS))
             .toList();
 
     public PortCapabilities {
