@@ -10,6 +10,7 @@ import dev.checkedraft.safety.recorded.TermPromises.Span;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.RuleMonitor;
 import dev.checkedraft.safety.rules.RuleViolation;
+import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -39,7 +40,10 @@ final class PromiseReplay {
     private PromiseReplay(Promises promises, Coverage coverage) {
         this.promises = promises;
         this.coverage = coverage;
-        monitor = new RuleMonitor(coverage.quorums());
+        // The rules only need commit quorums that overlap every election quorum. Half of an even cluster does.
+        Quorums sizes = coverage.quorums();
+        int servers = coverage.servers().size();
+        monitor = new RuleMonitor(sizes == null ? null : new Quorums(sizes.election(), servers - sizes.election() + 1));
         citations = new Citations(promises);
     }
 

@@ -156,6 +156,18 @@ class MessageRulesTest {
         assertTrue(e.line() == 2 && e.problem().contains(problem), e.getMessage());
     }
 
+    @Test
+    void halfOfEvenClusterMayCommitButNotElect() throws IOException {
+        List<String> four = List.of("a", "b", "c", "d");
+        Map<String, Object> complete = Map.of("complete", "run");
+        String leads = "a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; b acks 1 1; a sends 1 1@1 1 1";
+        assertInstanceOf(
+                RuleVerdict.Broken.class, MessageLogs.check(MessageLogs.text(four, complete, messages(leads))));
+        assertEquals(
+                new RuleVerdict.Kept(List.of()),
+                MessageLogs.check(MessageLogs.text(four, complete, messages("c votes 1 a; " + leads))));
+    }
+
     /** The log of the last leader has an entry of each term, so its entries are looked up through all earlier leaders. */
     @Test
     void findsTermOfEveryEntryInLogOfManyTerms() throws IOException {
