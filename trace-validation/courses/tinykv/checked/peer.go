@@ -108,6 +108,7 @@ func (p *peer) persist(ready raft.Ready) {
 	r, is := record{Entries: append([]pb.Entry(nil), ready.Entries...)}, object{}
 	if hard := ready.HardState; !raft.IsEmptyHardState(hard) {
 		r.Hard, is["currentTerm"], is["votedFor"] = &hard, hard.Term, name(hard.Vote)
+		is["commitIndex"] = hard.Commit
 	}
 	if !raft.IsEmptySnap(&ready.Snapshot) {
 		at := ready.Snapshot.Metadata
