@@ -198,8 +198,8 @@ class AnyRaftProofTest {
         assertNotEquals(text, without);
         Files.writeString(plan, without);
         List<Obligation> some = Proof.read(copy.root(), PLAN)
-                .obligations(Set.of("ElectionsMeet", "CommitsMeet", "LogMatching")::contains, ""::equals);
-        assertEquals(Set.of("ElectionsMeet", "CommitsMeet"), lost(prove(some)));
+                .obligations(Set.of("ElectionsMeet", "OwnCommitsMeet", "LogMatching")::contains, ""::equals);
+        assertEquals(Set.of("ElectionsMeet", "OwnCommitsMeet"), lost(prove(some)));
     }
 
     /** The obligations of a mutant that are not, word for word, those of the spec as it should be. */

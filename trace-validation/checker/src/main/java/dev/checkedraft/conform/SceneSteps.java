@@ -176,10 +176,10 @@ final class SceneSteps {
     private void playWithUnheardFollowers() {
         int leader = 1 + rng.below(nodes);
         SortedSet<Integer> unheard = majorityFor(leader);
-        SortedSet<Integer> heard = new TreeSet<>();
-        IntStream.rangeClosed(1, nodes)
+        SortedSet<Integer> heard = new TreeSet<>(IntStream.rangeClosed(1, nodes)
                 .filter(node -> node == leader || !unheard.contains(node))
-                .forEach(heard::add);
+                .boxed()
+                .toList());
         switch (rng.below(3)) {
             case 0 -> playCompactedFollowers(leader, unheard, heard);
             case 1 -> playLateSnapshot(leader, unheard, heard);

@@ -437,10 +437,10 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected boolean leads() {
-        return isUp()
-                && (guessed == null || state.containsKey("role")
-                        ? "Leader".equals(state.get("role"))
-                        : guessed.leads());
+        if (guessed == null || state.containsKey("role")) {
+            return isUp() && "Leader".equals(state.get("role"));
+        }
+        return isUp() && guessed.leads();
     }
 
     @Override

@@ -39,7 +39,7 @@ public final class TraceText {
         return new TraceText(changed);
     }
 
-    /** @param fields the keys after the event's name and node; may be empty */
+    /** Adds an event, with the keys after its name and node. These may be empty. */
     public TraceText event(String event, String node, String fields) {
         return new TraceText(
                 text + "{'event':'%s','node':'%s'%s}\n".formatted(event, node, fields.isEmpty() ? "" : "," + fields));

@@ -64,7 +64,7 @@ class StateCountsTest {
                 "AnyRaft; AnyRaft.tla; \\E leads \\in BOOLEAN : Start; role[i] # Leader /\\ \\E leads \\in BOOLEAN :"
                         + " Start",
                 "Reads; Reads.tla; \\/ \\E i, j \\in Server : Promise(i, j); \\/ FALSE",
-                "Reads; Reads.tla; |-> Len(committed); |-> commitIndex[i]",
+                "Reads; Reads.tla; |-> Len(committed); |-> commitIndex[j]",
                 "ReplicatedLog; ReplicatedLog.tla; IsPrefixOf(sequence, sequence'); TRUE",
                 "RaftProperties; RaftProperties.tla; => a[2] = b[2]; /\\ a[1] > 1 => a[2] = b[2]",
                 "RaftProperties; RaftProperties.tla; committed[k].term < currentTerm[i] =>; committed[k].term + 1 <"

@@ -167,7 +167,7 @@ class FollowerReadsTest {
             long[] added = {k + random.nextInt(20), k / 4 + random.nextInt(10)};
             indexes.add(added[0], added[1]);
             all.add(added);
-            long read = random.nextInt(k + 25) - 1;
+            long read = random.nextInt(k + 25) - 1L;
             Long least = all.stream()
                     .filter(one -> one[0] > read)
                     .map(one -> one[1])
