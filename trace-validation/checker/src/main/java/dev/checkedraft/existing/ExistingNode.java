@@ -440,7 +440,7 @@ final class ExistingNode extends DrivenNode {
         if (guessed == null || state.containsKey("role")) {
             return isUp() && "Leader".equals(state.get("role"));
         }
-        return isUp() && guessed.leads();
+        return guessed.leads() && isUp();
     }
 
     @Override
