@@ -443,6 +443,10 @@ final class PortNode extends DrivenNode {
                     .add(String.valueOf(message.get("to")));
         }
         sent.forEach((what, to) -> effects.add("sends " + what + " to " + String.join(", ", to)));
+        LogChange applied = answer.apply();
+        if (applied != null) {
+            effects.add("applies " + PortText.value(applied));
+        }
         if (!answer.reads().isEmpty()) {
             effects.add("answers a read");
         }
