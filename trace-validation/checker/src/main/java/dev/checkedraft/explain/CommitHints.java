@@ -41,6 +41,9 @@ final class CommitHints extends Hints {
             leaderCommits(commit);
         } else if (isFromLeader()) {
             followerCommits(commit);
+        } else if (event.action() == TraceAction.FLUSH) {
+            fact(node + " raises its commitIndex to " + commit
+                    + " when its disk is flushed, but only a leader commits by what is on disks");
         }
     }
 

@@ -127,10 +127,7 @@ public final class Explanation {
     /** The most likely reason, on one line. */
     public String why() {
         Hint headline = headlineHint();
-        if (headline != null) {
-            return headline.fact();
-        }
-        return best.differences().isEmpty() && !neverSent ? NOT_ALLOWED : reason(best);
+        return headline == null ? reason(best) : headline.fact();
     }
 
     /** If the action has no step, the hint that says why, in place of a condition of the spec; otherwise null. */
