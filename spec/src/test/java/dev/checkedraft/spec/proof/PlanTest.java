@@ -80,6 +80,7 @@ class PlanTest {
                 "AnyRaftInduction",
                 "RaftMembershipInduction",
                 "ReadsInduction",
+                "RaftMessagesInduction",
                 "AnyRaftMessagesInduction"
             })
     @Tag("proof") // each path through each action
@@ -149,10 +150,13 @@ class PlanTest {
         List<String> all = new ArrayList<>(states);
         states.forEach(state -> all.add(state + "'"));
         right.all().stream().filter(isStep).map(Claim::name).forEach(all::add);
+        String never = plan.equals("RaftMessagesInduction")
+                ? "\\E a \\in acked? : a.term # a.term"
+                : "\\A i \\in Server : commitIndex?[i] # commitIndex?[i]";
         Path spec = with(
                 plan,
-                "NeverSeen == \\A i \\in Server : commitIndex[i] # commitIndex[i]\nNeverSo == NeverSeen\n"
-                        + "NeverDone == \\A i \\in Server : commitIndex'[i] # commitIndex'[i]",
+                "NeverSeen == " + never.replace("?", "") + "\nNeverSo == NeverSeen\nNeverDone == "
+                        + never.replace("?", "'"),
                 claim("NeverDone", "step", all),
                 claim("NeverSo", "invariant", all),
                 claim("NeverSeen", "consequence", states));

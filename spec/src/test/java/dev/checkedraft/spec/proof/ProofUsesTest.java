@@ -81,21 +81,16 @@ class ProofUsesTest {
         Set<String> of = new HashSet<>();
         Set<String> needed = new LinkedHashSet<>(ENDS);
         int uses = 0;
-        for (List<Obligation> group : bySameUses.values()) {
-            for (String use : group.get(0).uses()) {
+        List<List<Obligation>> groups = List.copyOf(bySameUses.values());
+        List<Set<String>> neededByGroup =
+                groups.parallelStream().map(ProofUsesTest::neededUses).toList();
+        for (int k = 0; k < groups.size(); k++) {
+            String claim = groups.get(k).get(0).claim();
+            for (String use : groups.get(k).get(0).uses()) {
                 uses++;
-                Optional<Obligation> needs = group.stream()
-                        .filter(one -> !PROVER.prove(without(use, one)).isProved())
-                        .findFirst();
-                if (needs.isEmpty()) {
-                    needless.add(group.get(0).claim() + " uses " + use);
-                    continue;
-                }
-                of.add(group.get(0).claim() + " uses " + use);
-                // What needs one use is likely to need the next, too, and is tried first.
-                group.remove(needs.get());
-                group.add(0, needs.get());
-                if (!use.replace("'", "").equals(group.get(0).claim())) {
+                boolean isNeeded = neededByGroup.get(k).contains(use);
+                (isNeeded ? of : needless).add(claim + " uses " + use);
+                if (isNeeded && !use.replace("'", "").equals(claim)) {
                     needed.add(use.replace("'", ""));
                 }
             }
@@ -119,6 +114,24 @@ class ProofUsesTest {
         assertEquals(
                 List.of(),
                 proof.claims().stream().filter(claim -> !needed.contains(claim)).toList());
+    }
+
+    /** The uses without which one of these obligations, which all have the same uses, is not proved. */
+    private static Set<String> neededUses(List<Obligation> group) {
+        List<Obligation> order = new ArrayList<>(group);
+        Set<String> needed = new HashSet<>();
+        for (String use : group.get(0).uses()) {
+            Optional<Obligation> needs = order.stream()
+                    .filter(one -> !PROVER.prove(without(use, one)).isProved())
+                    .findFirst();
+            if (needs.isPresent()) {
+                needed.add(use);
+                // What needs one use is likely to need the next, too, and is tried first.
+                order.remove(needs.get());
+                order.add(0, needs.get());
+            }
+        }
+        return needed;
     }
 
     /** The obligation where one thing less is known. */
