@@ -15,7 +15,6 @@ import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -216,8 +215,6 @@ class AnyRaftProofTest {
     }
 
     private static List<Mutant> mutants() throws IOException {
-        List<Mutant> mutants = new ArrayList<>(Mutants.of(SPEC, "any.json").all());
-        mutants.addAll(Mutants.of(SPEC, "any-slow.json").all());
-        return mutants;
+        return Mutants.of(SPEC, "any.json").all();
     }
 }

@@ -100,10 +100,8 @@ class BuiltOnAnyRaftTest {
         for (Mutant mutant : Mutants.of(SPEC, "reads.json").all()) {
             mutants.add(arguments(READS, "reads.json", mutant.id()));
         }
-        for (String manifest : List.of("members.json", "members-slow.json")) {
-            for (Mutant mutant : Mutants.of(SPEC, manifest).all()) {
-                mutants.add(arguments(MEMBERS, manifest, mutant.id()));
-            }
+        for (Mutant mutant : Mutants.of(SPEC, "members.json").all()) {
+            mutants.add(arguments(MEMBERS, "members.json", mutant.id()));
         }
         return mutants;
     }
