@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param with the changes to that file, each as for {@link ModelConfig#with}
  * @param about what the model shows, and its bounds
  * @param reason why these bounds were chosen, if {@code about} and the file's comment do not say so
- * @param build whether every build checks it
+ * @param build whether it is one of the short ones
  * @param arguments additional arguments for TLC
  * @param then the model to check next, under the same name, if this one holds; empty for none
  */

@@ -50,7 +50,7 @@ public record Mutant(
      * @param module the model's module, without suffix
      * @param config the model's configuration file, which checks that property alone
      * @param constants as for the mutant
-     * @param build whether every build shows it
+     * @param build whether the run is one of the short ones
      */
     public record Harm(String property, String module, String config, Map<String, String> constants, boolean build) {
         public Harm {

@@ -81,7 +81,7 @@ class ModelsTest {
         assertTrue(built.containsAll(EnumSet.of(Model.Kind.SAFETY, Model.Kind.LIVENESS, Model.Kind.WITNESS)));
         for (Model model : models) {
             boolean isCounted = model.expect().violation() || model.expect().distinct() > 0;
-            assertTrue(isCounted || !model.build(), model.name() + " is in the build without a count");
+            assertTrue(isCounted || !model.build(), model.name() + " is called short, but has no count");
             assertNotNull(ProjectSpec.files().find(model.module() + ".tla"));
             assertNotNull(ModelConfig.of(model, ProjectSpec.files()));
         }
@@ -89,10 +89,16 @@ class ModelsTest {
 
     private static Stream<DynamicTest> test(List<Model> models) {
         return TlcPool.test(models, Model::name, model -> () -> ProjectSpec.check(model), model -> result -> {
+            boolean isRandom = model.mode() == Model.Mode.SIMULATE;
             System.out.printf(
-                    "%s: %,d distinct states, depth %d, %.1f s%n",
-                    model.name(), result.distinct(), result.depth(), result.seconds());
+                    "%s: %s, %.1f s%n",
+                    model.name(),
+                    isRandom
+                            ? String.format("%,d states in random runs", result.generated())
+                            : String.format("%,d distinct states, depth %d", result.distinct(), result.depth()),
+                    result.seconds());
             assertEquals(Optional.empty(), model.expect().differenceFrom(result));
+            assertTrue(!isRandom || result.generated() >= 1_000, "the random runs end too early");
             if (model.kind() == Model.Kind.WITNESS) {
                 Counterexample run = assertInstanceOf(Counterexample.class, result.counterexample());
                 keep(model, run);

@@ -47,6 +47,9 @@ class SoundnessTest {
                 Models.Soundness::name,
                 comparison -> () -> new Printed(printedBy(comparison.full()), printedBy(comparison.reduced())),
                 comparison -> printed -> {
+                    System.out.printf(
+                            "%s: %,d states of the servers%n",
+                            comparison.name(), printed.full().size());
                     assertEquals(
                             Optional.empty(), anyOfFirst(printed.full(), printed.reduced()), "the reduced model lacks");
                     assertEquals(
