@@ -129,7 +129,7 @@ final class EventPromises {
         Map<String, Object> msg = event.msg();
         Map<String, Object> sent = event.sent();
         Step step = new Step(event, msg == null ? Map.of() : msg, sent == null ? Map.of() : sent, state, source);
-        if (state.highestTerm != UNKNOWN) {
+        if (showsOwnTerm(step)) {
             boolean starts = event.action() == TraceAction.START_ELECTION;
             firstTerms.putIfAbsent(event.node(), state.highestTerm - (starts ? 1 : 0));
         }
@@ -149,6 +149,16 @@ final class EventPromises {
             commitsAsFollower(step, accepted);
         }
         keepsEntries(step);
+    }
+
+    /** A message that the server receives may be of an older term than its own, and so may a refusal that repeats that term. */
+    private static boolean showsOwnTerm(Step step) {
+        TraceAction action = step.event.action();
+        long sent = number(action.isSend() ? step.msg : step.sent, "term");
+        boolean agrees =
+                Boolean.TRUE.equals(step.sent.get("voteGranted")) || Boolean.TRUE.equals(step.sent.get("success"));
+        return step.state.term != UNKNOWN
+                || (sent != UNKNOWN && (agrees || action.isSend() || action == TraceAction.START_ELECTION));
     }
 
     /** The promises of a term; null if it is not known. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -47,6 +48,12 @@ class CorrectRunsTest {
     @Tag("long") // hundreds of runs
     void noRecordingOfManyRunsIsUnsafe(@ForAll long seed) throws IOException {
         noRecordingIsUnsafe(seed);
+    }
+
+    /** The trace is cut where a leader handles a vote of an earlier term, in an event that does not show its own term. */
+    @Example
+    void theTermOfAReceivedMessageIsNotTheServers() throws IOException {
+        noRecordingIsUnsafe(9958);
     }
 
     private static Run run(Random random) {
