@@ -16,8 +16,9 @@ FewNumbers == 0..(MaxTerm + MaxLog + 1)
 \* Replaces ForgetMatch where its states would be too many.
 NeverForget(i, j, matches) == FALSE
 
-\* Replaces StartElectionWithoutVote and ForgetVoteAsLeader, with which even the smallest model takes minutes.
-NeverVoteless(i) == FALSE
+\* Replaces other actions for the same reason. With StartElectionWithoutVote and ForgetVoteAsLeader, even the
+\* smallest model takes minutes.
+Never(i) == FALSE
 
 Leaders == {i \in Server : role[i] = Leader}
 

@@ -6,6 +6,7 @@ import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Models;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -45,7 +46,9 @@ class SoundnessTest {
         return TlcPool.test(
                 comparisons,
                 Models.Soundness::name,
-                comparison -> () -> new Printed(printedBy(comparison.full()), printedBy(comparison.reduced())),
+                comparison -> () -> new Printed(
+                        printedBy(comparison.full(), comparison.build()),
+                        printedBy(comparison.reduced(), comparison.build())),
                 comparison -> printed -> {
                     System.out.printf(
                             "%s: %,d states of the servers%n",
@@ -62,15 +65,21 @@ class SoundnessTest {
         return first.stream().filter(state -> !second.contains(state)).findFirst();
     }
 
-    private static Set<String> printedBy(Models.Instance instance) throws IOException, InterruptedException {
+    /** A long run gets a JVM of its own, with the optimizing compiler and two workers. */
+    private static Set<String> printedBy(Models.Instance instance, boolean isShort)
+            throws IOException, InterruptedException {
         Model model = Model.of(instance.module(), instance.config(), instance.with(), Model.Expectation.ok());
         Set<String> servers = new HashSet<>();
-        TlcOutput.Launcher launcher = WatchedTlc.launcher(WarmTlc::start, (line, tlc) -> {
+        TlcOutput.Launcher launcher = WatchedTlc.launcher(isShort ? WarmTlc::start : TlcProcess::start, (line, tlc) -> {
             if (line.contains("servers")) {
                 servers.add(line);
             }
         });
-        CheckResult result = new ModelChecker(ProjectSpec.files(), ProjectSpec.options(), launcher).check(model);
+        CheckOptions options = isShort
+                ? ProjectSpec.options()
+                : ProjectSpec.options().withWorkers(2).withTimeout(Duration.ofHours(1));
+        CheckResult result = new ModelChecker(ProjectSpec.files(), options, launcher).check(model);
+        System.out.printf("%s: %,d distinct states, %.1f s%n", instance.module(), result.distinct(), result.seconds());
         assertEquals(Optional.empty(), model.expect().differenceFrom(result));
         return servers;
     }
