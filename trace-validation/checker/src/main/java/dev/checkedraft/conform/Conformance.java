@@ -338,6 +338,7 @@ public final class Conformance {
             RunResult result = replay.result();
             FailureLog found = new FailureLog(options);
             found.add(0, result.with(replay.failure()));
+            found.requireEnd(result, schedule.size());
             // Each finding is shown with the whole schedule.
             List<FailedRun> findings = found.findings().stream()
                     .map(failed -> new FailedRun(0, failed.failure(), result, replay.notes()))

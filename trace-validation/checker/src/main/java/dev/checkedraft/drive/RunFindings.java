@@ -20,7 +20,7 @@ public final class RunFindings {
 
     /**
      * @param known the names of findings that do not count
-     * @param isWanted the run ends at such a finding. It always ends at a loss of data
+     * @param isWanted the run ends at such a finding. It always ends at a loss of data that is not known
      */
     public RunFindings(Set<String> known, Predicate<Failure> isWanted) {
         this.known = known;
@@ -31,17 +31,22 @@ public final class RunFindings {
     public void add(Failure found) {
         Failure failure = found;
         if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != worstPossible && failure.isAtLeast(worstPossible)) {
-            isOver |= failure.isAtLeast(Grade.LOSES_DATA);
-            if (all.stream().anyMatch(earlier -> earlier.isAtLeast(worstPossible))) {
+            isOver |= isUnknownLoss(failure);
+            if (unknown().stream().anyMatch(earlier -> earlier.isAtLeast(worstPossible))) {
                 return;
             }
             failure = failure.graded(worstPossible)
+                    .named(failure.name() + Failure.AFTER_SEND)
                     .with(List.of("The test has composed a message of this run, which limits the grade."));
         }
-        isOver |= failure.isAtLeast(Grade.LOSES_DATA) || isWanted.test(failure);
+        isOver |= isUnknownLoss(failure) || isWanted.test(failure);
         if (all.stream().noneMatch(failure::isSameFinding)) {
             all.add(failure);
         }
+    }
+
+    private boolean isUnknownLoss(Failure failure) {
+        return failure.isAtLeast(Grade.LOSES_DATA) && !failure.isAmong(known);
     }
 
     /** Adds a finding after which the run cannot go on. */

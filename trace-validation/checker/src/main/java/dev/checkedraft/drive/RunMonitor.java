@@ -309,10 +309,11 @@ public final class RunMonitor {
             check(monitor -> commits(monitor, node, Position.in(log, (int) index)));
         }
         StateMachineCheck.Fault fault = machines.applies(node.number, index, value, node.commitIndex());
-        if (fault == null || !fault.isLoss()) {
+        String loss = fault == null ? null : fault.loss();
+        if (fault == null || loss == null) {
             return fault == null ? null : fault.text();
         }
-        found(Failure.Kind.APPLIED, Grade.LOSES_DATA, Failure.Kind.APPLIED.label(), node.name + " " + fault.text());
+        found(Failure.Kind.APPLIED, Grade.LOSES_DATA, loss, node.name + " " + fault.text());
         return null;
     }
 

@@ -12,6 +12,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks that all state machines apply the same values, in the order of the log, and that reads see them. */
 public final class StateMachineCheck {
+    /** The name of a finding in which two nodes apply different values at one index. */
+    public static final String DIFFERENT_VALUES = "DifferentValues";
+
+    /** The name of a finding in which a node goes past a value that another has applied. */
+    public static final String SKIPPED_VALUE = "SkippedValue";
+
     /** A node that skips more indexes than this does not count them as the others do. */
     private static final int MOST_SKIPPED = 10_000;
 
@@ -19,9 +25,13 @@ public final class StateMachineCheck {
      * What is wrong with an applied value.
      *
      * @param text continues a sentence after the server's name
-     * @param isLoss whether state machines now lack a value that another has applied
+     * @param loss the name of the finding if state machines now lack a value that another has applied; otherwise null
      */
-    public record Fault(String text, boolean isLoss) {}
+    public record Fault(String text, @Nullable String loss) {
+        public boolean isLoss() {
+            return loss != null;
+        }
+    }
 
     /** @param value null if the node went past the index without applying anything */
     private record FirstApplied(@Nullable String value, int node) {
@@ -122,22 +132,30 @@ public final class StateMachineCheck {
         }
         if (first != null && !(first.isNoOp() ? value.isEmpty() : value.equals(first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
-            return fault(index, value, "where " + NodeIds.name(first.node) + " applied " + other, true);
+            return fault(
+                    index,
+                    value,
+                    "where " + NodeIds.name(first.node) + " applied " + other,
+                    first.value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
         } else if (index <= before) {
-            return fault(index, value, "but had already applied index " + before, false);
+            return fault(index, value, "but had already applied index " + before, null);
         }
         for (long skipped = Math.max(before + 1, index - MOST_SKIPPED); before > 0 && skipped < index; skipped++) {
             FirstApplied left =
                     hasSnapshots ? applied.get(skipped) : applied.putIfAbsent(skipped, new FirstApplied(null, node));
             if (left != null && !left.isNoOp()) {
-                return fault(index, value, "but skipped " + text(left.value) + " at index " + skipped, !hasSnapshots);
+                return fault(
+                        index,
+                        value,
+                        "but skipped " + text(left.value) + " at index " + skipped,
+                        hasSnapshots ? null : SKIPPED_VALUE);
             }
         }
-        return index > commitIndex ? fault(index, value, "but its commitIndex is " + commitIndex, false) : null;
+        return index > commitIndex ? fault(index, value, "but its commitIndex is " + commitIndex, null) : null;
     }
 
-    private static Fault fault(long index, String value, String why, boolean isLoss) {
-        return new Fault("applied " + text(value) + " at index " + index + ", " + why, isLoss);
+    private static Fault fault(long index, String value, String why, @Nullable String loss) {
+        return new Fault("applied " + text(value) + " at index " + index + ", " + why, loss);
     }
 
     private static String text(@Nullable String value) {

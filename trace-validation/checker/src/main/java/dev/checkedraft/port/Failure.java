@@ -34,6 +34,9 @@ public record Failure(
             .thenComparing(failure -> failure.grade != null)
             .thenComparing(failure -> failure.grade == null ? Grade.DEVIATES : failure.grade);
 
+    /** Ends the name of a finding whose grade is limited, because the test has composed a message of its run. */
+    public static final String AFTER_SEND = "AfterSend";
+
     public Failure {
         details = List.copyOf(details);
     }
@@ -142,9 +145,11 @@ public record Failure(
         return grade != null && grade.isAtLeast(other);
     }
 
-    /** Whether it has one of these names. The name {@code stuck} stands for every kind of stall. */
+    /** Whether it has one of these names. A name also stands for its milder forms, and {@code stuck} for every stall. */
     public boolean isAmong(Set<String> names) {
-        return names.contains(name) || (kind == Kind.STUCK && names.contains(kind.label()));
+        return names.contains(name)
+                || names.contains(name.replace(AFTER_SEND, ""))
+                || (kind == Kind.STUCK && names.contains(kind.label()));
     }
 
     /** Whether another failure has the same name and grade. */

@@ -1,0 +1,125 @@
+package dev.checkedraft.existing;
+
+import static dev.checkedraft.existing.Scripts.ELECTION;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport;
+import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.StateFields;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** Checks that accepting a finding hides no worse one, and lets no test pass that has ended early. */
+class AcceptedFindingsTest {
+    private static final ConformOptions FEW =
+            ConformOptions.DEFAULT.withRuns(4, 100).withWorkers(1);
+
+    private static ConformReport replay(Supplier<RaftServer> servers, ConformOptions options, String steps) {
+        return Conformance.redrive(servers, options, Schedule.parse("nodes 3\n" + ELECTION + steps));
+    }
+
+    /** Applies each proposal at once at index 1. */
+    private static RaftServer appliesAtIndexOne() {
+        return new ScriptedServer() {
+            @Override
+            public void propose(String value) {
+                did.applied(1, value);
+            }
+        };
+    }
+
+    @Test
+    void nameOfAHarmlessFindingAcceptsNoLoss() {
+        ConformOptions options = FEW.withKnown(Set.of("applied"));
+        replay(AcceptedFindingsTest::appliesAtIndexOne, options, "propose n1 x\npropose n1 x\n")
+                .mustConform();
+        ConformReport report = replay(AcceptedFindingsTest::appliesAtIndexOne, options, "propose n1 x\npropose n1 y\n");
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertEquals("DifferentValues", report.findings().get(0).name());
+    }
+
+    @Test
+    void runGoesOnAfterAKnownLoss() {
+        ConformReport report = replay(
+                AcceptedFindingsTest::appliesAtIndexOne,
+                FEW.withKnown(Set.of("applied", "DifferentValues")),
+                "propose n1 x\npropose n1 y\npropose n1 z\n");
+        assertEquals(6, report.mustConform().schedule().size());
+    }
+
+    private static RaftServer hangsAtAProposal() {
+        return new SlowServer(0, true) {
+            @Override
+            public void propose(String value) {
+                throw new RunAborted(Failure.Kind.LATE, "did not answer");
+            }
+        };
+    }
+
+    @Test
+    void acceptedHangDoesNotEndTheTest() {
+        ConformReport report = Conformance.drive(AcceptedFindingsTest::hangsAtAProposal, FEW.withFailOn(Grade.UNSAFE));
+        assertEquals(FEW.runs(), report.totals().runs(), report::text);
+    }
+
+    @Test
+    void replayThatAnAcceptedFindingEndsEarlyIsUndecided() {
+        for (ConformOptions options : List.of(FEW.withFailOn(Grade.UNSAFE), FEW.withKnown(Set.of("late")))) {
+            replay(AcceptedFindingsTest::hangsAtAProposal, options, "propose n1 x\n")
+                    .mustConform();
+            ConformReport report =
+                    replay(AcceptedFindingsTest::hangsAtAProposal, options, "propose n1 x\ntimeout n2\n");
+            assertEquals(Verdict.UNDECIDED, report.verdict(), report::text);
+            assertTrue(report.text().endsWith("after 4 of 5 decisions"), report::text);
+        }
+    }
+
+    /** The tester compares messages outside of the calls whose exceptions count as those of a server. */
+    @Test
+    void runInWhichTheTesterThrowsIsUndecided() {
+        Supplier<RaftServer> servers = () -> new SlowServer(0, true) {
+            private boolean hasProposed = false;
+
+            @Override
+            public void propose(String value) {
+                hasProposed = true;
+                super.propose(value);
+            }
+
+            @Override
+            public StateFields state() {
+                return new StateFields();
+            }
+
+            @Override
+            Object pack(Message message) {
+                return !hasProposed
+                        ? message
+                        : new Object() {
+                            @Override
+                            public int hashCode() {
+                                throw new IllegalArgumentException("planted");
+                            }
+
+                            @Override
+                            public boolean equals(Object other) {
+                                throw new IllegalArgumentException("planted");
+                            }
+                        };
+            }
+        };
+        ConformReport report = Conformance.drive(servers, FEW.withFailOn(Grade.UNSAFE));
+        assertEquals(Verdict.UNDECIDED, report.verdict(), report::text);
+        assertTrue(report.text().contains("the test itself failed"), report::text);
+    }
+}
