@@ -18,9 +18,13 @@ import dev.checkedraft.core.Config;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,8 +109,8 @@ class RestoreFilesTest {
         return refusal.toString();
     }
 
-    private SingleNode restored(Path backup, String data) throws StoreException {
-        assertEquals("", restore(backup, data));
+    private SingleNode restored(Path backup, String data, String... more) throws StoreException {
+        assertEquals("", restore(backup, data, more));
         return new SingleNode(directory.resolve(data).resolve("n1"));
     }
 
@@ -119,7 +123,7 @@ class RestoreFilesTest {
     private void assertRefused(Path backup, String why, String... more) throws IOException {
         String refusal = restore(backup, "refused", more);
         assertTrue(refusal.contains(why), refusal);
-        try (Stream<Path> left = Files.list(directory.resolve("refused"))) {
+        try (Stream<Path> left = Files.list(Files.createDirectories(directory.resolve("refused")))) {
             assertEquals(List.of(), left.toList());
         }
     }
@@ -146,11 +150,94 @@ class RestoreFilesTest {
     void refusesDatabaseThatLacksItsLog() throws StoreException, IOException {
         Path killed = killedNode();
         Path file = killed.resolve("raft.db");
-        assertRefused(Files.copy(file, directory.resolve("copy.db")), "copy.db-wal and copy.db-saves are missing");
+        Path copy = Files.copy(file, directory.resolve("copy.db"));
+        assertRefused(copy, "copy.db-wal and copy.db-saves are missing");
+        assertRefused(copy, " --as-is");
+        try (SingleNode node = restored(copy, "as-is", "--as-is")) {
+            assertEquals(1, node.keys());
+        }
         Files.delete(killed.resolve("raft.db-wal"));
         assertRefused(file, file + ": has lost saved data");
         Files.delete(killed.resolve("raft.db-saves"));
         assertRefused(file, file + ": may have lost saved data");
+    }
+
+    /** What {@code sqlite3 DATABASE ".backup COPY"} does. */
+    private static Path onlineBackup(Path database, Path copy) throws IOException, SQLException {
+        try (Connection db = SqliteStore.connect(database);
+                Statement statement = db.createStatement()) {
+            statement.executeUpdate("backup to '" + copy + "'");
+        }
+        return copy;
+    }
+
+    private static Path vacuumInto(Path database, Path copy) throws IOException, SQLException {
+        try (Connection db = SqliteStore.connect(database)) {
+            SqliteStore.execute(db, "VACUUM INTO ?", copy.toString());
+        }
+        return copy;
+    }
+
+    /** A nightly job writes each backup over the one before. */
+    @Test
+    void restoresEachOnlineBackupOfRunningNode() throws StoreException, IOException, SQLException {
+        Path database = killedNode().resolveSibling("n1/raft.db");
+        Path copy = directory.resolve("backup.db");
+        try (SingleNode node = new SingleNode(database.getParent())) {
+            for (int night = 1; night <= 12; night++) {
+                assertEquals(200, node.put(0, "night" + night));
+                try (SingleNode restored = restored(onlineBackup(database, copy), "night" + night)) {
+                    assertEquals(KEYS + night, restored.keys());
+                }
+            }
+        }
+    }
+
+    @Test
+    void restoresOnlineBackupThatReplacedAnotherKind() throws StoreException, IOException, SQLException {
+        Path database = killedNode().resolve("raft.db");
+        Path copied = Files.copy(database, directory.resolve("copied.db"));
+        assertRestoresAll(onlineBackup(database, vacuumInto(database, directory.resolve("vacuumed.db"))), "first");
+
+        // This one keeps the counters of the plain copy, and so looks like one.
+        assertRefused(onlineBackup(database, copied), " --as-is");
+        try (SingleNode node = restored(copied, "second", "--as-is")) {
+            assertEquals(KEYS, node.keys());
+        }
+    }
+
+    /** Also if the node began with a copy that SQLite made, whose counters are those of a backup. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void neverTakesFileOfRunningNodeForBackup(boolean beginsWithCopy) throws StoreException, IOException, SQLException {
+        restored(killedNode().resolve("raft.db"), "restored").close();
+        Path data = directory.resolve("restored/n1");
+        if (beginsWithCopy) {
+            Path moved = Files.createDirectories(directory.resolve("moved/n1"));
+            vacuumInto(data.resolve("raft.db"), moved.resolve("raft.db"));
+            data = moved;
+        }
+        for (int start = 0; start < 4; start++) {
+            try (SingleNode node = new SingleNode(data)) {
+                assertEquals(200, node.put(0, "start" + start));
+                assertRefused(Files.copy(data.resolve("raft.db"), directory.resolve(start + ".db")), " --as-is");
+            }
+        }
+    }
+
+    @Test
+    void restoresDirectoryOfStoppedNode() throws StoreException, IOException {
+        assertRestoresAll(killedNode(), "restored");
+    }
+
+    @Test
+    void saysWhatIsWrongWithOtherFiles() throws IOException, SQLException {
+        Path packed = directory.resolve("backup.gz");
+        new GZIPOutputStream(Files.newOutputStream(packed)).close();
+        assertRefused(packed, "gunzip");
+        // sqlite3 creates the database that it is asked to back up, unless it has -readonly.
+        assertRefused(
+                vacuumInto(directory.resolve("missing.db"), directory.resolve("empty.db")), "without a node's tables");
     }
 
     /** Its files could change while they are copied. */

@@ -127,7 +127,12 @@ public final class SqliteStore implements Store {
                         + ", before intact transactions");
             }
             checkLacksNothing(file, saveCount.read());
+            boolean isCopy = DatabaseFiles.isCopyBySqlite(file);
             db = connect(file);
+            if (isCopy && text(db, "PRAGMA application_id").equals("" + APPLICATION_ID)) {
+                // From now on, the file alone may be incomplete, and must not look like a backup.
+                execute(db, "PRAGMA schema_version = 1");
+            }
             return new SqliteStore(file, lock, saveCount, db, owner, syncs);
         } catch (IOException | java.nio.channels.OverlappingFileLockException e) {
             closeQuietly(db, saveCount, lock);
@@ -153,6 +158,9 @@ public final class SqliteStore implements Store {
     public static NodeIdentity owner(Path directory) throws StoreException {
         Path file = directory.resolve(FILE);
         try (Connection db = connectForCheck(file)) {
+            if (!hasColumn(db, "owner", "node")) {
+                throw new StoreException("expected the database of a node, found one without a node's tables");
+            }
             String members = hasColumn(db, "owner", "members")
                     ? text(db, "SELECT members FROM owner WHERE members IS NOT NULL")
                     : "";

@@ -36,11 +36,16 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
      * @param directory where a copy has space for a moment
      */
     public static Backup read(Path file, Path directory) throws StoreException, IOException {
+        return read(file, directory, false);
+    }
+
+    /** The same; with {@code asIs}, also a database that may lack its last writes. */
+    public static Backup read(Path file, Path directory, boolean asIs) throws StoreException, IOException {
         // Without siblings, which a store of the first version would take for the other nodes.
         Path parent = Files.createTempDirectory(Files.createDirectories(directory), "backup");
         Path copy = Files.createDirectory(parent.resolve("copy"));
         try {
-            DatabaseFiles.copy(file, copy);
+            DatabaseFiles.copy(file, copy, asIs);
             NodeIdentity owner = SqliteStore.owner(copy);
             List<String> members = owner.members().isEmpty() ? List.of(owner.node()) : owner.members();
             NodeIdentity opened = new NodeIdentity(owner.cluster(), owner.node(), members);
