@@ -37,6 +37,13 @@ jobs:
         with:
           go-version: "1.25"
           cache: false
+      # For Ra, which conda-forge's RabbitMQ contains.
+      - if: inputs.part == 'rafts'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
+          micromamba-binary-path: /usr/local/bin/micromamba
       - name: .ci/run ${{ inputs.part }}
         env:
           PART: ${{ inputs.part }}

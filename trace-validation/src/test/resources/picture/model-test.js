@@ -96,7 +96,7 @@ assert.deepStrictEqual({ ...new Members(late, changed, leading).voters }, { even
 // The configuration of a replaced leader is ignored.
 const old = { event: "SendAppendEntries", node: "b" };
 const replaced = [...changed, old];
-const both = new Members({ ...late, votersTakeEffect: "appended" }, replaced, [...leading.map(row => row.with(4, 2)), [1, "", "", "Leader", 1]]);
+const both = new Members({ ...late, votersTakeEffect: "appended" }, replaced, [...leading.map(row => [...row.slice(0, 4), 2, ...row.slice(5)]), [1, "", "", "Leader", 1]]);
 assert.deepStrictEqual(both.voters.at(2), [["a", "b"]]);
 
 // Compares the index of arrows with a search through all of them.

@@ -4,7 +4,6 @@ import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.report.verify.CheckedRun;
 import dev.checkedraft.report.verify.FailingRun;
@@ -25,9 +24,8 @@ class VerifyRunsTest {
 
     /** Uses other seeds than {@code raft verify} does by default. */
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NODES") // NodesTest runs it
     void runsSinglePart(RunPart part) throws IOException {
-        assumeTrue(part.isHere()); // NodesTest runs the other parts
         Path page = dir.resolve("verify.html");
         int runs = Math.min(part.runs(), 12);
         CommandRun run =

@@ -105,7 +105,7 @@ class FailingDiskTest {
         try (SmallDisk disk = SmallDisk.mount(small)) {
             assertStops(small, () -> disk.setFull(true), () -> disk.setFull(false));
         } catch (SmallDisk.NotMounted e) {
-            Assumptions.abort("NOT CHECKED: " + e.getMessage());
+            Assumptions.abort("may not mount: " + e.getMessage());
         }
     }
 
@@ -117,7 +117,7 @@ class FailingDiskTest {
         try {
             SmallDisk.run("mount", "-t", "tmpfs", "-o", "size=64m,noexec", "raft-test", data.toString());
         } catch (IOException e) {
-            Assumptions.abort("NOT CHECKED: " + e.getMessage());
+            Assumptions.abort("may not mount: " + e.getMessage());
         }
         try {
             CountDownLatch awaitServing = new CountDownLatch(1);

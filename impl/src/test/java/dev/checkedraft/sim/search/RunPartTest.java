@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
@@ -23,9 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The parts of {@code raft verify}'s runs are safe, repeatable from their text, and reach their milestones. */
 class RunPartTest {
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "NODES") // NodesTest covers it
     void textRepeatsTheRun(RunPart part) {
-        assumeTrue(part.isHere()); // NodesTest covers the others
         for (long seed = 1; seed <= 5; seed++) {
             List<TraceEvent> trace = new ArrayList<>();
             RunOutcome outcome = part.plan(seed).run(trace::add);

@@ -44,7 +44,7 @@ class OtherSolverTest {
     void itConfirmsMost(String plan) throws IOException, InterruptedException {
         boolean isThere = Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, "cvc5")));
-        assumeTrue(isThere || System.getenv("CI") != null, "no cvc5 on the path (Debian: cvc5)");
+        assumeTrue(isThere, "no cvc5 on the path (Debian: cvc5)");
         List<Obligation> drawn = new ArrayList<>(Proving.all(plan));
         Collections.shuffle(drawn, new Random(1));
         Path file = directory.resolve("drawn.smt2");

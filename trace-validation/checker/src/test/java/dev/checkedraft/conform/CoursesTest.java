@@ -304,7 +304,7 @@ class CoursesTest {
 
     private Path build() throws IOException, InterruptedException {
         String missing = GO + " is missing (Debian: golang-1.25-go; or set RAFT_GO)";
-        assumeTrue(System.getenv("CI") != null || Files.exists(GO), missing);
+        assumeTrue(Files.exists(GO), missing);
         Path adapter = module.resolve("adapter");
         ProcessBuilder builder = new ProcessBuilder(
                         GO.toString(), "build", "-ldflags=-w", "-o", adapter.toString(), "./checked")

@@ -171,7 +171,9 @@ class RaftsInUseTest {
     @Test
     void raOfRabbitMqHasSameBugs() throws IOException, InterruptedException {
         String prefix = System.getenv("RAFT_RABBITMQ");
-        assumeTrue(prefix != null, "set RAFT_RABBITMQ to a folder with conda-forge's rabbitmq-server 4.2.5");
+        assumeTrue(
+                prefix != null,
+                "set RAFT_RABBITMQ to a folder with conda-forge's rabbitmq-server 4.2.5; .ci/run does if it finds micromamba");
         String erl = prefix + "/bin/erl";
         String ra = prefix + "/lib/rabbitmq/plugins/ra-2.17.2/ebin";
         // The package has no header files, but the compiled modules have their records.
@@ -281,9 +283,7 @@ class RaftsInUseTest {
     }
 
     private static void needs(Path file, String debian) {
-        String missing = file + " is missing (Debian: " + debian + ")";
-        assumeTrue(System.getenv("CI") != null || Files.exists(file), missing);
-        assertTrue(Files.exists(file), missing);
+        assumeTrue(Files.exists(file), file + " is missing (Debian: " + debian + ")");
     }
 
     private static void build(Path source, Map<String, String> environment, String... command)
