@@ -37,8 +37,11 @@ class PrintedCommandsTest {
     private static final Path PORT = Path.of("trace-validation/ports/python/raft.py");
 
     /** Stands in for SQLite's command, which few machines have. */
-    private static final String SQLITE =
-            "sqlite3() { python3 -c 'import sqlite3, sys; sqlite3.connect(sys.argv[1]).execute(sys.argv[2])' \"$@\"; }; ";
+    private static final String SQLITE = """
+            sqlite3() { python3 -c 'import sqlite3, sys
+            mode = "ro" if sys.argv[1] == "-readonly" else "rwc"
+            sqlite3.connect(f"file:{sys.argv[-2]}?mode={mode}", uri=True).execute(sys.argv[-1])' "$@"; }
+            """;
 
     private Shell shell;
 
@@ -154,18 +157,36 @@ class PrintedCommandsTest {
         assertTrue(cluster.stop(ExitCode.OK).contains("accepted"));
     }
 
+    private String backupCommand() throws IOException, InterruptedException {
+        String backup =
+                Shell.find("(?m)^  (.*sqlite3 .*)", shell.run(ExitCode.OK, shell.raft + " cluster restore --help"));
+        assertTrue(Files.readString(Path.of("README.md")).contains(backup), backup);
+        return backup;
+    }
+
+    /** As after the node's disk was replaced. */
+    @Test
+    void backupOfEmptyDirectoryKeepsTheLastOne() throws IOException, InterruptedException {
+        Path node = Files.createDirectories(shell.directory.resolve("raft-data/n1"));
+        Path last = Files.writeString(shell.directory.resolve("backup.db"), "the last backup");
+        shell.run(1, SQLITE + backupCommand());
+        assertEquals("the last backup", Files.readString(last));
+        assertFalse(Files.exists(node.resolve("raft.db")));
+    }
+
     /** The procedure for a lost majority, with the same names and with others. */
     @Test
     void startAfterRestore() throws IOException, InterruptedException {
         Job cluster = startCluster("--nodes 1");
         kv("put a @@1");
-        String backup =
-                Shell.find("(?m)^  (.*sqlite3 .*)", shell.run(ExitCode.OK, shell.raft + " cluster restore --help"));
-        assertTrue(Files.readString(Path.of("README.md")).contains(backup), backup);
+        String backup = backupCommand();
         shell.run(
                 0, SQLITE + backup + " && " + backup + " && " + shell.raft + " cluster restore backup.db --data copy");
         cluster.killChild("n1");
         cluster.awaitExit(ExitCode.FAILED);
+        String refusal = shell.run(
+                ExitCode.USAGE, "cp raft-data/n1/raft.db 'a copy' && " + shell.raft + " cluster restore 'a copy'");
+        assertTrue(refusal.contains(" cluster restore --as-is --data=raft-data 'a copy'"), refusal);
         String restore = shell.raft + " cluster restore raft-data/n1/raft.db --data ";
 
         String start =
