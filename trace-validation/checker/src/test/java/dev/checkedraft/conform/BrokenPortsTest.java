@@ -20,10 +20,8 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
 
-/** Checks that conform with default options finds every bug that is planted in the port in Python. */
+/** Checks that conform with default options finds every bug that is planted in the example ports. */
 class BrokenPortsTest {
     /** Most shortened schedules have at most this many steps. Some bugs need many ticks, or a long log. */
     private static final int LONG_SCHEDULE = 25;
@@ -46,8 +44,8 @@ class BrokenPortsTest {
         }
     }
 
-    private static List<Row> table(PortingKit.Language language) throws IOException {
-        return GeneratedSections.read(language.broken(), "all")
+    private static List<Row> table() throws IOException {
+        return GeneratedSections.read(PortingKit.BROKEN, "all")
                 .lines()
                 .skip(2)
                 .map(Row::of)
@@ -82,7 +80,7 @@ class BrokenPortsTest {
         assumeTrue(language.isHere(), "no interpreter here");
         List<String> passed = new ArrayList<>();
         List<PortingKit.Bug> bugs = PortingKit.bugs(language);
-        List<Row> rows = table(language);
+        List<Row> rows = table();
         try (Interpreter interpreter = new Interpreter(language)) {
             Failure right = failureOfRun(() -> interpreter.launch(language.port), Set.of(), 1);
             assertFalse(isBug(right), String.valueOf(right));
@@ -106,15 +104,31 @@ class BrokenPortsTest {
         assertTrue(bugs.size() >= 50, "there are only " + bugs.size());
     }
 
-    /** {@code -Draft.rewrite=true} rewrites the tables, which takes some minutes. */
-    @ParameterizedTest
-    @EnumSource
-    void tableListsAllBugs(PortingKit.Language language) throws IOException, InterruptedException, ProtocolException {
+    /** The mistakes that only JavaScript invites. */
+    @Test
+    @Tag("planted") // a search for each mistake
+    void findsEveryBugPlantedInJavaScript() throws IOException, InterruptedException, ProtocolException {
+        PortingKit.Language language = PortingKit.Language.JAVASCRIPT;
+        assumeTrue(language.isHere(), "no node here");
+        try (Interpreter interpreter = new Interpreter(language)) {
+            for (PortingKit.Bug bug : PortingKit.bugs(language)) {
+                Path port = PortingKit.broken(language, bug, folder);
+                ConformReport report = conformance(() -> interpreter.launch(port), bug.with(), Duration.ZERO)
+                        .check(totals -> {});
+                assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), bug + ": " + report.text());
+            }
+        }
+    }
+
+    /** {@code -Draft.rewrite=true} rewrites the table, which takes some minutes. */
+    @Test
+    void tableListsAllBugs() throws IOException, InterruptedException, ProtocolException {
+        PortingKit.Language language = PortingKit.Language.PYTHON;
         if (Boolean.getBoolean("raft.rewrite")) {
             assumeTrue(language.isHere(), "no interpreter here");
             rewrite(language);
         }
-        List<Row> rows = table(language);
+        List<Row> rows = table();
         List<PortingKit.Bug> bugs = PortingKit.bugs(language);
         assertEquals(bugs.size(), rows.size());
         int isLong = 0;
@@ -158,6 +172,6 @@ class BrokenPortsTest {
                     result.totals().seconds(),
                     result.schedule().size());
         }
-        GeneratedSections.write(language.broken(), "all", table.toString().strip());
+        GeneratedSections.write(PortingKit.BROKEN, "all", table.toString().strip());
     }
 }

@@ -43,6 +43,9 @@ public final class PortingKit {
     static final Path VECTORS = MODULE.resolve("vectors");
     static final Path WRITING = MODULE.resolveSibling("docs/WRITE-A-PORT.md");
     static final Path TRANSCRIPT = MODULE.resolve("ports/transcript.in");
+    /** The table of the bugs that are planted in the port in Python. */
+    static final Path BROKEN = MODULE.resolve("checker/src/test/resources/broken-python.txt");
+
     static final Path SCHEMA = MODULE.resolve("port.schema.json");
 
     /** Long enough even on a busy machine. */
@@ -65,11 +68,6 @@ public final class PortingKit {
             this.port = this.folder.resolve(port);
             this.extras = this.folder.resolve(port.replace("raft", "extras"));
             this.host = MODULE.resolve("checker/src/test/resources/ports").resolve(port.replace("raft", "host"));
-        }
-
-        /** The file with the table of mistakes. */
-        Path broken() {
-            return MODULE.resolve("checker/src/test/resources/broken-" + folder.getFileName() + ".txt");
         }
 
         boolean isHere() {

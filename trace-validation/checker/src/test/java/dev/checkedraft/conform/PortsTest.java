@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks that correct ports conform, and that broken ones fail with a short schedule that can be replayed. */
 class PortsTest {
     private static final int LONGEST_SCHEDULE = 25;
-    private static final Path BROKEN = PortingKit.Language.PYTHON.broken();
+    private static final Path BROKEN = PortingKit.BROKEN;
 
     @TempDir
     Path folder;

@@ -177,7 +177,7 @@ class VectorsTest {
 
     @ParameterizedTest
     @EnumSource
-    @Tag("long") // 121 mistakes in two languages
+    @Tag("long") // a process for each mistake
     void vectorsFindEveryBugOfASingleNode(PortingKit.Language language)
             throws IOException, InterruptedException, ProtocolException {
         assumeTrue(language.isHere(), "no interpreter here");

@@ -22,10 +22,6 @@ final class TermPromises {
         static Mark lower(Mark a, Mark b) {
             return b.position.index() < a.position.index() ? b : a;
         }
-
-        static Mark higher(Mark a, Mark b) {
-            return b.position.index() > a.position.index() ? b : a;
-        }
     }
 
     /** The first and the last entry of one term that are known in a log. They determine those in between. */
