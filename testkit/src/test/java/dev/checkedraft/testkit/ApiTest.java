@@ -65,6 +65,7 @@ class ApiTest {
                 "removed from the public API, which breaks programs that use it; if that is intended, remove the lines"
                         + " from api.txt");
         Set<String> added = without(current, golden);
+        added.removeIf(line -> isFurtherConstructor(line, golden));
         List<String> newObligations =
                 added.stream().filter(line -> isNewObligation(line, golden)).toList();
         assertEquals(
@@ -99,6 +100,12 @@ class ApiTest {
             }
         }
         assertTrue(packages > 30, "packages: " + packages);
+    }
+
+    /** A new field brings a new constructor, which is not promised: the next field could not replace it. */
+    private static boolean isFurtherConstructor(String line, Set<String> golden) {
+        String start = line.substring(0, line.indexOf(' ')) + " new(";
+        return line.startsWith(start) && golden.stream().anyMatch(known -> known.startsWith(start));
     }
 
     /** Whether a signature is a new abstract method of an existing interface. */

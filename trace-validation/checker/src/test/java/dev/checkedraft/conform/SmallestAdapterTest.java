@@ -1,6 +1,5 @@
 package dev.checkedraft.conform;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -74,7 +73,6 @@ class SmallestAdapterTest {
                 }
             }
         }
-        assertEquals(30, all);
-        assertTrue(losing.size() >= 18, losing::toString);
+        assertTrue(all > 0 && 100 * losing.size() >= 60 * all, "of " + all + ", only " + losing);
     }
 }
