@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
         description = {
             "Run the Java core as a port, an example of the porting protocol.",
             "Read inputs as JSON lines from stdin, and answer each on stdout, until stdin ends (see"
-                    + " docs/TEST-A-RAFT.md). Example:",
+                    + " docs/WRITE-A-PORT.md). Example:",
             "",
             "  ${sys:raft.launcher:-./raft} conform -- ${sys:raft.launcher:-./raft} port"
         },

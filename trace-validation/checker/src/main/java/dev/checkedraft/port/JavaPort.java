@@ -46,7 +46,7 @@ public final class JavaPort implements FullPort {
         RunningNode(RaftNode node, Set<Extra> with) {
             this.node = node;
             this.with = with;
-            // A leader transfers to the given node even if it has not heard from it, as TEST-A-RAFT.md specifies.
+            // A leader transfers to the given node even if it has not heard from it, as WRITE-A-PORT.md specifies.
             full = new NodeWithOptions(
                     node, new PreVoting(node), new CheckQuorum(node), new Transfer(node), new VoterChange(node));
         }

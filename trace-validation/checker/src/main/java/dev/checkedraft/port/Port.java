@@ -6,7 +6,7 @@ import dev.checkedraft.core.Message;
 
 /**
  * A Raft server written in Java, to be tested in this JVM. Inputs arrive as method calls, each of which returns
- * everything the server did. The methods correspond to the inputs of TEST-A-RAFT.md, which specifies them.
+ * everything the server did. The methods correspond to the inputs of WRITE-A-PORT.md, which specifies them.
  *
  * <p>Whatever an answer does not report by {@link Answer#persisting} is lost in a crash: the node is discarded, and
  * another is started from what was persisted. The same inputs and the same seed must give the same answers. Each node
