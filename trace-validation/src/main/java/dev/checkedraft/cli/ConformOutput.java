@@ -15,6 +15,7 @@ import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.report.picture.FoundRun;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.IOException;
@@ -184,9 +185,10 @@ record ConformOutput(
             System.out.println("No run failed, so there is no transcript; --replay always writes one.");
             return;
         }
-        System.out.println("The input and output of each process are in " + folder + ". To run " + report.asked()
-                + " alone, for example in a debugger, give it the same input again:");
-        System.out.println("  " + ShellCommand.quoted(command) + " < " + ShellCommand.quoted(last.toString()));
+        System.out.println("The input and output of each process are in " + PrintableText.of(folder.toString())
+                + ". To run " + report.asked() + " alone, for example in a debugger, give it the same input again:");
+        System.out.println(
+                PrintableText.of("  " + ShellCommand.quoted(command) + " < " + ShellCommand.quoted(last.toString())));
     }
 
     private void junit(ConformReport report, @Nullable Schedule failing) throws IOException {

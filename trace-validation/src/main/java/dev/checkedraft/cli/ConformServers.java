@@ -83,8 +83,9 @@ sealed interface ConformServers {
         public void check() {
             String mismatch = launcher.mismatch();
             if (mismatch != null) {
-                throw new IllegalArgumentException(file + ": " + mismatch + "; the schedule, the options or the version"
-                        + " of raft differ from the recorded ones: record it again with the Raft");
+                throw new IllegalArgumentException(
+                        file + ": " + mismatch + "; the file is cut short, or the schedule, the"
+                                + " options or the version of raft differ from the recorded ones: copy all of it, or record it again");
             }
         }
     }

@@ -124,13 +124,50 @@ class RecordCommandTest {
         assertEquals(ExitCode.FAILED, run.exit(), run::toString);
     }
 
+    /** As in a bug report, or after an editor. */
+    @Test
+    void readsTranscriptThatWasPasted() throws IOException {
+        for (String pasted : List.of(
+                TRANSCRIPT.indent(4),
+                TRANSCRIPT.replaceAll("(?m)^", "\t").stripTrailing(),
+                TRANSCRIPT.replace("\n", "\r\r\n"),
+                TRANSCRIPT.replace("\n", " \n\n"),
+                TRANSCRIPT.replace("#", "# "),
+                TRANSCRIPT.replace("#transcript", "#Transcript"),
+                TRANSCRIPT.replace("#2<", "# n1 does nothing\n#2<") + "#that is all\n",
+                "# transcript 1 of 2, again\n" + TRANSCRIPT)) {
+            CommandRun run = replay(pasted);
+            assertEquals(ExitCode.OK, run.exit(), () -> pasted + run);
+        }
+    }
+
+    /** Wherever it is cut, and whether or not an editor has ended its last line. */
+    @Test
+    void transcriptThatIsCutShortNeverBlamesTheRaft() throws IOException {
+        String whole =
+                TRANSCRIPT.replace("#again 2\n", "#3> {\"tick\":{}}\n#3< {\"did\":[{\"sync\":true}],\"x\":\"}\"}");
+        for (int end = whole.indexOf("{"); end < whole.length(); end++) {
+            for (String cut : List.of(whole.substring(0, end), whole.substring(0, end) + "\n")) {
+                CommandRun run = replay(cut);
+                assertEquals(ExitCode.USAGE, run.exit(), () -> cut + run);
+                assertTrue(run.err().contains("cut short"), () -> cut + run);
+            }
+        }
+    }
+
+    @Test
+    void unfinishedAnswerOfTheRaftIsItsFault() throws IOException {
+        CommandRun run = replay(TRANSCRIPT.replace("#again 2", "#3> {\"tick\":{}}\n#3< {\"did\":\n# end"));
+        assertEquals(ExitCode.FAILED, run.exit(), run::toString);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            '#again 2'     | ''                | t: a server gets {"tick":{}} after its last recorded input; the schedule
+            '#again 2'     | ''                | t: a server gets {"tick":{}} after its last recorded input; the file is cut short, or
             '"seed":0'     | '"seed":5'        | , but the transcript has ...vers":["n1"],"seed":5,
             '> {"tick":{}}'| '> {"compact":{}}'| t: a server gets {"tick":{}}, but the transcript has {"compact":{}}
             '#again 2'     | '#again 3'        | t:9: expected the number of an earlier input, found 3
-            '#again 2'     | '#3> {"tick":{}}' | t:10: expected a line that begins with "#3<", found the end of the file
+            '#again 2'     | '#3> {"tick":{}}' | t:9: the transcript is cut short
             '#2< '         | '#2! '            | t:8: expected a failure of the process
             'transcript 1' | 'transcript 2'    | t:4: expected a line that begins with "#transcript 1"
             '#transcript'  | '#'               | add the command that starts a node

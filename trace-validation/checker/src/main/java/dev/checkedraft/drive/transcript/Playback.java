@@ -6,10 +6,11 @@ import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -23,7 +24,7 @@ public final class Playback implements Pipe.Launcher {
     private final RunTranscript transcript;
 
     /** For each input {@code start}, where it is in the transcript. A server may restart with an unchanged disk. */
-    private final Map<String, List<Integer>> starts = new HashMap<>();
+    private final Map<String, int[]> starts;
 
     /** How often each input {@code start} was given. A schedule is replayed several times. */
     private final Map<String, Integer> started = new HashMap<>();
@@ -32,13 +33,18 @@ public final class Playback implements Pipe.Launcher {
 
     public Playback(RunTranscript transcript) {
         this.transcript = transcript;
+        Map<String, IntStream.Builder> positions = new HashMap<>();
         for (int k = 0; k < transcript.exchanges().size(); k++) {
             Exchange exchange = transcript.exchanges().get(k);
             if (exchange.isStart()) {
-                starts.computeIfAbsent(exchange.input(), first -> new ArrayList<>())
+                positions
+                        .computeIfAbsent(exchange.input(), first -> IntStream.builder())
                         .add(k);
             }
         }
+        starts = positions.entrySet().stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, found -> found.getValue().build().toArray()));
     }
 
     @Override
@@ -75,11 +81,11 @@ public final class Playback implements Pipe.Launcher {
 
     /** The position of this start in the transcript; if it has none, that of the most similar one. */
     private int start(String input) {
-        List<Integer> positions = starts.get(input);
+        int[] positions = starts.get(input);
         if (positions != null) {
             int earlier = started.getOrDefault(input, 0);
             started.put(input, earlier + 1);
-            return positions.get(earlier % positions.size());
+            return positions[earlier % positions.length];
         }
         int closest = 0;
         int longest = -1;

@@ -26,7 +26,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * #3! DIED exited with code 1 instead of an answer
  * </pre>
  *
- * <p>An exchange that occurs again is written only as its number.
+ * <p>An exchange that occurs again is written only as its number. Transcripts are pasted into bug reports, so the reader
+ * ignores indentation, empty lines and other comments, and refuses a file that ends within a line.
  */
 public final class TranscriptText {
     private static final String HEADING = "#transcript ";
@@ -34,20 +35,43 @@ public final class TranscriptText {
     private static final String AGAIN = "#again";
     private static final Pattern FAILURE = Pattern.compile("(DIED|LATE|SLOW|MALFORMED|UNASKED) (.*)", Pattern.DOTALL);
 
+    private static final Pattern IS_HEADING =
+            Pattern.compile("(#transcript |\\s*(?i:#\\s*transcript) \\d+ \\{).*", Pattern.DOTALL);
+
+    /** The sign of a comment before a line of the transcript. */
+    private static final Pattern MARK = Pattern.compile("#\\s*(?=\\d+[<>!]|again( \\d|$)|(?i:transcript) \\d+ \\{)");
+
+    private static final Pattern WORD = Pattern.compile("\\S+");
+    private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
+
     private final List<String> lines;
+    private final boolean endsWithNewline;
+
     /** The number of lines that were read. */
     private int position;
 
-    private TranscriptText(List<String> lines, int position) {
-        this.lines = lines;
+    private TranscriptText(String text, int position) {
+        this.lines =
+                text.stripTrailing().lines().map(TranscriptText::normalized).toList();
+        this.endsWithNewline = text.substring(text.stripTrailing().length()).contains("\n");
         this.position = position;
+    }
+
+    /** A line as it was written; empty if it is another comment. */
+    private static String normalized(String pasted) {
+        String line = pasted.strip();
+        Matcher mark = MARK.matcher(line);
+        if (mark.lookingAt()) {
+            return "#" + line.substring(mark.end());
+        }
+        return line.startsWith("#") && !line.startsWith(HEADING) ? "" : line;
     }
 
     /** The text of a schedule, without a transcript that follows it. */
     public static String schedule(String text) {
         StringBuilder schedule = new StringBuilder();
         text.lines()
-                .takeWhile(line -> !line.startsWith(HEADING))
+                .takeWhile(line -> !IS_HEADING.matcher(line).matches())
                 .forEach(line -> schedule.append(line).append('\n'));
         return schedule.toString();
     }
@@ -70,7 +94,29 @@ public final class TranscriptText {
             }
             isRepeating = earlier != null;
         }
-        return text.append('\n').toString();
+        boolean looksCut = isUnfinished(text.substring(text.lastIndexOf("\n") + 1));
+        return text.append(looksCut ? "\n# end\n" : "\n").toString();
+    }
+
+    /** Whether a line ends before its JSON object does. */
+    private static boolean isUnfinished(String line) {
+        if (line.matches("#\\d+[<>] ?")) {
+            return true;
+        } else if (!line.matches("(?s)(#\\d+[<>]|(?i:#transcript) \\d+) +\\{.*")) {
+            return false;
+        }
+        int depth = 0;
+        boolean isInString = false;
+        boolean isEscaped = false;
+        for (int k = 0; k < line.length(); k++) {
+            char c = line.charAt(k);
+            isInString ^= c == '"' && !isEscaped;
+            isEscaped = c == '\\' && !isEscaped;
+            if (!isInString && (c == '{' || c == '}')) {
+                depth += c == '{' ? 1 : -1;
+            }
+        }
+        return depth > 0;
     }
 
     /** JSON may have a carriage return wherever it may have a space. */
@@ -85,33 +131,41 @@ public final class TranscriptText {
      * @throws IllegalArgumentException if it is malformed; the message begins with the number of the line
      */
     public static @Nullable RunTranscript parse(String text) {
-        List<String> lines = text.lines().toList();
         int heading = (int) schedule(text).lines().count();
-        return heading == lines.size() ? null : new TranscriptText(lines, heading).transcript();
+        return heading == text.lines().count() ? null : new TranscriptText(text, heading).transcript();
     }
 
     private RunTranscript transcript() {
+        String last = lines.get(lines.size() - 1);
+        if (isUnfinished(last)) {
+            throw cutShort(
+                    "its last line is unfinished. Copy the whole file; if the Raft did answer so, add the line \"# end\"");
+        }
         String capabilities = after(HEADING + VERSION);
         List<Exchange> distinct = new ArrayList<>();
         List<Exchange> all = new ArrayList<>();
-        while (position < lines.size()) {
-            if (lines.get(position).isBlank()) {
-                position++;
-            } else if (nextBeginsWith(AGAIN)) {
-                for (String number : after(AGAIN).strip().split(" +", -1)) {
-                    all.add(earlier(number, distinct));
-                }
+        while (hasNext()) {
+            if (nextBeginsWith(AGAIN)) {
+                WORD.matcher(after(AGAIN)).results().forEach(number -> all.add(earlier(number.group(), distinct)));
             } else {
                 Exchange exchange = exchange(distinct.size() + 1);
                 distinct.add(exchange);
                 all.add(exchange);
             }
         }
+        if (all.isEmpty()) {
+            throw cutShort("it has no input");
+        }
+        // With a further digit, the last number would stand for another answer.
+        String number = last.substring(last.lastIndexOf(' ') + 1);
+        if (!endsWithNewline && last.startsWith(AGAIN + " ") && 10L * Integer.parseInt(number) <= distinct.size()) {
+            throw cutShort("its last number may lack digits. If it is whole, end the line");
+        }
         return new RunTranscript(capabilities, all);
     }
 
     private Exchange earlier(String number, List<Exchange> distinct) {
-        if (!number.matches("[1-9][0-9]{0,8}") || Integer.parseInt(number) > distinct.size()) {
+        if (!NUMBER.matcher(number).matches() || Integer.parseInt(number) > distinct.size()) {
             throw malformed("the number of an earlier input", number);
         }
         return distinct.get(Integer.parseInt(number) - 1);
@@ -133,24 +187,38 @@ public final class TranscriptText {
                 input, String.valueOf(failure.group(2)), Failure.Kind.valueOf(String.valueOf(failure.group(1))));
     }
 
+    /** Skips empty lines, and returns whether another one follows. */
+    private boolean hasNext() {
+        while (position < lines.size() && lines.get(position).isEmpty()) {
+            position++;
+        }
+        return position < lines.size();
+    }
+
     private boolean nextBeginsWith(String prefix) {
-        return position < lines.size() && (lines.get(position) + " ").startsWith(prefix);
+        return hasNext() && (lines.get(position) + " ").regionMatches(true, 0, prefix, 0, prefix.length());
     }
 
     /** Reads the next line, and returns what follows this prefix. */
     private String after(String prefix) {
-        boolean matches = nextBeginsWith(prefix);
-        String line = position < lines.size() ? lines.get(position) : "";
-        position++;
-        if (!matches) {
-            throw malformed("a line that begins with \"" + prefix.strip() + "\"", line);
+        String expected = "a line that begins with \"" + prefix.strip() + "\"";
+        if (!hasNext()) {
+            throw cutShort(expected + " is missing");
         }
-        return line.substring(Math.min(prefix.length(), line.length())).stripTrailing();
+        boolean matches = nextBeginsWith(prefix);
+        String line = lines.get(position++);
+        if (!matches) {
+            throw malformed(expected, line);
+        }
+        return line.substring(Math.min(prefix.length(), line.length()));
+    }
+
+    private IllegalArgumentException cutShort(String how) {
+        return new IllegalArgumentException(lines.size() + ": the transcript is cut short: " + how);
     }
 
     private IllegalArgumentException malformed(String expected, String found) {
-        String shown = position > lines.size() ? "the end of the file" : JsonFields.shorten(found);
-        return new IllegalArgumentException(
-                position + ": expected " + expected + ", found " + shown + "; record the transcript again");
+        return new IllegalArgumentException(position + ": expected " + expected + ", found " + JsonFields.shorten(found)
+                + "; record the transcript again");
     }
 }
