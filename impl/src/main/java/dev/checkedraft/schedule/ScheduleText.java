@@ -24,10 +24,12 @@ import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.text.PrintableText;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -104,7 +106,7 @@ final class ScheduleText {
             try {
                 parser.line(new Words(content));
             } catch (IllegalArgumentException e) {
-                String message = number + ": " + e.getMessage();
+                String message = number + ": " + PrintableText.of(String.valueOf(e.getMessage()));
                 throw new ScheduleFormatException(
                         message.length() > MAX_MESSAGE ? message.substring(0, MAX_MESSAGE) + "..." : message, e);
             }
@@ -207,7 +209,9 @@ final class ScheduleText {
             case "crash" -> new Crash(node(words));
             case "restart" -> new Restart(node(words));
             case "recover" -> new Recover(words.count("a number of ticks"));
-            default -> throw new IllegalArgumentException("no decision is called \"" + verb + "\"");
+            default ->
+                throw new IllegalArgumentException("no decision is called \"" + verb + "\""
+                        + (verb.equals(verb.toLowerCase(Locale.ROOT)) ? "" : ": write it in lower case"));
         };
     }
 
@@ -233,8 +237,18 @@ final class ScheduleText {
                         input,
                         words.count("a number of deeds"),
                         words.more() ? words.count("a number of surviving writes") : 0);
-            default -> throw new IllegalArgumentException("unexpected \"" + crash + "\"");
+            default -> throw unexpected(crash);
         };
+    }
+
+    private static IllegalArgumentException unexpected(String word) {
+        String spelling = "";
+        for (MessageKind kind : MessageKind.values()) {
+            if (kind.label().equalsIgnoreCase(word) && !kind.label().equals(word)) {
+                spelling = ": write " + kind.label();
+            }
+        }
+        return new IllegalArgumentException("unexpected \"" + word + "\"" + spelling);
     }
 
     private MessageRef message(Words words) {
@@ -337,7 +351,7 @@ final class ScheduleText {
 
         void end() {
             if (more()) {
-                throw new IllegalArgumentException("unexpected \"" + peek() + "\"");
+                throw unexpected(peek());
             }
         }
     }

@@ -108,7 +108,9 @@ final class HeaderParser extends StateParser {
             throw problem("expected a trace, found a log of messages, which only validate takes, and not with traces,"
                     + " --follow, --by-the-book, --without or --html");
         }
-        return oneOf(new Names(List.of(TraceHeader.FORMAT)), '"' + TraceHeader.FORMAT + '"');
+        return oneOf(
+                new Names(List.of(TraceHeader.FORMAT)),
+                '"' + TraceHeader.FORMAT + "\" or \"" + MessageLogHeader.FORMAT + '"');
     }
 
     private void checkRequired(KnownFields header) throws IOException {

@@ -1,5 +1,6 @@
 package dev.checkedraft.trace;
 
+import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.MessageKind.FieldType;
 import dev.checkedraft.text.LineReader;
 import java.io.IOException;
@@ -21,7 +22,7 @@ final class MessageParser extends StateParser {
                         case TYPE -> in -> in.fields.set(field, in.type());
                         case SERVER -> in -> in.fields.set(field, in.servers.all.indexOf(in.server()));
                         case FLAG -> in -> in.fields.set(field, in.bool() ? 1 : 0);
-                        case ENTRIES -> in -> in.fields.setEntries(in.entriesOrSize());
+                        case ENTRIES -> in -> in.fields.setEntries(in.requiredEntries());
                         case NUMBER -> in -> in.fields.set(field, in.integer());
                     });
         }
@@ -61,5 +62,13 @@ final class MessageParser extends StateParser {
         return format == MESSAGE && key.equals("format")
                 ? problem("a second header: remove it, or give the files of one run to validate --merge")
                 : super.unknownKey(key, format);
+    }
+
+    /** Unlike a trace, a log of messages cannot leave them out. */
+    private Object requiredEntries() throws IOException {
+        if (is(JsonToken.VALUE_NULL)) {
+            throw expected("a list of entries, [] if there are none, or their number as {\"length\":2}");
+        }
+        return entriesOrSize();
     }
 }

@@ -259,7 +259,7 @@ class TraceReaderTest {
         {"config":{"servers":["a"]},"tag":"config"}                           | found the log of another Raft: adapter.py in examples/etcd or
         {"log":"{\\"event\\":{},\\"tag\\":\\"trace\\"}\\n","stream":"stdout"}     | found the log of another Raft: adapter.py in examples/etcd or
         {"events":[]}                                                         | unknown key "events", expected one of format
-        {"format":"other","version":1,"servers":["a"]}                        | expected "checked-raft-trace", found "other"
+        {"format":"other","version":1,"servers":["a"]}                        | expected "checked-raft-trace" or "checked-raft-messages", found "other"
         {"format":"checked-raft-trace","version":4,"servers":["a"]}           | expected version 1 to 3, found 4
         {"format":"checked-raft-trace","version":1}                           | expected a header with "servers"
         {"format":"checked-raft-trace","version":1,"servers":[]}              | expected 1 to 9 servers, found none

@@ -46,19 +46,29 @@ final class SentValues {
         return page;
     }
 
+    /** Mixes after each character. With {@link String#hashCode}, short values such as Aa and BB would collide. */
+    private static int hash(String value) {
+        long hash = value.length();
+        for (int k = 0; k < value.length(); k++) {
+            hash = (hash ^ value.charAt(k) ^ (hash >>> 29)) * 0x9E3779B97F4A7C15L + 1;
+        }
+        return Long.hashCode(hash * 0xBF58476D1CE4E5B9L);
+    }
+
     /** Returns the line that had another value at this position; null if there is none. */
     @Nullable
     Source add(Position position, String value, Source source) {
         int slot = (int) (position.index() % PAGE_SIZE);
         Page page = page(position.term(), position.index() - slot);
         String file = page.files[slot];
+        int hash = hash(value);
         if (file == null) {
-            page.hashes[slot] = value.hashCode();
+            page.hashes[slot] = hash;
             page.files[slot] = source.where().file();
             page.lines[slot] = source.where().line();
             page.orders[slot] = source.order();
         }
-        return file == null || page.hashes[slot] == value.hashCode()
+        return file == null || page.hashes[slot] == hash
                 ? null
                 : new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot]);
     }

@@ -97,6 +97,7 @@ class MessageRulesTest {
         run  | LEADER     | 10 9     | START b asks 2 2@1; b sends 2 2@1 2 1
         tail | LEADER     | 6 5      | MIDDLE b asks 8 91@7; b sends 8 91@7 8 80
         -    | LOG        | 6 5      | MIDDLE a sends 7 90@7 7=x 80; a sends 7 90@7 7=y 80
+        -    | LOG        | 6 5      | MIDDLE a sends 7 90@7 7=Aa 80; a sends 7 90@7 7=BB 80
         -    | LOG        | 7 5      | MIDDLE b asks 8 91@7; c votes 8 b; b sends 8 90@7 8 80
         run  | UP_TO_DATE | 10 8 9   | START c asks 2 1@1; b votes 2 c
         run  | UP_TO_DATE | 10 8 9   | START c asks 5 1@1; b votes 5 c; c sends 5 1@1 5 0
@@ -148,6 +149,7 @@ class MessageRulesTest {
         {"type":"Heartbeat","term":0,"from":"a","leaderCommit":0}         | expected a "term" of 1 or more
         {"type":"Heartbeat","term":1,"from":"d","leaderCommit":0}         | expected one of the servers a, b, c
         {"type":"Heartbeat","term":1,"term":1,"from":"a","leaderCommit":0} | appears twice
+        {"type":"AppendEntries","term":1,"from":"a","entries":null}       | or their number as {"length":2}, found null
         {"format":"checked-raft-messages"}                                | a second header
         """)
     void namesWhatIsWrongWithLine(String line, String problem) {
