@@ -144,7 +144,7 @@ public final class ProgressCheck {
     }
 
     /** Ends early in a {@link #flood}, since each further message may cause many more. */
-    private void deliverAll() {
+    public void deliverAll() {
         for (Packet<?> packet : cluster.links().oldestFirst()) {
             if (flood() != null) {
                 return;

@@ -100,7 +100,7 @@ class ConformCommandTest {
                 "python3",
                 port.toString());
         String saved = Files.readString(schedule);
-        assertTrue(saved.contains("RequestVote 1  # a message outside the spec, \"ping\"\n"), saved);
+        assertTrue(saved.contains("RequestVote 1  # a message outside the spec, ping\n"), saved);
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.Port;
@@ -38,6 +39,8 @@ public final class Conformance {
     /** A signal sent to the whole process group may reach this process so much later than the nodes. */
     private static final int SIGNAL_MILLIS = 200;
 
+    private static final int MOST_FIRST_ANSWERS = 8;
+
     private final Pipe.Launcher launcher;
     private final ConformOptions options;
     private final Function<Pipe.Launcher, TestCluster> clusterFactory;
@@ -47,7 +50,7 @@ public final class Conformance {
     private volatile @Nullable Conformance replacement = null;
 
     private final FailureLog failures;
-    private final Reports reports;
+    private volatile Reports reports;
 
     private final AtomicInteger nextRun = new AtomicInteger(1);
 
@@ -78,7 +81,7 @@ public final class Conformance {
         this.clusterFactory = clusterFactory;
         this.runTotals = new RunTotals(options);
         this.failures = new FailureLog(options);
-        this.reports = new Reports(options, runTotals);
+        this.reports = new Reports(options, runTotals, AdapterNotes.NONE);
     }
 
     /**
@@ -153,16 +156,23 @@ public final class Conformance {
         ConformReport run(Conformance conformance) throws InterruptedException;
     }
 
-    /** Runs a test, and begins it again with another adapter if the port's first answer is of protocol 3. */
+    /** Runs a test, and begins it again if the port's first answer is of protocol 3, or if the port corrects that. */
     private ConformReport inProtocolOfPort(Test test) throws InterruptedException {
-        try {
-            return test.run(this);
-        } catch (PortCapabilities.Found found) {
-            Conformance next = ofExisting(found.abilities());
-            next.listen(eventListener);
-            replacement = next;
-            return test.run(next);
+        Conformance current = this;
+        for (int starts = 0; starts <= MOST_FIRST_ANSWERS; starts++) {
+            try {
+                return test.run(current);
+            } catch (PortCapabilities.Found found) {
+                current.clusters.forEach(TestCluster::kill);
+                current = ofExisting(found.abilities());
+                current.reports = new Reports(
+                        current.options, current.runTotals, found.abilities().notes());
+                current.listen(eventListener);
+                replacement = current;
+            }
         }
+        return current.reports.undecided(
+                "the adapter has asked " + MOST_FIRST_ANSWERS + " times to begin the test again");
     }
 
     /** Creates a test of an existing Raft. If it allows that, each process runs the servers of several runs. */

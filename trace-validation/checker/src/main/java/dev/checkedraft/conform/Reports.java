@@ -4,6 +4,7 @@ import dev.checkedraft.conform.ConformReport.Finding;
 import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.AdapterNotes;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.rules.Grade;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Puts the findings of a test into words: first what is lost, then which rule is broken, then where to look. */
-record Reports(ConformOptions options, RunTotals totals) {
+record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
     /** A finding is shown with at most this many deviations of its run. */
     private static final int MOST_CAUSES = 3;
 
@@ -39,7 +40,21 @@ record Reports(ConformOptions options, RunTotals totals) {
                 .findFirst()
                 .map(this::failed)
                 .orElseGet(passed)
-                .withFindings(described);
+                .withFindings(described)
+                .withDetails(notes.on(AdapterNotes.Occasion.ALWAYS));
+    }
+
+    /** The report of a test that could not be carried out. */
+    ConformReport undecided(String why) {
+        return new ConformReport(
+                Verdict.UNDECIDED,
+                0,
+                "undecided: " + why,
+                notes.on(AdapterNotes.Occasion.ALWAYS),
+                List.of(),
+                List.of(),
+                null,
+                totals.totals());
     }
 
     private ConformReport failed(FailedRun failed) {
@@ -72,12 +87,12 @@ record Reports(ConformOptions options, RunTotals totals) {
     }
 
     /** The report of a replay in which nothing fails the test. */
-    ConformReport replayed(Schedule schedule, RunResult result, List<String> notes) {
+    ConformReport replayed(Schedule schedule, RunResult result, List<String> remarks) {
         return new ConformReport(
                 Verdict.CONFORMS,
                 0,
                 "conforms in this schedule of " + result.steps().size() + " steps",
-                Stream.concat(notes.stream(), totals.unchecked().stream()).toList(),
+                Stream.concat(remarks.stream(), totals.unchecked().stream()).toList(),
                 result.stepTexts(),
                 result.checker().events(),
                 schedule,

@@ -84,6 +84,9 @@ public abstract class DrivenNode {
 
     protected abstract Voters voters();
 
+    /** The state as the node's answers have it, whatever the spec says. */
+    protected abstract RunHistory.State described();
+
     /** Whether the node may have voted for a candidate in its term, and say so in a message that the spec lacks. */
     protected boolean mayHaveVotedFor(String candidate) {
         return false;

@@ -4,6 +4,7 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
+import dev.checkedraft.trace.LogSize;
 import java.util.List;
 import java.util.Map;
 
@@ -26,6 +27,11 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
         this.sentBy = step;
     }
 
+    /** Whether it is a snapshot of an existing Raft, which is described as an AppendEntries. */
+    public boolean isSnapshot() {
+        return message().get("entries") instanceof LogSize;
+    }
+
     Object content() {
         return List.of(from(), to(), payload);
     }
@@ -34,6 +40,8 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     @Override
     public String toString() {
         String from = " from " + NodeIds.name(from());
-        return message().isEmpty() ? payload + from : message().get("type") + from + " " + PortText.fields(message());
+        return message().isEmpty()
+                ? payload + from
+                : PortText.type(message()) + from + " " + PortText.fields(message());
     }
 }

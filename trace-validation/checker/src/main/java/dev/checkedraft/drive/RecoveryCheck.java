@@ -35,6 +35,9 @@ final class RecoveryCheck {
 
     private static final int MOST_SHOWN = 4;
 
+    /** The further messages, each caused by the one before, that arrive within a tick: enough for two calls. */
+    private static final int QUICK_HOPS = 3;
+
     private final ClusterRun run;
     private final boolean isExact;
     private final StallDiagnosis steps;
@@ -161,13 +164,21 @@ final class RecoveryCheck {
             if (!isExact && leader() == 0) {
                 drift(tick, ticks);
             }
-            progress.round();
+            round(progress, tick, ticks);
             String flood = progress.flood();
             if (flood != null) {
                 return flood;
             }
         }
         return missing + ", " + ticks + " ticks after the last fault";
+    }
+
+    /** A message takes a tick at first. Later it takes no time, since an existing Raft may wait less for a response. */
+    private void round(ProgressCheck progress, int tick, int ticks) {
+        progress.round();
+        for (int hop = 0; !isExact && tick > ticks / 2 && hop < QUICK_HOPS; hop++) {
+            progress.deliverAll();
+        }
     }
 
     /** Real clocks drift, which ends split votes even if a Raft keeps the same election timeout. */
@@ -196,7 +207,7 @@ final class RecoveryCheck {
             if (index == 0) {
                 drift(tick, ticks);
             }
-            progress.round();
+            round(progress, tick, ticks);
             if (index == 0 && machines.lastValueIndex() > before && machines.isLastValue(VALUE)) {
                 index = machines.lastValueIndex();
             }

@@ -5,7 +5,10 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.Setup;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -25,7 +28,8 @@ public record RunResult(
         SpecChecker checker,
         List<Conversation> conversations,
         List<Answer> answers,
-        RunCounts counts) {
+        RunCounts counts,
+        RunHistory history) {
 
     public Setup setup() {
         return schedule.setup();
@@ -37,7 +41,11 @@ public record RunResult(
 
     /** Describes each step in one line. */
     public List<String> stepTexts() {
-        return records.stream().map(StepRecord::text).toList();
+        Map<Integer, Integer> firstArrivals = new HashMap<>();
+        history.repeats().forEach((moment, first) -> firstArrivals.put(moment.step(), first));
+        return IntStream.range(0, records.size())
+                .mapToObj(k -> records.get(k).text(firstArrivals.getOrDefault(k + 1, 0)))
+                .toList();
     }
 
     public RunFindings findings() {
@@ -54,11 +62,12 @@ public record RunResult(
                 checker,
                 conversations,
                 answers,
-                counts);
+                counts,
+                history);
     }
 
     /** The same result with another failure. */
     public RunResult with(@Nullable Failure other) {
-        return new RunResult(schedule, records, other, checker, conversations, answers, counts);
+        return new RunResult(schedule, records, other, checker, conversations, answers, counts, history);
     }
 }

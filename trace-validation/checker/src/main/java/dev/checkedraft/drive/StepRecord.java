@@ -53,9 +53,14 @@ public final class StepRecord {
         return hasInput;
     }
 
-    /** Describes the step in one line. */
-    String text() {
-        String what = DecisionText.of(decision, message);
+    /**
+     * Describes the step in one line.
+     *
+     * @param firstArrival the step in which its message has arrived before, if the network repeats it; otherwise 0
+     */
+    String text(int firstArrival) {
+        boolean repeats = message != null && firstArrival > 0;
+        String what = DecisionText.of(decision, repeats ? message + " again, as in step " + firstArrival : message);
         List<String> done =
                 effects.stream().flatMap(effect -> effect.get().stream()).toList();
         return done.isEmpty() ? what : what + ": " + String.join("; ", done);

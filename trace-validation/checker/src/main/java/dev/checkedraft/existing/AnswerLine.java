@@ -7,6 +7,7 @@ import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.port.AnswerLimits;
 import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.trace.StateField;
@@ -94,6 +95,10 @@ final class AnswerLine {
                         if (saysState) {
                             readState(json, line);
                         }
+                    }
+                    case "again" -> {
+                        PortCapabilities.lookAt(text(json, line));
+                        throw new ProtocolException("again must be a first answer, with \"protocol\":3");
                     }
                     default ->
                         throw new ProtocolException("unknown field " + JsonFields.shorten(field)
@@ -202,10 +207,10 @@ final class AnswerLine {
 
     private void readAction(JsonFields deed, String path, Deeds actions) throws ProtocolException {
         if (deed.has("write")) {
-            deed.only(List.of("write", "is", "file"));
+            deed.only(List.of("write", "is", "file", "text"));
             readWrite(deed, actions.wrote(deed.string("write")));
         } else if (deed.has("send")) {
-            deed.only(List.of("send", "to", "is", "tell", "requestTerm"));
+            deed.only(List.of("send", "to", "is", "tell", "requestTerm", "text"));
             String to = deed.oneOf("to", servers);
             MessageFields is = deed.has("is") ? ReportedFields.message(deed.object("is"), node, to) : null;
             Deeds.Sent sent = new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell"));
@@ -213,6 +218,7 @@ final class AnswerLine {
                 throw new ProtocolException(path + " has requestTerm, so its field is must describe a response");
             }
             sent.requestTerm = deed.has("requestTerm") ? deed.number("requestTerm", 0) : 0;
+            sent.text = deed.has("text") ? deed.string("text") : "";
             actions.add(sent);
         } else if (deed.has("handles")) {
             actions.handles(deed.only(List.of("handles")).string("handles"));
@@ -247,6 +253,7 @@ final class AnswerLine {
     }
 
     private void readWrite(JsonFields deed, Deeds.Written written) throws ProtocolException {
+        written.text = deed.has("text") ? deed.string("text") : "";
         if (deed.has("file")) {
             written.file(deed.string("file"));
         }

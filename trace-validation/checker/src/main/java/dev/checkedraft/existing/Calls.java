@@ -28,7 +28,9 @@ final class Calls {
                 MessageFields is = sent.is;
                 if (is != null) {
                     MessageFields meant = meant(is.map(), sent.requestTerm, last, nextState(deeds, k, after));
-                    deeds.set(k, new Sent(sent.message, sent.to, meant, sent.notifiesSender));
+                    Sent corrected = new Sent(sent.message, sent.to, meant, sent.notifiesSender);
+                    corrected.text = sent.text;
+                    deeds.set(k, corrected);
                 }
             }
         }

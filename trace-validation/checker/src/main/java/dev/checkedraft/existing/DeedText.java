@@ -50,18 +50,22 @@ final class DeedText {
             String changes = written.changes().entrySet().stream()
                     .map(change -> change.getKey() + " " + PortText.value(change.getValue()))
                     .collect(Collectors.joining(", "));
-            return "writes " + (changes.isEmpty() ? "a record" : changes);
+            return "writes "
+                    + (changes.isEmpty()
+                            ? PortText.own(written.record, written.text)
+                            : changes + PortText.remark(written.text));
         } else if (deed instanceof Deeds.Changed changed) {
             return "has in memory log " + PortText.value(changed.log());
         } else if (deed instanceof Sent sent) {
             return "sends " + sent;
-        } else if (deed instanceof Applied applied && !applied.value().isEmpty()) {
-            return "applies " + JsonFields.shorten(applied.value());
+        } else if (deed instanceof Applied applied) {
+            String value = applied.value().isEmpty() ? "a no-op" : JsonFields.shorten(applied.value());
+            return "applies " + value + " at index " + applied.index();
         } else if (deed instanceof Told read) {
             String index = read.index() == null ? "" : " with index " + read.index();
             return read.event().label() + " " + JsonFields.shorten(read.read()) + index;
         } else if (deed instanceof Deeds.Handles handles) {
-            return "handles " + JsonFields.shorten(String.valueOf(handles.message()));
+            return "handles " + PortText.own(handles.message(), "");
         } else if (deed instanceof Deeds.Synced synced) {
             String file = synced.file();
             return file == null ? "syncs" : "syncs " + JsonFields.shorten(file);

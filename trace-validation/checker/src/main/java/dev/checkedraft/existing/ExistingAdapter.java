@@ -46,7 +46,7 @@ public final class ExistingAdapter implements Adapter {
         List<DrivenProcess> processes = DrivenProcess.pool(launcher, patience);
         return new ExistingAdapter(capabilities, processes, node -> {
             processes.get(node - 1).ensureProcess(!capabilities.reuse());
-            return new ProcessServer(processes.get(node - 1));
+            return new ProcessServer(processes.get(node - 1), capabilities.settings());
         });
     }
 
@@ -121,7 +121,7 @@ public final class ExistingAdapter implements Adapter {
         // The rules only need commit quorums that overlap every election quorum. Half of an even cluster does.
         int election = nodes.get(0).server().quorums(setup.nodes()).election();
         run.startRules(new Quorums(election, setup.nodes() - election + 1));
-        nodes.forEach(node -> node.beginTrace(header));
+        nodes.forEach(node -> run.aside(node, () -> node.beginTrace(header)));
     }
 
     private void goWithoutStates(ClusterRun run) {

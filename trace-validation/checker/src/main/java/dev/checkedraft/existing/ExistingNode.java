@@ -10,6 +10,7 @@ import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.drive.RunHistory;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
@@ -260,10 +261,9 @@ final class ExistingNode extends DrivenNode {
         Sent sent = (Sent) message.payload;
         if (sent.notifiesSender && !sent.isSenderNotified && isUp()) {
             sent.isSenderNotified = true;
-            give(
-                    message.isDelivered() ? its -> its.arrived(sent.message) : its -> its.lost(sent.message),
-                    Cause.OTHER,
-                    null);
+            Consumer<RaftServer> news =
+                    message.isDelivered() ? its -> its.arrived(sent.message) : its -> its.lost(sent.message);
+            run.aside(this, () -> give(news, Cause.OTHER, null));
         }
     }
 
@@ -312,7 +312,7 @@ final class ExistingNode extends DrivenNode {
         try {
             input.accept(current);
             return current.state();
-        } catch (RunAborted e) {
+        } catch (RunAborted | PortCapabilities.Found e) {
             throw e;
         } catch (RuntimeException | AssertionError | StackOverflowError e) {
             List<String> frames = Stream.of(e.getStackTrace())
@@ -362,6 +362,11 @@ final class ExistingNode extends DrivenNode {
             }
             run.counts.describedLogs += Step.changesLog(deed) ? 1 : 0;
             disk.carryOut(deed);
+            if (deed instanceof Written) {
+                run.history.wrote();
+            } else if (deed instanceof Deeds.Synced) {
+                run.history.synced();
+            }
         }
     }
 
@@ -374,6 +379,7 @@ final class ExistingNode extends DrivenNode {
             }
         } else if (deed instanceof Applied applied && !isWitness) {
             run.counts.applied++;
+            run.history.applied(applied.index(), applied.value());
             String wrong = run.monitor.applies(this, applied.index(), applied.value());
             if (wrong != null && run.checker.seeksDeviations() && !hidesSnapshots()) {
                 run.findings.add(run.checker
@@ -470,6 +476,19 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected List<Entry> log() {
         return disk.log();
+    }
+
+    @Override
+    protected RunHistory.State described() {
+        return new RunHistory.State(
+                state.containsKey("currentTerm") && state.containsKey("role"),
+                currentTerm(),
+                leads(),
+                state.containsKey("commitIndex") ? commitIndex() : -1,
+                state.get("votedFor") instanceof Optional<?> vote
+                        ? vote.map(String::valueOf).orElse("")
+                        : null,
+                disk.snapshotEnd());
     }
 
     @Override

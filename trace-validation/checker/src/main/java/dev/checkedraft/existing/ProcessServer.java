@@ -16,14 +16,16 @@ import java.util.stream.Collectors;
 /** A server in a process that speaks version 3 of the protocol. Its messages and records are kept as JSON text. */
 final class ProcessServer implements RaftServer {
     private final DrivenProcess process;
+    private final String settings;
 
     // Set by the first input.
     private AnswerLine answers = new AnswerLine("", List.of());
     private AnswerBudget budget = new AnswerBudget(List.of());
     private Deeds actions = new Deeds();
 
-    ProcessServer(DrivenProcess process) {
+    ProcessServer(DrivenProcess process, String settings) {
         this.process = process;
+        this.settings = settings;
     }
 
     private void ask(String input) {
@@ -44,6 +46,9 @@ final class ProcessServer implements RaftServer {
         Map<String, Object> start = DrivenProcess.startFields(config);
         start.put("voters", config.voters().sets());
         start.put("with", with);
+        if (!settings.isEmpty()) {
+            start.put("settings", settings);
+        }
         String fields = PortJson.write(start);
         // The records are JSON already.
         String before = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";

@@ -13,8 +13,16 @@ import java.util.stream.Stream;
  * @param onAppend whether a membership change takes effect when it is appended to a node's log; otherwise, when it is
  *     committed
  * @param orderedLinks whether it relies on links that keep the order of messages and deliver none twice
+ * @param settings the adapter's own text, which each later {@code start} has; empty if there is none
  */
-public record PortCapabilities(List<String> with, boolean reuse, boolean many, boolean onAppend, boolean orderedLinks) {
+public record PortCapabilities(
+        List<String> with,
+        boolean reuse,
+        boolean many,
+        boolean onAppend,
+        boolean orderedLinks,
+        String settings,
+        AdapterNotes notes) {
     /** The version of the protocol in which a port reports each write, message and applied entry in order. */
     public static final int PROTOCOL = 3;
 
@@ -50,7 +58,12 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
         with = NAMES.stream().filter(with::contains).toList();
     }
 
-    /** Thrown when a port turns out to speak version 3, which needs another driver. */
+    /** Capabilities without settings and notes. */
+    public PortCapabilities(List<String> with, boolean reuse, boolean many, boolean onAppend, boolean orderedLinks) {
+        this(with, reuse, many, onAppend, orderedLinks, "", AdapterNotes.NONE);
+    }
+
+    /** Thrown when a port turns out to speak version 3, or corrects its first answer. The test then begins again. */
     public static final class Found extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
@@ -82,7 +95,7 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
         if (!fields.has("protocol") || fields.integer("protocol") != PROTOCOL) {
             return;
         }
-        fields.only(List.of("protocol", "reuse", "many", "with", "votersTakeEffect", "links"));
+        fields.only(List.of("protocol", "reuse", "many", "with", "votersTakeEffect", "links", "settings", "notes"));
         List<String> with = fields.has("with") ? fields.strings("with") : List.of();
         boolean onAppend = with.contains(MEMBERS)
                 && fields.oneOf("votersTakeEffect", List.of("appended", "committed"))
@@ -91,8 +104,10 @@ public record PortCapabilities(List<String> with, boolean reuse, boolean many, b
                 fields.has("links") && fields.oneOf("links", List.of("ordered")).equals("ordered");
         boolean many = fields.isTrue("many");
         boolean reuse = many || fields.isTrue("reuse");
+        String settings = fields.has("settings") ? fields.string("settings") : "";
+        AdapterNotes notes = fields.has("notes") ? AdapterNotes.read(fields.object("notes")) : AdapterNotes.NONE;
         try {
-            throw new Found(new PortCapabilities(with, reuse, many, onAppend, ordered));
+            throw new Found(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }

@@ -76,7 +76,7 @@ public final class PortAdapter implements Adapter {
             connections.get(number - 1).ensureProcess(fresh);
         }
         run.startRules(Quorums.majorities(run.setup().nodes()));
-        state.nodes.forEach(PortNode::start);
+        state.nodes.forEach(node -> run.aside(node, node::start));
     }
 
     /** The version of the protocol that the port speaks; 0 if no node has started. */

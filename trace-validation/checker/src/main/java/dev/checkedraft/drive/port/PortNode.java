@@ -16,6 +16,7 @@ import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.drive.RunHistory;
 import dev.checkedraft.drive.port.PortAdapter.SharedState;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
@@ -179,7 +180,7 @@ final class PortNode extends DrivenNode {
             if (to.isUp) {
                 Exchange exchange = to.exchange(new Timeout(to.number), message, null);
                 run.record().add(() -> List.of(describe(exchange)));
-                to.check(exchange, Integer.MAX_VALUE);
+                run.aside(to, () -> to.check(exchange, Integer.MAX_VALUE));
             }
         }
     }
@@ -367,6 +368,7 @@ final class PortNode extends DrivenNode {
         long index = apply.from();
         for (Entry entry : apply.entries()) {
             run.counts.applied++;
+            run.history.applied(index, entry.value());
             state.apply(index, entry);
             run.monitor.applies(this, index++, entry.value());
         }
@@ -509,6 +511,17 @@ final class PortNode extends DrivenNode {
     protected Voters voters() {
         Voters first = run.setup().firstVoters();
         return read(view -> view.voters(first), first, () -> PortState.voters(log(), first));
+    }
+
+    @Override
+    protected RunHistory.State described() {
+        return new RunHistory.State(
+                true,
+                state.likelyTerm(),
+                isUp && state.likelyLeads(),
+                state.likelyCommitIndex(),
+                state.likelyVote(),
+                0);
     }
 
     @Override

@@ -208,6 +208,12 @@ final class PortState {
         return reported.get("currentTerm") instanceof Long term ? term : currentTerm;
     }
 
+    /** The vote that the node has reported, or else persisted; empty for nobody. */
+    String likelyVote() {
+        Optional<?> vote = reported.get("votedFor") instanceof Optional<?> known ? known : votedFor;
+        return vote.map(String::valueOf).orElse("");
+    }
+
     /** Whether the node has reported that it leads, or else has acted as leader in its term. */
     boolean likelyLeads() {
         Object role = reported.get("role");

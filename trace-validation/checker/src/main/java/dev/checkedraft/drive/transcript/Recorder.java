@@ -5,6 +5,8 @@ import dev.checkedraft.drive.transcript.RunTranscript.Exchange;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.ProtocolException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +66,17 @@ public final class Recorder implements Pipe.Launcher {
         return failure.kind() == Failure.Kind.NOT_STARTED ? Failure.Kind.DIED : failure.kind();
     }
 
+    /** An adapter may correct its first answer, after which the test begins again. */
+    private void noteCorrection(String answer) {
+        try {
+            if (PortJson.read(answer) instanceof Map<?, ?> fields && fields.containsKey("again")) {
+                capabilities.set(PortJson.write(fields.get("again")));
+            }
+        } catch (ProtocolException e) {
+            // The test reports the invalid answer.
+        }
+    }
+
     private final class Watched implements Pipe {
         private final Pipe process;
 
@@ -76,6 +89,9 @@ public final class Recorder implements Pipe.Launcher {
             try {
                 String answer = process.ask(input, patience);
                 capabilities.compareAndSet(null, answer);
+                if (answer.contains("\"again\"")) {
+                    noteCorrection(answer);
+                }
                 return answer;
             } catch (PortException e) {
                 failures.put(input, e);
