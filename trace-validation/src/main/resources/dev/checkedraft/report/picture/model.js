@@ -254,7 +254,7 @@ class Members {
       Members.follow(log, event);
       const committed = header.votersTakeEffect === "committed" ? log.committed : Infinity;
       const own = this.own[event.node];
-      const found = isReported ? own.at(number) : (log.changes.findLast(([index]) => index <= committed) ?? log.changes[0])[1];
+      const found = isReported ? own.at(number) : (log.changes.filter(([index]) => index <= committed).at(-1) ?? log.changes[0])[1];
       const voters = event.state?.voters ?? found;
       Members.set(own, number, voters);
       const [, , , role, term] = rows[number];
