@@ -81,7 +81,10 @@ final class CommitHints extends Hints {
                 && (!leads()
                         || event.action() == TraceAction.CHANGE_VOTERS
                         || event.action().is(Action.PROPOSE));
-        if (appends && !isQuorum(Quorums::commit, List.of(node))) {
+        String lacksVoters = lacksVoters();
+        if (lacksVoters != null) {
+            fact(lacksVoters);
+        } else if (appends && !isQuorum(Quorums::commit, List.of(node))) {
             fact(node + " appends the entry at index " + commit + " in this step, so no other server has it yet; it can"
                     + " be committed once " + needed(Quorums::commit) + " hold it");
         } else if (commit > LogValue.length(log) && !appends) {

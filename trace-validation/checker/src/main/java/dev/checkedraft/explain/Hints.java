@@ -227,6 +227,16 @@ abstract class Hints {
         return spec.votersInUse(attempt.before(), values.node);
     }
 
+    /** Why no quorum suffices, if the server may use no configuration; otherwise null. */
+    @Nullable
+    String lacksVoters() {
+        return spec.isFixed() || !votersInUse().isEmpty()
+                ? null
+                : node + " has two changes of voters in its log, but its commitIndex " + commitIndex()
+                        + " covers neither, so it may go by voters that are out of date. The commit index that covers"
+                        + " one change must be durable before the next change is";
+    }
+
     boolean isQuorum(ToIntFunction<Quorums> quorum, Collection<String> servers) {
         if (spec.isFixed()) {
             return servers.size() >= quorum.applyAsInt(spec.quorums());

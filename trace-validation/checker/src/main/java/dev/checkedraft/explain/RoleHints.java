@@ -130,7 +130,10 @@ final class RoleHints extends Hints {
         String names = votes.isEmpty() ? "nobody" : String.join(", ", votes);
         boolean isElected = isQuorum(Quorums::election, votes);
         String missed = missedFormerVoters(Quorums::commit, votes, "commit an entry");
-        if ("Leader".equals(reportedRole()) && !isElected) {
+        String lacksVoters = lacksVoters();
+        if ("Leader".equals(reportedRole()) && lacksVoters != null) {
+            cause(lacksVoters);
+        } else if ("Leader".equals(reportedRole()) && !isElected) {
             cause(
                     node + " needs the votes of " + needed(Quorums::election) + " to lead; it has those of " + names,
                     mayListOthers(votes.size()) ? ". The header may list servers that do not vote" : "");
