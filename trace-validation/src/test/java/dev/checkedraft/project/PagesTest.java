@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that links in pages lead to existing files and headings, and that classes named in pages exist. */
 class PagesTest {
-    private static final Path HOME = Path.of("..").toAbsolutePath().normalize();
+    static final Path HOME = Path.of("..").toAbsolutePath().normalize();
 
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
@@ -100,7 +100,7 @@ class PagesTest {
         return names;
     }
 
-    private static List<Path> pages() throws IOException {
+    static List<Path> pages() throws IOException {
         return files(".md");
     }
 

@@ -18,8 +18,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Validates traces with membership changes: safe ones are accepted, and explanations of the others name the required
- * quorums.
+ * Validates traces with membership changes: safe ones are accepted, and the others diverge. Their hints are in
+ * {@code words/hints.txt}.
  */
 class MembershipExplanationTest {
     private static final String HEADER = """
@@ -74,52 +74,6 @@ class MembershipExplanationTest {
     }
 
     @Test
-    void electionInJointConsensusNeedsBothQuorums() throws IOException {
-        Explanation explanation =
-                explain(VOTE.formatted("c", "Candidate") + "{'event':'Lead','node':'a','state':{'role':'Leader'}}");
-        assertEquals(
-                List.of("a needs the votes of 2 of {a,b,c} and 2 of {a,b,d} to lead; it has those of a, c"),
-                explanation.causes());
-    }
-
-    @Test
-    void commitInJointConsensusNeedsBothQuorums() throws IOException {
-        Explanation explanation = explain(VOTE.formatted("b", "Leader") + """
-            {'event':'Propose','node':'a','value':'x','state':{'log':{'length':1}}}
-            {'event':'SendAppendEntries','node':'a','msg':{'to':'c','prevLogIndex':0,'prevLogTerm':0,'entries':{'length':1},'leaderCommit':0}}
-            {'event':'HandleAppendEntries','node':'c','msg':{'from':'a'},'sent':{'success':true,'matchIndex':1},'state':{'currentTerm':1,'log':{'length':1}}}
-            {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'c'},'state':{'matchIndex':{'c':1},'commitIndex':1}}
-            """);
-        assertEquals(
-                List.of("index 1 can be committed once 2 of {a,b,c} and 2 of {a,b,d} hold it; a knows of a, c"
-                        + " (matchIndex: a itself 1, b 0, c 1, d 0)"),
-                explanation.causes());
-    }
-
-    /** A majority has voted, as Raft.tla requires. */
-    @Test
-    void namesElectionQuorumThatIsLargerThanMajority() throws IOException {
-        String header = HEADER.replace(
-                        "'voters':[['a','b','c'],['a','b','d']],'votersTakeEffect':'appended'",
-                        "'quorums':{'election':4,'commit':1}")
-                .replace("'version':3", "'version':2");
-        Explanation explanation = explain(header, VOTE.formatted("c", "Candidate") + VOTE.formatted("d", "Leader"));
-        assertTrue(explanation.text(false).contains("MayLead(i, granted), which is false"), explanation::toString);
-        assertTrue(
-                explanation.causes().get(0).contains("the votes of 4 of 4 servers to lead; it has those of a, c, d"),
-                explanation::toString);
-    }
-
-    @Test
-    void explainsChangeBeforeFirstCommit() throws IOException {
-        Explanation explanation =
-                explain(VOTE.formatted("b", "Leader") + "{'event':'ChangeVoters','node':'a','voters':[['a','b','d']]}");
-        assertTrue(
-                explanation.causes().get(0).startsWith("a changes the voters before it has committed"),
-                explanation::toString);
-    }
-
-    @Test
     void acceptsNewVotersOnlyIfQuorumsOverlap() throws IOException {
         String change =
                 "{'event':'ChangeVoters','node':'a','voters':[[%s]],'state':{'log':{'length':2},'voters':[[%s]]}}";
@@ -128,9 +82,8 @@ class MembershipExplanationTest {
         assertInstanceOf(Verdict.Accepted.class, verdict, verdict::toString);
 
         assertEquals(
-                List.of("a quorum of the new voters {d} and a quorum of the current voters {a,b,c}{a,b,d}"
-                        + " may have no server in common"),
-                explain(LEADS + change.formatted("'d'", "'d'")).causes());
+                "ChangeVoters: not allowed",
+                explain(LEADS + change.formatted("'d'", "'d'")).name());
         String other = explain(LEADS + "{'event':'Ignore','node':'a','state':{'voters':[['a','b']]}}")
                 .headline();
         assertTrue(other.contains("voters: spec {a,b,c}{a,b,d}, trace {a,b}"), other);

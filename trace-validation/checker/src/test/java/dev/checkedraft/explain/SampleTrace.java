@@ -10,6 +10,7 @@ import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.words.CaseFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,7 +18,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One of the traces that are written out in the tests' resources. Its event number k is in line k + 2. */
@@ -52,13 +52,12 @@ record SampleTrace(String name, TraceHeader header, List<TraceEvent> events, boo
     /** The reported traces, those of known-bugs.txt that can be read, and those of divergences.txt. */
     static List<SampleTrace> all() throws IOException {
         List<SampleTrace> traces = reported();
-        String[] known = Files.readString(RESOURCES.resolve("known-bugs.txt")).split("(?m)^## ", -1);
-        for (String text : List.of(known).subList(1, known.length)) {
-            String trace = text.lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
+        CaseFile known = CaseFile.named("known-bugs");
+        for (String title : known.titles()) {
             try {
-                traces.add(of(text.substring(0, text.indexOf('\n')), trace.replace('\'', '"'), false));
+                traces.add(of(title, ExplainedTracesTest.trace(known, title), false));
             } catch (TraceFormatException e) {
-                // KnownBugsTest expects this error.
+                // ExplainedTracesTest expects this error.
             }
         }
         for (Map.Entry<String, String> planted : PlantedDivergencesTest.traces().entrySet()) {

@@ -22,11 +22,9 @@ class WitnessTracesTest {
     @Test
     void onlyWitnessesMayLackValues() throws IOException {
         TraceText.reported(GETS).assertAccepted();
-        TraceText.reported(GETS).with("['w']", "['b']").assertRefusedAt(12, "If w is one, name it under \"witnesses\"");
+        TraceText.reported(GETS).with("['w']", "['b']").assertRefusedAt(12, "\"witnesses\"");
         TraceText.reported(STORES).assertAccepted();
-        TraceText.reported(STORES)
-                .with("['w']", "['b']")
-                .assertRefusedAt(7, "If w is one, name it under \"witnesses\"");
+        TraceText.reported(STORES).with("['w']", "['b']").assertRefusedAt(7, "\"witnesses\"");
     }
 
     @Test
