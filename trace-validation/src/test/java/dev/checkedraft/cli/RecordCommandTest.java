@@ -31,6 +31,7 @@ class RecordCommandTest {
                 asked = json.loads(line)
                 value = asked.get("propose", {}).get("value")
                 if value == "die":
+                    print("out of cheese", file=sys.stderr)
                     sys.exit(7)
                 state = {"currentTerm": 0, "role": "Leader" if value == "lead" else "Follower", "commitIndex": 0}
                 did = [{"send": {"ping": [os.getpid(), "x" * 1000]}, "to": "n2"}] if "tick" in asked else []
@@ -99,6 +100,7 @@ class RecordCommandTest {
         CommandRun played = raft("conform", "--replay", transcript.toString());
         assertEquals(exit, played.exit(), played::toString);
         assertEquals(live.out().lines().findFirst(), played.out().lines().findFirst());
+        assertEquals(value.equals("die"), played.out().contains("out of cheese"), played::toString);
     }
 
     @Test

@@ -74,6 +74,7 @@ public final class Playback implements Pipe.Launcher {
         server.next++;
         Failure.Kind failure = recorded.failure();
         if (failure != null) {
+            server.lastWords = recorded.lastWords();
             throw new PortException(failure, recorded.answer());
         }
         return recorded.answer();
@@ -125,6 +126,8 @@ public final class Playback implements Pipe.Launcher {
         /** The position of the exchange that comes next. */
         private int next = Integer.MAX_VALUE;
 
+        private volatile List<String> lastWords = List.of();
+
         @Override
         public String ask(String input, Duration patience) throws PortException {
             return answer(this, input);
@@ -140,7 +143,7 @@ public final class Playback implements Pipe.Launcher {
 
         @Override
         public List<String> lastWords() {
-            return List.of();
+            return lastWords;
         }
 
         @Override

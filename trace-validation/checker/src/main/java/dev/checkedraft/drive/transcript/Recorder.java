@@ -27,6 +27,9 @@ public final class Recorder implements Pipe.Launcher {
     /** The failures of processes, by the input that they did not answer. */
     private final Map<String, PortException> failures = new ConcurrentHashMap<>();
 
+    /** What these processes wrote to stderr, by the same input. */
+    private final Map<String, List<String>> lastWords = new ConcurrentHashMap<>();
+
     public Recorder(Pipe.Launcher processes) {
         this.processes = processes;
     }
@@ -51,10 +54,11 @@ public final class Recorder implements Pipe.Launcher {
                 PortException failure = failures.get(input);
                 if (k < conversation.answers().size()) {
                     String answer = conversation.answers().get(k);
-                    exchanges.add(new Exchange(names.shorten(input), names.shorten(answer), null));
+                    exchanges.add(Exchange.answered(names.shorten(input), names.shorten(answer)));
                 } else if (failure != null) {
                     String how = String.valueOf(failure.getMessage());
-                    exchanges.add(new Exchange(names.shorten(input), how, kind(failure)));
+                    exchanges.add(new Exchange(
+                            names.shorten(input), how, kind(failure), lastWords.getOrDefault(input, List.of())));
                 }
             }
         }
@@ -79,6 +83,7 @@ public final class Recorder implements Pipe.Launcher {
 
     private final class Watched implements Pipe {
         private final Pipe process;
+        private volatile @Nullable String unanswered;
 
         Watched(Pipe process) {
             this.process = process;
@@ -95,6 +100,7 @@ public final class Recorder implements Pipe.Launcher {
                 return answer;
             } catch (PortException e) {
                 failures.put(input, e);
+                unanswered = input;
                 throw e;
             }
         }
@@ -111,7 +117,12 @@ public final class Recorder implements Pipe.Launcher {
 
         @Override
         public List<String> lastWords() throws InterruptedException {
-            return process.lastWords();
+            List<String> words = process.lastWords();
+            String input = unanswered;
+            if (input != null && !words.isEmpty()) {
+                lastWords.put(input, words);
+            }
+            return words;
         }
 
         @Override

@@ -20,8 +20,13 @@ public record RunTranscript(String capabilities, List<Exchange> exchanges) {
      *
      * @param answer the line that the server answered; if it failed, how, as the rest of a sentence about the server
      * @param failure how the process failed to answer; null if it answered
+     * @param lastWords the last lines that a process which failed wrote to stderr
      */
-    record Exchange(String input, String answer, Failure.@Nullable Kind failure) {
+    record Exchange(String input, String answer, Failure.@Nullable Kind failure, List<String> lastWords) {
+        static Exchange answered(String input, String answer) {
+            return new Exchange(input, answer, null, List.of());
+        }
+
         boolean isStart() {
             return isStart(input);
         }

@@ -24,6 +24,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * #again 2 2 2
  * #3&gt; {"propose":{"value":"x"}}
  * #3! DIED exited with code 1 instead of an answer
+ * #3: what it wrote to stderr
  * </pre>
  *
  * <p>An exchange that occurs again is written only as its number. Transcripts are pasted into bug reports, so the reader
@@ -39,7 +40,8 @@ public final class TranscriptText {
             Pattern.compile("(#transcript |\\s*(?i:#\\s*transcript) \\d+ \\{).*", Pattern.DOTALL);
 
     /** The sign of a comment before a line of the transcript. */
-    private static final Pattern MARK = Pattern.compile("#\\s*(?=\\d+[<>!]|again( \\d|$)|(?i:transcript) \\d+ \\{)");
+    private static final Pattern MARK =
+            Pattern.compile("#\\s*(?=\\d+[<>!]|(?<=#)\\d+:|again( \\d|$)|(?i:transcript) \\d+ \\{)");
 
     private static final Pattern WORD = Pattern.compile("\\S+");
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
@@ -91,6 +93,8 @@ public final class TranscriptText {
                 String outcome = exchange.failure() == null ? "< " : "! " + exchange.failure() + " ";
                 text.append("\n#" + number + "> ").append(oneLine(exchange.input()));
                 text.append("\n#" + number + outcome).append(oneLine(exchange.answer()));
+                exchange.lastWords()
+                        .forEach(line -> text.append("\n#" + number + ": ").append(oneLine(line)));
             }
             isRepeating = earlier != null;
         }
@@ -176,15 +180,22 @@ public final class TranscriptText {
         if (number == 1 && !Exchange.isStart(input)) {
             throw malformed("the input start", input);
         } else if (!nextBeginsWith("#" + number + "! ")) {
-            return new Exchange(input, after("#" + number + "< "), null);
+            return Exchange.answered(input, after("#" + number + "< "));
         }
         String text = after("#" + number + "! ");
         Matcher failure = FAILURE.matcher(text);
         if (!failure.matches()) {
             throw malformed("a failure of the process, such as DIED", text);
         }
+        List<String> lastWords = new ArrayList<>();
+        while (nextBeginsWith("#" + number + ": ")) {
+            lastWords.add(after("#" + number + ": "));
+        }
         return new Exchange(
-                input, String.valueOf(failure.group(2)), Failure.Kind.valueOf(String.valueOf(failure.group(1))));
+                input,
+                String.valueOf(failure.group(2)),
+                Failure.Kind.valueOf(String.valueOf(failure.group(1))),
+                lastWords);
     }
 
     /** Skips empty lines, and returns whether another one follows. */
