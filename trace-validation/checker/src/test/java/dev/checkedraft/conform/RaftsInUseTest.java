@@ -17,9 +17,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,7 +32,12 @@ import org.junit.jupiter.api.io.TempDir;
 class RaftsInUseTest {
     private static final Path RAFTS = PortingKit.MODULE.resolve("rafts");
     private static final Path HASHICORP = Path.of("/usr/share/gocode/src/github.com/hashicorp/raft");
-    /** The failures of its bugs that take more than one line to correct. */
+
+    /** One of the first lines of a schedule, with the name of a finding. */
+    private static final Pattern FINDING =
+            Pattern.compile("# (?:after|(?:loses data|unsafe|dies|stalls|deviates):) (.*)");
+
+    /** Further names under which the races of hashicorp/raft show in random runs. */
     private static final Set<String> HASHICORP_RACES = Set.of(
             "SendAppendEntries: not allowed",
             "SendAppendEntries: msg.term",
@@ -196,26 +204,20 @@ class RaftsInUseTest {
         }
     }
 
-    /** Random runs, which need the corrections of two of these bugs. */
+    /** Random runs find nothing but the bugs that have schedules, and their consequences. */
     @Test
-    void correctedHashicorpConforms() throws IOException, InterruptedException {
-        needs(HASHICORP, "golang-github-hashicorp-raft-dev");
-        Path raft = Files.createDirectories(folder.resolve("src/github.com/hashicorp"))
-                .resolve("raft");
-        build(folder, Map.of(), "cp", "-r", HASHICORP.toString(), raft.toString());
-        String text = Files.readString(raft.resolve("raft.go"));
-        String setTerm = "\tif err := r.stable.SetUint64(keyLastVoteTerm, term); err != nil {\n\t\treturn err\n\t}\n";
-        String setCandidate =
-                "\tif err := r.stable.Set(keyLastVoteCand, candidate); err != nil {\n\t\treturn err\n\t}\n";
-        String lastNew = "max(r.getCommitIndex(), a.PrevLogEntry+uint64(len(a.Entries)))";
-        String corrected = text.replace(setTerm + setCandidate, setCandidate + setTerm)
-                .replace("min(a.LeaderCommitIndex, r.getLastIndex())", "min(a.LeaderCommitIndex, " + lastNew + ")");
-        assertEquals(text.length() + lastNew.length() - "r.getLastIndex()".length(), corrected.length());
-        Files.writeString(raft.resolve("raft.go"), corrected);
+    void oldHashicorpHasNoOtherBugs() throws IOException, InterruptedException {
+        Set<String> known = new HashSet<>(HASHICORP_RACES);
+        for (Path schedule : ExampleSchedules.in("hashicorp")) {
+            Files.readAllLines(schedule).stream()
+                    .map(FINDING::matcher)
+                    .takeWhile(Matcher::matches)
+                    .forEach(line -> known.add(line.group(1)));
+        }
         Path port = hashicorp();
         new Conformance(
                         () -> PortProcess.start(List.of(port.toString())),
-                        OPTIONS.withExtras(Set.of(Extra.TRANSFER)).withKnown(HASHICORP_RACES))
+                        OPTIONS.withExtras(Set.of(Extra.TRANSFER)).withKnown(known))
                 .check(totals -> {})
                 .mustConform();
     }
