@@ -41,6 +41,23 @@ class PagesTest {
         assertEquals(List.of(), broken);
     }
 
+    /** The pages on other Rafts are listed in FOUND.md, which {@code FoundPagesTest} checks. */
+    @Test
+    void tableOfContentsHasEveryPageOnce() throws IOException {
+        Path contents = HOME.resolve("docs/README.md");
+        List<Path> listed = Files.readAllLines(contents).stream()
+                .filter(line -> line.matches("\\|[^|]+\\| (tutorial|how-to|reference) \\|.*"))
+                .flatMap(line -> LINK.matcher(line).results())
+                .map(link -> contents.resolveSibling(link.group(1)).normalize())
+                .sorted()
+                .toList();
+        List<Path> pages = pages().stream()
+                .filter(page -> !page.equals(contents) && !page.equals(HOME.resolve("README.md")))
+                .filter(page -> !HOME.relativize(page).toString().matches(".*/(rafts|ports/go|src/test)/.*"))
+                .toList();
+        assertEquals(pages, listed);
+    }
+
     /** A class in backquotes, such as {@code sim/Simulation}, {@code Explorer.inputsAt} or {@code Log}. */
     private static final Pattern CLASS = Pattern.compile("`((?:[a-z]+/)?[A-Z]\\w*[a-z])(?:\\.\\w+)?`");
 
