@@ -3,7 +3,7 @@ package main
 import (
 	"bytes"
 	"encoding/gob"
-	"fmt"
+	"log"
 	"math/rand"
 	"reflect"
 	"runtime"
@@ -17,7 +17,6 @@ import (
 // envelope is any request or response. conform.Port needs the types of messages in advance.
 type envelope struct {
 	Method string
-	Text   string `json:",omitempty"` // for reports, if nothing describes the message
 	Gob    []byte
 	read   reflect.Value // a copy that only the adapter reads; invalid until it needs one
 }
@@ -25,11 +24,7 @@ type envelope struct {
 func pack(method string, v any) *envelope {
 	var b bytes.Buffer
 	check(gob.NewEncoder(&b).Encode(v))
-	e := &envelope{Method: method[strings.LastIndex(method, ".")+1:], Gob: b.Bytes()}
-	if known.level < messages {
-		e.Text = strings.TrimPrefix(fmt.Sprintf("%+v", v), "&")
-	}
-	return e
+	return &envelope{Method: method[strings.LastIndex(method, ".")+1:], Gob: b.Bytes()}
 }
 
 // The parameters of a handler.
@@ -61,19 +56,36 @@ func (s *server) content(e *envelope, parameter int) reflect.Value {
 func (s *server) clientEnd(to int, carry func(to int, request *envelope) *envelope) *labrpc.ClientEnd {
 	return &labrpc.ClientEnd{Carry: func(method string, args, reply any) bool {
 		var response *envelope
-		if s.stopped || to == s.me && !s.rf.IsValid() {
+		s.calls++
+		defer func() { s.calls-- }()
+		s.awaitReady()
+		if s.stopped || !s.rf.IsValid() {
 			time.Sleep(port.Grace / 2)
 		} else if to == s.me { // `conform` drops messages to the sender
 			response = s.handle(pack(method, args))
 		} else {
 			s.reportSave()
-			response = carry(to, pack(method, args))
+			request := pack(method, args)
+			if s.node != nil {
+				s.requests = append(s.requests, s.describe(request, nil))
+			}
+			response = carry(to, request)
 		}
 		if response != nil {
 			check(gob.NewDecoder(bytes.NewReader(response.Gob)).Decode(reply))
 		}
 		return response != nil
 	}}
+}
+
+// awaitReady holds a call until the server's first state is reported. The timer only fires if Make itself waits for the call.
+func (s *server) awaitReady() {
+	if !s.isReady {
+		select {
+		case <-s.ready:
+		case <-time.After(time.Microsecond):
+		}
+	}
 }
 
 // call gives up after some ticks or after many: the course's network, too, fails at once or delivers replies seconds late.
@@ -96,7 +108,7 @@ func call(node *conform.Node, to string, request *envelope, random *rand.Rand) *
 
 func (s *server) Receive(request any) (any, error) {
 	e := request.(*envelope)
-	offered, isSnapshot := s.Describe(e, nil)["entries"].(fields)
+	offered, isSnapshot := s.describe(e, nil)["entries"].(fields)
 	if isSnapshot {
 		s.offered[offered["length"].(int)] = offered["lastTerm"].(int)
 	}
@@ -110,6 +122,9 @@ func (s *server) Receive(request any) (any, error) {
 
 func (s *server) handle(request *envelope) *envelope {
 	handler := s.rf.MethodByName(request.Method)
+	if !handler.IsValid() {
+		log.Fatalf("your Raft calls Raft.%s, but has no such method", request.Method)
+	}
 	reply := reflect.New(handler.Type().In(replyParameter).Elem())
 	handler.Call([]reflect.Value{s.unpack(request, argsParameter), reply})
 	return pack(request.Method, reply.Interface())

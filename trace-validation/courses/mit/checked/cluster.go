@@ -9,12 +9,15 @@ import (
 
 var ids = []string{"n1", "n2", "n3"}
 
+const latency = time.Millisecond
+
 // cluster is three servers on a network without faults, for probe.
 type cluster struct {
 	servers   [3]*server
 	reachable []bool // nil if none is
 	calls     []*exchange
 	commands  []command // those that were applied
+	compacted []int     // the indexes of all snapshots
 }
 
 // exchange is a call. The response is nil if it has not arrived.
@@ -42,10 +45,10 @@ func (s *server) getState() (term int, leads bool) {
 func (c *cluster) start(me int, last record) *server {
 	s := &server{ids: ids, me: me}
 	s.create(last, func(to int, request *envelope) *envelope {
-		time.Sleep(time.Millisecond)
+		time.Sleep(latency)
 		x := &exchange{from: s, to: c.servers[to], request: request}
 		c.calls = append(c.calls, x)
-		if s.rf.IsValid() && known.candidate == "" {
+		if s.rf.IsValid() && known.Candidate == "" {
 			attempt(everything, func() { noteCandidate(x) })
 		}
 		if x.to == nil || c.reachable == nil || !c.reachable[me] || !c.reachable[to] {
@@ -56,6 +59,7 @@ func (c *cluster) start(me int, last record) *server {
 		attempt(everything, func() { checkVote(x) })
 		return x.response
 	})
+	s.becomeReady()
 	c.servers[me] = s
 	return s
 }
@@ -98,8 +102,8 @@ func (c *cluster) commit() bool {
 		if !await(func() bool { return c.leader() != nil }) {
 			return false
 		}
-		leader, next := c.leader(), command{value: fmt.Sprint(len(c.commands), ".", try)}
-		next.index, next.term = leader.propose(next.value)
+		leader := c.leader()
+		next, _ := leader.propose(fmt.Sprint(len(c.commands), ".", try))
 		isApplied := func() bool {
 			return !slices.ContainsFunc(c.members(), func(s *server) bool { return s.applied < next.index })
 		}
@@ -115,6 +119,7 @@ func (c *cluster) commit() bool {
 
 func (c *cluster) compact() {
 	for _, s := range c.members() {
+		c.compacted = append(c.compacted, s.applied)
 		s.Compact()
 	}
 	time.Sleep(50 * time.Millisecond)
@@ -125,10 +130,4 @@ func (c *cluster) restartFollower() {
 	s := c.servers[(c.leader().me+1)%len(ids)]
 	s.Stop()
 	c.start(s.me, read(s.disk))
-}
-
-func (c *cluster) stop() {
-	for _, s := range c.servers {
-		s.Stop()
-	}
 }

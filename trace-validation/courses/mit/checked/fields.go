@@ -31,8 +31,8 @@ var names = map[string]string{
 	"leaderCommit": `commit`,
 	"granted":      `grant|^voted?$|success|agree|accept|^ok$`,
 	"success":      `succe(ss|ed)|accept|^ok$`,
-	"snapIndex":    `last.*(index|idx)$|^index$`,
-	"snapTerm":     `last.*term$|^snapshot\.term$`,
+	"snapIndex":    `(last|snap).*(index|idx)$|^index$`,
+	"snapTerm":     `(last|snap).*term$`,
 	"entryTerm":    `term$`,
 	"entryIndex":   `(index|idx)$`,
 }
@@ -102,14 +102,14 @@ func isNumber(t reflect.Type) bool {
 }
 
 func isEntries(t reflect.Type) bool {
-	return t.Kind() == reflect.Slice && elem(t.Elem()).Kind() == reflect.Struct && candidates(elem(t.Elem()), "command", false) != nil &&
+	return t.Kind() == reflect.Slice && elem(t.Elem()).Kind() == reflect.Struct && elem(t.Elem()).PkgPath() != "sync" && candidates(elem(t.Elem()), "command", false) != nil &&
 		candidates(elem(t.Elem()), "entryTerm", false) != nil
 }
 
 // candidates returns the paths to the fields of a struct that may be a field of Figure 2.
 func candidates(t reflect.Type, name string, atAnyDepth bool) [][]int {
 	pattern := regexp.MustCompile(names[name])
-	return search(t, atAnyDepth, func(path string, f reflect.StructField) bool {
+	found := search(t, atAnyDepth, func(path string, f reflect.StructField) bool {
 		named := pattern.MatchString(path) || pattern.MatchString(path[strings.LastIndex(path, ".")+1:])
 		switch name {
 		case "log":
@@ -129,6 +129,11 @@ func candidates(t reflect.Type, name string, atAnyDepth bool) [][]int {
 		}
 		return named && isNumber(f.Type)
 	})
+	if found == nil && name == "entryTerm" && !strings.HasPrefix(names[name], givenName) { // an entry has few other numbers
+		isIndex := regexp.MustCompile(names["entryIndex"]).MatchString
+		return search(t, false, func(path string, f reflect.StructField) bool { return isNumber(f.Type) && !isIndex(path) })
+	}
+	return found
 }
 
 // locate returns the path to a field of Figure 2 in a struct; nil if there is none. It panics if there are several.
@@ -183,10 +188,18 @@ func number(v reflect.Value) int {
 	return int(v.Int())
 }
 
+// numberAt returns the number at a path; 0 if a pointer on the way is nil.
+func numberAt(v reflect.Value, path []int) int {
+	if at := follow(v, path); at.IsValid() {
+		return number(at)
+	}
+	return 0
+}
+
 func get(v reflect.Value, name string) int { return number(field(v, name)) }
 
 // term counts from 0, as the spec does.
-func term(v reflect.Value, name string) int { return max(0, get(v, name)-known.firstTerm) }
+func term(v reflect.Value, name string) int { return max(0, get(v, name)-known.FirstTerm) }
 
 var trueValue = flag.Int("true", 1, "the `value` that means success, if that field is a number")
 

@@ -6,22 +6,28 @@ package main
 import (
 	"flag"
 	"fmt"
+	"log"
 	"os"
-	"reflect"
 	"time"
 
 	"6.5840/checked/conform"
-	"6.5840/raft" // since 2025: 6.5840/raft1
+	"6.5840/labrpc"
+	"6.5840/raft"
 )
 
 var (
 	snapshots = flag.Bool("snapshots", false, "also test Snapshot and InstallSnapshot")
 	separate  = flag.Bool("separate", false, "a new process for each start of a server, if your Raft keeps state in global variables")
 	explain   = flag.Bool("explain", false, "print what the adapter can tell conform about your Raft, and exit")
+	isProbe   = flag.Bool("probe", false, "for the adapter's own use")
 )
 
-// makeRaft is called by reflection, because the types in its signature differ between course years.
-var makeRaft = reflect.ValueOf(raft.Make)
+// makers has the function Make, which is called by reflection, because the types in its signature differ between course years.
+// If there are several, each server of the probe has its own.
+var makers = []any{raft.Make}
+
+// hasGlobals is called by a file that build.go adds, with the functions Make of further copies of the Raft's package.
+func hasGlobals(copies ...any) { makers, *separate = append(makers, copies...), true }
 
 var port conform.Port
 
@@ -29,24 +35,39 @@ type fields = conform.Fields
 
 func main() {
 	flag.Parse()
-	with := []string{"not-alone"}
-	if *snapshots {
-		with = append(with, "snapshots")
+	log.SetFlags(0) // the time is simulated
+	if *explain {
+		settle("")
+		fmt.Fprintln(&labrpc.Stdout, known.explanation())
+		return
 	}
+	*os.Stdout = labrpc.Stdout // Main takes it again
 	port = conform.Port{
-		Supports: fields{"reuse": !*separate, "many": !*separate, "with": with},
 		Timeout:  time.Hour, // each call has a shorter one of its own
 		Messages: []any{&envelope{}},
-		Prepare:  prepare,
+		Settle:   settle,
 		Start:    start,
+	}
+	if *isProbe {
+		port.Prepare = probe
 	}
 	port.Main()
 }
 
-func prepare() {
-	probe()
-	if *explain {
-		fmt.Println("The adapter describes", known.level.String()+".", known.obstacle)
-		os.Exit(0)
+// firstAnswer has what the adapter supports, and what a reader of the report must know about it and the lab.
+func firstAnswer() fields {
+	with := []string{"not-alone"}
+	if known.Snapshots {
+		with = append(with, "snapshots")
 	}
+	notes := fields{
+		"basics": "Finish these parts of the lab first. Until persist works, add --level replication.",
+		"repeat": "The lab's own tests never repeat a message, so they may pass. The paper's network does.",
+		"delay":  "The lab's own tests delay a request by at most 27 ms, so they may pass. The paper's network has no such limit.",
+		"even":   "The lab's own tests never have an even number of servers, so they may pass.",
+	}
+	if known.Level < everything || known.Snapshots != *snapshots {
+		notes["always"] = known.explanation()
+	}
+	return fields{"reuse": !*separate, "many": !*separate, "with": with, "settings": known.encoded(), "notes": notes}
 }

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 )
@@ -26,7 +27,7 @@ func kind(method string, args reflect.Value) int {
 	switch {
 	case isVote(method, args):
 		return voteRPC
-	case known.level < messages:
+	case known.Level < messages:
 		return otherRPC
 	case optional(args, "log").IsValid():
 		return appendRPC
@@ -37,23 +38,51 @@ func kind(method string, args reflect.Value) int {
 }
 
 func (s *server) Describe(request, response any) fields {
-	if known.level == nothing {
-		return nil
-	}
+	reply, _ := response.(*envelope)
+	return s.describe(request.(*envelope), reply)
+}
+
+// describe returns the meaning of a reply, or of the request if the reply is nil.
+func (s *server) describe(request, reply *envelope) (is fields) {
+	attempt(max(votes, min(known.Level, messages)), func() {
+		args := s.content(request, argsParameter)
+		rpc := kind(request.Method, args)
+		if is = describeRequest(rpc, args); is != nil && reply != nil {
+			is = s.describeReply(rpc, is, s.content(reply, replyParameter))
+		}
+	})
+	return is
+}
+
+// Text returns a message as the Raft has it, if its description lacks something.
+func (s *server) Text(request, response any, is fields) string {
 	e := request.(*envelope)
-	args := s.content(e, argsParameter)
-	rpc := kind(e.Method, args)
-	is := describeRequest(rpc, args)
-	if is == nil || response == nil {
-		return is
+	if response == nil && is == nil {
+		return e.Method + plain(s.content(e, argsParameter))
+	} else if response == nil {
+		return ""
 	}
-	return s.describeReply(rpc, is, s.content(response.(*envelope), replyParameter))
+	reply := s.content(response.(*envelope), replyParameter)
+	if is == nil {
+		return "the reply to " + e.Method + plain(reply)
+	}
+	asked := s.describe(e, nil)
+	if sent, ok := asked["entries"].([]entry); ok && known.Level == everything && is["success"] == true {
+		if last := asked["prevLogIndex"].(int) + len(sent); is["matchIndex"].(int) < last {
+			return fmt.Sprintf("replies %s, but has not stored index %d", plain(reply), last)
+		}
+	}
+	return ""
+}
+
+func plain(v reflect.Value) string {
+	return strings.ReplaceAll(fmt.Sprintf("%+v", deref(v).Interface()), ":"+prefix, ":")
 }
 
 // describeRequest returns nil if the paper lacks the request, or its indexes are impossible.
 func describeRequest(rpc int, args reflect.Value) fields {
 	position := func(indexName, termName string) (int, int) {
-		index := get(args, indexName) + known.shift
+		index := get(args, indexName) + known.Shift
 		if index == 0 {
 			return 0, 0 // some give their dummy entry the term -1
 		}
@@ -67,7 +96,7 @@ func describeRequest(rpc int, args reflect.Value) fields {
 	case appendRPC:
 		if index, prev := position("prevLogIndex", "prevLogTerm"); index >= 0 {
 			return fields{"type": "AppendEntries", "term": term(args, "term"), "prevLogIndex": index, "prevLogTerm": prev,
-				"entries": entries(field(args, "log")), "leaderCommit": max(0, get(args, "leaderCommit")+known.shift)}
+				"entries": entries(field(args, "log")), "leaderCommit": max(0, get(args, "leaderCommit")+known.Shift)}
 		}
 	case snapshotRPC:
 		if index, last := position("snapIndex", "snapTerm"); index > 0 && last > 0 {
@@ -105,7 +134,7 @@ func (s *server) describeReply(rpc int, request fields, reply reflect.Value) fie
 // heldUpTo returns how far the log has an entry and those after it; 0 if it lacks the first. A log that the adapter cannot
 // read is taken to have them all, if there are any after it.
 func (s *server) heldUpTo(index, term int, after []entry) int {
-	if known.level != everything {
+	if known.Level != everything {
 		if len(after) == 0 {
 			return 0
 		}

@@ -19,18 +19,27 @@ const prefix = "="
 // mostSkipped limits the indexes that are reported as skipped before one command.
 const mostSkipped = 1000
 
+// snapshotInterval is half the lab's, since runs are short.
+const snapshotInterval = 5
+
 // server is the service around one Raft. Its snapshot is the last applied index, as text.
 type server struct {
-	node    *conform.Node // nil in probe
-	ids     []string
-	me      int
-	rf      reflect.Value // invalid during Make
-	disk    persister
-	saved   record // what was last reported of the disk
-	applied int
-	stopped bool
-	gone    chan struct{} // closed when the service no longer reads applyCh
+	node     *conform.Node // nil in probe
+	ids      []string
+	me       int
+	rf       reflect.Value // invalid during Make
+	applyCh  reflect.Value
+	disk     persister
+	saved    record // what was last reported of the disk
+	applied  int
+	calls    int  // those that wait for a reply
+	periodic bool // whether it takes snapshots by itself, as the lab's service does
+	stopped  bool
+	compacts chan struct{} // asks the goroutine that reads applyCh for a snapshot
+	ready    chan struct{} // closed once the first state is reported. Calls wait for that
+	gone     chan struct{} // closed when the service no longer reads applyCh
 	tracker
+	evidence
 }
 
 func start(node *conform.Node, in *conform.Start) conform.Raft {
@@ -39,43 +48,77 @@ func start(node *conform.Node, in *conform.Start) conform.Raft {
 		check(json.Unmarshal(in.Disk[n-1], &last))
 	}
 	s := &server{node: node, ids: in.Servers, me: slices.Index(in.Servers, in.ID)}
+	s.periodic = slices.Contains(in.With, "snapshots") && in.Seed%2 != 0
 	random := rand.New(rand.NewSource(rand.Int63()))
 	s.create(last, func(to int, request *envelope) *envelope { return call(node, in.Servers[to], request, random) })
-	if known.level == everything {
-		s.stored = s.view()
-		s.reported = s.stored
-	}
 	if disk, ok := s.disk.(interface{ Watch(func()) }); ok {
 		disk.Watch(s.reportSave)
 	}
 	return s
 }
 
-// create calls Make.
+// create calls Make. A parameter that a solution has added gets its zero value.
 func (s *server) create(last record, carry func(to int, request *envelope) *envelope) {
-	s.disk, s.saved, s.applied = newPersister(last), last, indexOf(last.Snapshot)
-	s.gone, s.offered = make(chan struct{}), map[int]int{}
+	s.saved, s.applied, s.offered = last, indexOf(last.Snapshot), map[int]int{}
+	s.compacts, s.ready, s.gone = make(chan struct{}, 1), make(chan struct{}), make(chan struct{})
 	var peers []*labrpc.ClientEnd
 	for to := range s.ids {
 		peers = append(peers, s.clientEnd(to, carry))
 	}
-	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
-	go s.applyAll(applyCh) // some send during Make
-	s.rf = reflect.ValueOf(invoke(makeRaft, peers, s.me, s.disk, applyCh.Interface())[0].Interface())
+	maker := reflect.ValueOf(makers[s.me%len(makers)])
+	args := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(s.me).Convert(maker.Type().In(1))}
+	for k := len(args); k < maker.Type().NumIn() && !(maker.Type().IsVariadic() && k == maker.Type().NumIn()-1); k++ {
+		t := maker.Type().In(k)
+		switch {
+		case t.Kind() == reflect.Chan && !s.applyCh.IsValid():
+			s.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, t.Elem()), 0)
+			args = append(args, s.applyCh)
+		case t.Implements(reflect.TypeFor[persister]()):
+			s.disk = newPersister(t, last)
+			args = append(args, reflect.ValueOf(s.disk))
+		default:
+			args = append(args, reflect.Zero(t))
+		}
+	}
+	if s.disk == nil || !s.applyCh.IsValid() {
+		log.Fatal("Make must take the lab's Persister, with ReadRaftState and ReadSnapshot, and applyCh")
+	}
+	go s.serve() // some send during Make
+	s.rf = reflect.ValueOf(maker.Call(args)[0].Interface())
 }
 
-func (s *server) applyAll(applyCh reflect.Value) {
-	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: applyCh}, {Dir: reflect.SelectRecv, Chan: reflect.ValueOf(s.gone)}}
+// serve reads applyCh. As in the lab, the same goroutine calls Snapshot.
+func (s *server) serve() {
+	var cases []reflect.SelectCase
+	for _, channel := range []reflect.Value{s.applyCh, reflect.ValueOf(s.compacts), reflect.ValueOf(s.gone)} {
+		cases = append(cases, reflect.SelectCase{Dir: reflect.SelectRecv, Chan: channel})
+	}
 	for {
-		_, m, isOpen := reflect.Select(cases)
-		if !isOpen {
+		chosen, m, isOpen := reflect.Select(cases)
+		if m = deref(m); !isOpen {
 			return
-		} else if valid := m.FieldByName("SnapshotValid"); valid.IsValid() && valid.Bool() {
+		} else if chosen > 0 {
+			s.takeSnapshot()
+		} else if isSet(m, "SnapshotValid") {
 			s.install(m)
-		} else if index := number(m.FieldByName("CommandIndex")); m.FieldByName("CommandValid").Bool() && index > 0 { // 0 is a dummy
+		} else if index := commandIndex(m); index > 0 { // 0 is a dummy
 			s.apply(index, value(m.FieldByName("Command")))
 		}
 	}
+}
+
+func isSet(m reflect.Value, name string) bool {
+	return m.FieldByName(name).IsValid() && m.FieldByName(name).Bool()
+}
+
+// commandIndex returns 0 for an ApplyMsg without a command.
+func commandIndex(m reflect.Value) int {
+	if index := m.FieldByName("CommandIndex"); index.IsValid() && isSet(m, "CommandValid") {
+		return number(index)
+	} else if !index.IsValid() && !isSet(m, "UseSnapshot") { // until 2017
+		return number(m.FieldByName("Index"))
+	}
+	return 0
 }
 
 func (s *server) apply(index int, value string) {
@@ -85,10 +128,14 @@ func (s *server) apply(index int, value string) {
 	}
 	s.reportSave()
 	// Only the service knows which snapshots it has loaded, and so which commands it has missed.
-	for skipped := max(before+1, index-mostSkipped); *snapshots && skipped < index; skipped++ {
+	for skipped := max(before+1, index-mostSkipped); known.Snapshots && skipped < index; skipped++ {
 		s.node.Did(fields{"apply": fields{"index": skipped, "value": ""}})
 	}
 	s.node.Did(fields{"apply": fields{"index": index, "value": value}})
+	s.placed = append(s.placed, command{value: value, index: index})
+	if s.periodic && (index+1)%snapshotInterval == 0 && s.rf.IsValid() {
+		s.takeSnapshot()
+	}
 }
 
 // install loads a snapshot. In 2021 and 2022, the service first asks the Raft whether it should; later solutions may have
@@ -105,18 +152,53 @@ func (s *server) install(m reflect.Value) {
 	s.applied = indexOf(data)
 }
 
-func (s *server) Propose(value string) { s.propose(value) }
+func (s *server) Propose(value string) {
+	s.starting++
+	if proposed, leads := s.propose(value); leads {
+		s.started, s.placed = append(s.started, proposed), append(s.placed, proposed)
+	}
+	s.starting--
+}
 
-func (s *server) propose(value string) (index, term int) {
+func (s *server) propose(value string) (proposed command, leads bool) {
 	results := invoke(s.rf.MethodByName("Start"), prefix+value)
-	return number(results[0]), number(results[1])
+	return command{value, number(results[0]), number(results[1])}, results[2].Bool()
+}
+
+func (s *server) hasSnapshots() bool {
+	method := s.rf.MethodByName("Snapshot")
+	return method.IsValid() && method.Type().NumIn() == 2 && isNumber(method.Type().In(0)) &&
+		method.Type().In(1) == reflect.TypeFor[[]byte]() && hasField(s.applyCh.Type().Elem(), "SnapshotValid")
+}
+
+func hasField(t reflect.Type, name string) bool {
+	_, found := elem(t).FieldByName(name)
+	return found
 }
 
 func (s *server) Compact() {
-	if s.applied > indexOf(s.disk.ReadSnapshot()) {
-		s.compacted = s.applied
-		invoke(s.rf.MethodByName("Snapshot"), s.applied, []byte(strconv.Itoa(s.applied)))
+	select {
+	case s.compacts <- struct{}{}:
+	default:
 	}
+}
+
+func (s *server) takeSnapshot() {
+	if s.stopped || s.applied <= indexOf(s.disk.ReadSnapshot()) {
+		return
+	}
+	s.compacted = append(s.compacted, s.applied)
+	var watch *time.Timer
+	watch = time.AfterFunc(20*port.Tick, func() {
+		if s.calls > 0 { // the lock may be held until a call returns
+			watch.Reset(port.Tick)
+		} else if _, sends := s.applyCh.TryRecv(); sends && !s.stopped {
+			log.Fatal("deadlock: Snapshot does not return, while your Raft waits to send on applyCh. The goroutine that reads " +
+				"applyCh also calls Snapshot, so send there without holding the lock.")
+		}
+	})
+	defer watch.Stop()
+	invoke(s.rf.MethodByName("Snapshot"), s.applied, []byte(strconv.Itoa(s.applied)))
 }
 
 // Stop goes on reading applyCh as long as the clock runs, since the Raft may hold its lock while it sends there.
@@ -136,8 +218,8 @@ func indexOf(snapshot []byte) int {
 
 func invoke(f reflect.Value, args ...any) []reflect.Value {
 	var values []reflect.Value
-	for _, a := range args {
-		values = append(values, reflect.ValueOf(a))
+	for k, a := range args {
+		values = append(values, reflect.ValueOf(a).Convert(f.Type().In(k)))
 	}
 	return f.Call(values)
 }

@@ -1,8 +1,10 @@
 package main
 
 import (
+	"fmt"
 	"reflect"
 	"strconv"
+	"unsafe"
 
 	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 	"github.com/pingcap-incubator/tinykv/raft"
@@ -66,6 +68,41 @@ func describe(m pb.Message) object {
 		return object{"type": "Heartbeat", "term": m.Term, "leaderCommit": m.Commit}
 	case pb.MessageType_MsgHeartbeatResponse:
 		return object{"type": "AppendEntriesResponse", "term": m.Term, "success": false, "matchIndex": 0}
+	}
+	return nil
+}
+
+// text names a message whose description does not tell its type, or that has none.
+func text(m pb.Message) string {
+	if m.MsgType == pb.MessageType_MsgHeartbeatResponse {
+		return "MsgHeartbeatResponse"
+	} else if m.MsgType == pb.MessageType_MsgSnapshot && describe(m) == nil {
+		return "MsgSnapshot without a snapshot"
+	} else if describe(m) == nil {
+		return fmt.Sprint(m.MsgType, " of term ", m.Term)
+	}
+	return ""
+}
+
+// inMemory returns the entries of the RaftLog.
+func (p *peer) inMemory() []pb.Entry {
+	field := reflect.ValueOf(p.node.Raft.RaftLog).Elem().FieldByName("entries")
+	if !field.IsValid() || field.Type() != reflect.TypeOf([]pb.Entry{}) {
+		return nil
+	}
+	return append([]pb.Entry(nil), *(*[]pb.Entry)(unsafe.Pointer(field.UnsafeAddr()))...)
+}
+
+// logChange describes the entries that a step has added; nil if there are none.
+func logChange(before, after []pb.Entry) object {
+	terms := map[uint64]uint64{}
+	for _, e := range before {
+		terms[e.Index] = e.Term
+	}
+	for k, e := range after {
+		if terms[e.Index] != e.Term {
+			return object{"from": e.Index, "entries": entries(after[k:])}
+		}
 	}
 	return nil
 }

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"fmt"
+
 	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 	"github.com/pingcap-incubator/tinykv/raft"
 )
@@ -20,8 +22,9 @@ type record struct {
 // disk is the course's MemoryStorage, with what PeerStorage adds: the voters, the applied index, and copies of entries.
 type disk struct {
 	*raft.MemoryStorage
-	voters  []uint64
-	applied uint64
+	voters    []uint64
+	applied   uint64
+	generated *pb.Snapshot // the snapshot that was requested last; nil if it was taken
 }
 
 func newDisk(voters []uint64, records []record) *disk {
@@ -46,14 +49,32 @@ func (d *disk) InitialState() (pb.HardState, pb.ConfState, error) {
 	return hard, *d.confState(), err
 }
 
+// Entries returns the errors of PeerStorage from 2B on. MemoryStorage panics beyond the end.
 func (d *disk) Entries(lo, hi uint64) ([]pb.Entry, error) {
+	first, _ := d.FirstIndex()
+	last, _ := d.LastIndex()
+	if usesStore() && (lo > hi || lo >= first && hi > last+1) {
+		return nil, fmt.Errorf("entries from %d to %d are not in a log that ends at %d", lo, hi, last)
+	} else if usesStore() && lo == hi && lo >= first {
+		return nil, nil
+	}
 	all, err := d.MemoryStorage.Entries(lo, hi)
 	return append([]pb.Entry(nil), all...), err
 }
 
+// Snapshot only requests a snapshot at first, as in PeerStorage. The next call returns it, unless the log was compacted beyond it.
 func (d *disk) Snapshot() (pb.Snapshot, error) {
+	ready := d.generated
+	d.generated = nil
+	if first, _ := d.FirstIndex(); ready != nil && ready.Metadata.Index+1 >= first {
+		return *ready, nil
+	}
 	term, err := d.Term(d.applied)
-	return pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: d.applied, Term: term, ConfState: d.confState()}}, err
+	if err != nil {
+		return pb.Snapshot{}, err
+	}
+	d.generated = &pb.Snapshot{Metadata: &pb.SnapshotMetadata{Index: d.applied, Term: term, ConfState: d.confState()}}
+	return pb.Snapshot{}, raft.ErrSnapshotTemporarilyUnavailable
 }
 
 // logFrom describes the log from the first of some entries that were written.

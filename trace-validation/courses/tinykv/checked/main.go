@@ -18,6 +18,13 @@ var project = flag.String("project", "2A", "the last project that you have finis
 // features has the options of `raft conform` that each project adds.
 var features = map[string][]string{"2A": {}, "2B": {}, "2C": {"snapshots"}, "3A": {"snapshots", "transfer"}}
 
+// notes has what a reader of a report must know about the course.
+var notes = object{
+	"basics": "Finish 2A first, including RawNode. Until then, add --level replication.",
+	"repeat": "The course's own tests never repeat a message, so they may pass. The paper's network does.",
+	"delay":  "The course's own tests keep the order of messages between two peers, so they may pass. The paper's network does not.",
+}
+
 // usesStore tells whether peers start as in the raftstore, or as in the tests of 2A: with Config.peers and an empty log.
 func usesStore() bool { return *project != "2A" }
 
@@ -59,7 +66,7 @@ func main() {
 		}
 		check(err)
 		if i.Start != nil && i.Start.Disk == nil {
-			check(out.Encode(object{"protocol": 3, "many": true, "with": features[*project]}))
+			check(out.Encode(object{"protocol": 3, "many": true, "with": features[*project], "notes": notes}))
 		} else {
 			if i.Start != nil {
 				peers[i.Server] = newPeer(i.Start)

@@ -2,6 +2,8 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
+	"log"
 	"math/rand"
 	"reflect"
 	"sort"
@@ -27,6 +29,8 @@ type peer struct {
 	held       int  // the ticks until the election timeout, once the Raft's own timer is about to expire
 	compacting bool // the raftstore compacts only between Ready and Advance
 	did        []object
+	batches    bool // whether it lets messages wait, as a busy raftstore does
+	waiting    []pb.Message
 }
 
 func newPeer(s *start) *peer {
@@ -36,6 +40,7 @@ func newPeer(s *start) *peer {
 	}
 	p := &peer{id: id(s.ID), disk: newDisk(voters, s.Disk)}
 	p.random = rand.New(rand.NewSource(s.Seed*1000003 + int64(p.id)*100003 + int64(len(s.Disk))*1009))
+	p.batches = s.Seed%4 == 3
 	config := &raft.Config{ID: p.id, ElectionTick: electionTick, HeartbeatTick: heartbeatTick, Storage: p.disk, Applied: p.disk.applied}
 	if !usesStore() { // the field is private, because only the course's tests set it
 		isPeers := func(field string) bool { return strings.EqualFold(field, "peers") }
@@ -43,6 +48,9 @@ func newPeer(s *start) *peer {
 	}
 	node, err := raft.NewRawNode(config)
 	check(err)
+	if node == nil {
+		log.Fatal("NewRawNode has returned nil: finish project 2A first")
+	}
 	p.node = node
 	return p
 }
@@ -50,20 +58,93 @@ func newPeer(s *start) *peer {
 func (p *peer) answer(i input) object {
 	p.did = []object{}
 	rand.Seed(p.random.Int63()) // for a Raft that keeps its random part in electionElapsed
-	p.handle(i)
-	for round := 0; round < mostReadies && (p.node.HasReady() || p.compacting); round++ {
-		ready := p.node.Ready()
-		p.persist(ready)
-		p.send(ready.Messages)
-		p.apply(ready.CommittedEntries)
-		p.compact()
-		p.node.Advance(ready)
+	if len(p.waiting) > 0 && (i.Message == nil || i.Message.MsgType == pb.MessageType_MsgSnapshot) {
+		p.handleWaiting()
+		p.did = append(p.did, object{"state": p.state()})
+	}
+	if p.batches && i.Message != nil && (len(p.waiting)+len(p.did) > 0 || p.random.Intn(3) == 0) {
+		if p.waiting = append(p.waiting, *i.Message); len(p.waiting) > 1 && p.random.Intn(3) > 0 {
+			p.handleWaiting()
+		}
+	} else {
+		p.handle(i)
+		p.handleReadies()
 	}
 	state := p.state()
 	if i.Start != nil && len(i.Start.Disk) == 0 && usesStore() {
 		state["log"] = initialLog()
 	}
 	return object{"did": p.did, "state": state}
+}
+
+func (p *peer) handleReadies() {
+	for round := 0; round < mostReadies && (p.node.HasReady() || p.compacting); round++ {
+		ready := p.node.Ready()
+		p.persist(ready)
+		p.finish(ready)
+	}
+}
+
+func (p *peer) finish(ready raft.Ready) {
+	p.send(ready.Messages)
+	p.apply(ready.CommittedEntries)
+	p.compact()
+	p.node.Advance(ready)
+}
+
+// handleWaiting passes all waiting messages to the RawNode before it takes one Ready. Only the first may be a snapshot.
+func (p *peer) handleWaiting() {
+	messages := p.waiting
+	p.waiting = nil
+	var states []object
+	var firstLog []pb.Entry
+	for k := range messages {
+		before := p.inMemory()
+		p.handle(input{Message: &messages[k]})
+		states = append(states, p.state())
+		if change := logChange(before, p.inMemory()); change != nil {
+			states[k]["log"] = change
+		}
+		if k == 0 {
+			firstLog = p.inMemory()
+		}
+	}
+	var ready raft.Ready
+	hasReady := p.node.HasReady()
+	if hasReady {
+		ready = p.node.Ready()
+	}
+	rest := ready
+	for k, m := range messages {
+		p.did = append(p.did, object{"handles": encode(m)})
+		if k == len(messages)-1 {
+			break
+		} else if k == 0 && !raft.IsEmptySnap(&ready.Snapshot) { // a snapshot cannot be described as a change in memory
+			p.persistSnapshot(ready.Snapshot, states[0], firstLog)
+			rest.Snapshot = pb.Snapshot{}
+		}
+		p.did = append(p.did, object{"state": states[k]})
+	}
+	if hasReady {
+		p.persist(rest)
+		p.finish(ready)
+		p.handleReadies()
+	}
+}
+
+// persistSnapshot saves a snapshot with the state that the Raft had after it, and notes there the entries that it had kept.
+func (p *peer) persistSnapshot(snapshot pb.Snapshot, state object, log []pb.Entry) {
+	hard := pb.HardState{Term: state["currentTerm"].(uint64), Commit: snapshot.Metadata.Index}
+	if vote, ok := state["votedFor"].(string); ok {
+		hard.Vote = id(vote)
+	}
+	p.persist(raft.Ready{HardState: hard, Snapshot: snapshot})
+	for len(log) > 0 && log[0].Index <= hard.Commit {
+		log = log[1:]
+	}
+	if delete(state, "log"); len(log) > 0 {
+		state["log"] = logChange(nil, log)
+	}
 }
 
 // handle passes an input to the RawNode. It ignores errors, since a Raft may drop any message or proposal.
@@ -122,6 +203,11 @@ func (p *peer) persist(ready raft.Ready) {
 // save adds the change of the log to the description.
 func (p *peer) save(r record, is object) {
 	write := object{"write": encode(r), "is": is}
+	if r.Applied > 0 {
+		write["text"] = fmt.Sprint("applied index ", r.Applied)
+	} else if r.Compact > 0 {
+		write["text"] = fmt.Sprint("a compaction up to index ", r.Compact)
+	}
 	p.disk.write(r)
 	if r.Snapshot != nil || len(r.Entries) > 0 {
 		is["log"] = p.disk.logFrom(r.Entries)
@@ -134,7 +220,7 @@ func (p *peer) send(messages []pb.Message) {
 	sort.SliceStable(sorted, func(a, b int) bool { return sorted[a].To < sorted[b].To }) // ranging over Prs has a random order
 	for _, m := range sorted {
 		if m.To != p.id && m.To != raft.None {
-			p.did = append(p.did, object{"send": encode(m), "to": name(m.To), "is": describe(m)})
+			p.did = append(p.did, object{"send": encode(m), "to": name(m.To), "is": describe(m), "text": text(m)})
 		}
 	}
 }

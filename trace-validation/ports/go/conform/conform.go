@@ -23,7 +23,9 @@ import (
 	"reflect"
 	"runtime"
 	"slices"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -41,6 +43,22 @@ type Port struct {
 	Prepare  func()                              // if not nil, runs once before the first server starts, with a simulated clock
 	Messages []any                               // a pointer to a value of each type of request and response
 	Start    func(node *Node, start *Start) Raft // starts a server with the records in start.Disk
+
+	// Settle, if not nil, is called once, with the settings of the process's first start. These are empty before the first answer
+	// of a test, to which the result is added: with "settings", all processes share what the first one has found out.
+	Settle func(settings string) Fields
+
+	correction atomic.Pointer[Fields]
+}
+
+// Correct replaces the result of Settle, and has the test begin again with new processes.
+func (p *Port) Correct(first Fields) { p.correction.Store(&first) }
+
+func (p *Port) firstAnswer(settled Fields) Fields {
+	answer := Fields{"protocol": 3, "reuse": true, "many": true}
+	maps.Copy(answer, p.Supports)
+	maps.Copy(answer, settled)
+	return answer
 }
 
 // Raft is a running server.
@@ -66,9 +84,15 @@ type (
 	Slicer interface{ Request(m *AppendEntries) any }
 )
 
+// Texter is a Raft with words of its own for a response, or for the request if response is nil. Reports print them in place of
+// the message, or beside its meaning if it has one.
+type Texter interface {
+	Text(request, response any, is Fields) string
+}
+
 // Start has the parameters of a server. Times are in ticks.
 type Start struct {
-	ID                                                                    string
+	ID, Settings                                                          string
 	Servers, With                                                         []string
 	Voters                                                                [][]string
 	Seed                                                                  int64
@@ -162,6 +186,7 @@ func (p *Port) serve(t *testing.T, inputs io.Reader, answers io.Writer) map[int]
 		inBubble(t, p.Prepare)
 	}
 	nodes := map[int]*Node{}
+	var settled Fields
 	for starts := 0; ; {
 		watch.Stop()
 		i := &input{}
@@ -170,12 +195,13 @@ func (p *Port) serve(t *testing.T, inputs io.Reader, answers io.Writer) map[int]
 		} else if err != nil {
 			log.Fatal(err)
 		}
+		if i.Start != nil && p.Settle != nil && settled == nil {
+			settled = p.Settle(i.Start.Settings)
+		}
 		watch.Reset(lockPatience)
-		answer := Fields{"protocol": 3, "reuse": true, "many": true}
+		var answer Fields
 		if i.Start != nil && i.Start.Disk == nil {
-			for name, value := range p.Supports {
-				answer[name] = value
-			}
+			answer = p.firstAnswer(settled)
 		} else {
 			if i.Start != nil {
 				if old := nodes[i.Server]; old != nil {
@@ -192,6 +218,9 @@ func (p *Port) serve(t *testing.T, inputs io.Reader, answers io.Writer) map[int]
 			}
 			nodes[i.Server].inputs <- i
 			answer = <-nodes[i.Server].answers
+		}
+		if first := p.correction.Load(); first != nil {
+			answer = Fields{"again": p.firstAnswer(*first)}
 		}
 		line, err := json.Marshal(answer)
 		if err != nil {
@@ -336,15 +365,23 @@ func (n *Node) BeginsRequest() bool {
 }
 
 // Wrote reports a record that is on disk when this returns. It is in Start.Disk after the next start. is has the fields that it changed.
-func (n *Node) Wrote(record any, is Fields) {
+func (n *Node) Wrote(record any, is Fields) { n.WroteWithText(record, is, "") }
+
+// WroteWithText is like Wrote. Reports print the text in place of the record, or beside its meaning.
+func (n *Node) WroteWithText(record any, is Fields, text string) {
+	action := Fields{"write": record, "is": is}
+	if text != "" {
+		action["text"] = text
+	}
 	n.mu.Lock()
 	if !n.disk.isSlow() {
-		n.did = append(n.did, Fields{"write": record, "is": is}, Fields{"sync": true})
+		n.did = append(n.did, action, Fields{"sync": true})
 		n.mu.Unlock()
 		return
 	}
 	w := n.disk.begin()
-	n.did = append(n.did, Fields{"write": record, "is": is, "file": w.file})
+	action["file"] = w.file
+	n.did = append(n.did, action)
 	n.mu.Unlock()
 	<-w.done
 	n.Did(Fields{"sync": w.file})
@@ -365,13 +402,27 @@ func (n *Node) Send(to string, request any) func() (any, error) {
 	}
 	n.waits[m.Call] = answer
 	action := Fields{"send": m, "to": to}
-	describe := func() { action["is"] = n.raft.Describe(request, nil) }
+	describe := func() { n.describe(action, m.Request, request, nil) }
 	if n.did = append(n.did, action); n.raft == nil {
 		n.early = append(n.early, describe)
 	} else {
 		describe()
 	}
 	return func() (any, error) { return n.await(m, answer) }
+}
+
+// describe adds the meaning of a message to the action that sends it, and words for reports. It returns whether there is a meaning.
+func (n *Node) describe(action Fields, content *body, request, response any) bool {
+	is, text := n.raft.Describe(request, response), ""
+	if raft, ok := n.raft.(Texter); ok {
+		text = raft.Text(request, response, is)
+	} else if is == nil {
+		text = content.Type + " " + strings.ReplaceAll(string(content.Value), `"`, "")
+	}
+	if action["is"] = is; text != "" {
+		action["text"] = text
+	}
+	return is != nil
 }
 
 func (n *Node) await(m *message, answer chan *message) (any, error) {
@@ -418,8 +469,8 @@ func (n *Node) request(m *message, request any) {
 			back.Error = err.Error()
 		} else {
 			back.Response = pack(response)
-			if is := n.raft.Describe(request, response); is != nil {
-				action["is"], action["requestTerm"] = is, n.raft.Describe(request, nil)["term"]
+			if n.describe(action, back.Response, request, response) {
+				action["requestTerm"] = n.raft.Describe(request, nil)["term"]
 			}
 		}
 		if err == nil && m.Read != "" {

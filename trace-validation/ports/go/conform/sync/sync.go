@@ -16,6 +16,8 @@ type (
 func NewCond(l Locker) *Cond   { return std.NewCond(l) }
 func OnceFunc(f func()) func() { return std.OnceFunc(f) }
 
+func OnceValue[T any](f func() T) func() T { return std.OnceValue(f) }
+
 // RWMutex also serves as Mutex.
 type RWMutex struct {
 	inner            std.Mutex
@@ -63,5 +65,21 @@ func (m *RWMutex) RLock() {
 func (m *RWMutex) RUnlock() {
 	m.when(always, func() { m.readers--; m.free.Broadcast() })
 }
+
+func (m *RWMutex) TryRLock() (ok bool) {
+	m.when(always, func() {
+		if ok = !m.held && m.waiting == 0; ok {
+			m.readers++
+		}
+	})
+	return ok
+}
+
+func (m *RWMutex) RLocker() Locker { return (*reader)(m) }
+
+type reader RWMutex
+
+func (r *reader) Lock()   { (*RWMutex)(r).RLock() }
+func (r *reader) Unlock() { (*RWMutex)(r).RUnlock() }
 
 type Mutex = RWMutex

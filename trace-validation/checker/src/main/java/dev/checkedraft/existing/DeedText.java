@@ -17,14 +17,18 @@ import java.util.stream.Collectors;
 final class DeedText {
     private DeedText() {}
 
-    /** @param completed the number of actions before the server crashes, if it has more */
-    static List<String> of(List<Deed> deeds, int completed) {
+    /**
+     * @param earlier the messages that the server handles later than they arrived, by the action that names each
+     * @param completed the number of actions before the server crashes, if it has more
+     */
+    static List<String> of(List<Deed> deeds, Map<Deed, Sent> earlier, int completed) {
         int end = Math.min(completed, deeds.size());
         List<String> lines = new ArrayList<>();
         // For messages sent one after another: those that went to several servers are described once.
         Map<String, List<String>> receivers = new LinkedHashMap<>();
         for (Deed deed : deeds.subList(0, end)) {
-            String text = text(deed);
+            Sent handled = deed instanceof Deeds.Handles ? earlier.get(deed) : null;
+            String text = handled == null ? text(deed) : "handles " + handled + sender(handled);
             if (deed instanceof Sent sent) {
                 receivers.computeIfAbsent(text, same -> new ArrayList<>()).add(sent.to);
             } else if (!text.isEmpty()) {
@@ -38,6 +42,10 @@ final class DeedText {
             lines.add("crashes" + (next.isEmpty() ? "" : " before it " + next));
         }
         return lines;
+    }
+
+    private static String sender(Sent sent) {
+        return sent.is == null ? "" : " from " + sent.is.map().get("from");
     }
 
     private static void addSent(List<String> lines, Map<String, List<String>> receivers) {

@@ -74,6 +74,9 @@ final class ExistingNode extends DrivenNode {
 
     private boolean isWitness = false;
 
+    /** Whether its last answer has effects of a message that arrived earlier. */
+    private boolean handlesEarlier = false;
+
     /** An AppendEntries with a slice of a leader's log, which the test sends in the leader's name. */
     record Slice(AppendEntries message) {}
 
@@ -326,7 +329,9 @@ final class ExistingNode extends DrivenNode {
     // Actions ---------------------------------------------------------------------------------------------------------
 
     private void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields is, @Nullable CrashWithin crash) {
-        run.record().add(() -> DeedText.of(deeds, crash == null ? deeds.size() : crash.deeds()));
+        Map<Deed, Sent> earlier = received.handledIn(deeds);
+        handlesEarlier = !earlier.isEmpty();
+        run.record().add(() -> DeedText.of(deeds, earlier, crash == null ? deeds.size() : crash.deeds()));
         trace(its -> its.handled(deeds, after, is, crash));
         List<Deed> completed = crash == null ? deeds : deeds.subList(0, Math.min(crash.deeds(), deeds.size()));
         carryOut(completed, is);
@@ -374,7 +379,7 @@ final class ExistingNode extends DrivenNode {
         if (deed instanceof Written written && written.snapshotIndex > 0) {
             // A server's own snapshots only have what it has applied, unlike those that it installs from another one.
             run.monitor.machines.expectSnapshots();
-            if (arriving != null) {
+            if (arriving != null || handlesEarlier) {
                 run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
             }
         } else if (deed instanceof Applied applied && !isWitness) {

@@ -3,13 +3,16 @@ package dev.checkedraft.existing;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -24,13 +27,33 @@ final class ReceivedMessages {
     /** The earlier message that a server handles now, in terms of the spec; null if the spec has no such message. */
     @Nullable
     MessageFields find(Handles handles) {
-        for (int k = received.size() - 1; k >= 0; k--) {
-            if (isMeant(received.get(k), handles.message())) {
-                return received.get(k).is;
+        Sent sent = meant(handles);
+        if (sent == null) {
+            throw RunAborted.misbehaved("handles a message that it has not received since its start: "
+                    + JsonFields.shorten(String.valueOf(handles.message())));
+        }
+        return sent.is;
+    }
+
+    /** For each action that names an earlier message, that message. */
+    Map<Deed, Sent> handledIn(List<Deed> deeds) {
+        Map<Deed, Sent> handled = new HashMap<>();
+        for (Deed deed : deeds) {
+            Sent sent = deed instanceof Handles handles ? meant(handles) : null;
+            if (sent != null) {
+                handled.put(deed, sent);
             }
         }
-        throw RunAborted.misbehaved("handles a message that it has not received since its start: "
-                + JsonFields.shorten(String.valueOf(handles.message())));
+        return handled;
+    }
+
+    private @Nullable Sent meant(Handles handles) {
+        for (int k = received.size() - 1; k >= 0; k--) {
+            if (isMeant(received.get(k), handles.message())) {
+                return received.get(k);
+            }
+        }
+        return null;
     }
 
     /** Whether a server means this message by what it received. Processes may write the same JSON in another way. */

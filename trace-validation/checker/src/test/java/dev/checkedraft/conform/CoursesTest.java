@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Schedule;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -54,6 +55,24 @@ class CoursesTest {
         edit("holders > len(r.voters)/2", "holders > 0");
         ConformReport report = check(WITH_SEARCH, "-project", "2B");
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+    }
+
+    @Test
+    void tinyKvRaftThatExpectsItsSnapshotAtOnceDies() throws IOException, InterruptedException {
+        tinyKv();
+        edit("err == nil {", "err == nil || true {");
+        ConformReport report = check(OPTIONS.withRuns(75, 300), "-project", "2C");
+        assertEquals(Grade.DIES, report.grade(), report::text);
+    }
+
+    @Test
+    void tinyKvRaftThatExpectsAReadyAfterEachMessageFails() throws IOException, InterruptedException {
+        tinyKv();
+        edit(
+                "func (r *Raft) step(m pb.Message) {",
+                "func (r *Raft) step(m pb.Message) {\nif len(r.msgs) > 0 { panic(m) }");
+        ConformReport report = check(OPTIONS, "-project", "2B");
+        assertEquals(Grade.DIES, report.grade(), report::text);
     }
 
     @Test
@@ -119,19 +138,149 @@ class CoursesTest {
         assertScenesWithSnapshotsLoseData("-snapshots");
     }
 
+    /** The tester's files are beside the solution, which uses one of their constants, and has added to the Persister. */
     @Test
     void mitRaftOf2025Conforms() throws IOException, InterruptedException {
         mit();
         edit("*Persister", "*tester.Persister");
         edit("\"6.5840/labrpc\"", "\"6.5840/labrpc\"\ntester \"6.5840/tester1\"");
         edit("applyCh chan ApplyMsg) *Raft", "applyCh chan ApplyMsg) any");
+        edit("rf.persister.Save(", "tester.Annotate(\"\", \"\", \"\")\nrf.persister.SaveBoth(");
+        edit("300+rand", "shortest+rand");
+        String persister = Files.readString(module.resolve("raft/persister.go"));
+        write("tester1/persister.go", persister.replace("package raft", "package tester") + """
+                func (p *Persister) SaveBoth(state, snapshot []byte) { p.Save(state, snapshot) }
+                """);
+        write("raft/server.go", """
+                package raft
+                import ("log"; "6.5840/tester1")
+                const shortest = 300
+                type rfsrv struct{ group tester.Tgid }
+                func (s *rfsrv) end() { log.Print(shortest) }
+                """);
         Files.delete(module.resolve("raft/persister.go"));
-        Files.move(
-                module.resolve("raft/raft.go"),
-                Files.createDirectory(module.resolve("raft1")).resolve("raft.go"));
-        Path main = module.resolve("checked/main.go");
-        Files.writeString(main, Files.readString(main).replace("\"6.5840/raft\"", "\"6.5840/raft1\""));
+        Files.move(module.resolve("raft"), module.resolve("raft1"));
         check(OPTIONS.withRuns(2, 150)).mustConform();
+    }
+
+    /** It has no go.mod, prints before the adapter starts, and cannot take snapshots. */
+    @Test
+    void mitRaftOf2020Conforms() throws IOException, InterruptedException {
+        mit();
+        Files.delete(module.resolve("go.mod"));
+        edit("6.5840/labrpc", "../labrpc");
+        edit("type Entry struct", "func init() { fmt.Println(\"hello\") }\ntype Entry struct");
+        edit("Raft) Snapshot(", "Raft) trim(");
+        ConformReport report = check(OPTIONS.withRuns(2, 150), "-snapshots").mustConform();
+        assertMentions(report, "Snapshots are not tested");
+    }
+
+    @Test
+    void mitRaftKeepsTheLoopVariablesOfItsVersion() throws IOException, InterruptedException {
+        mit();
+        write("go.mod", "module 6.824\ngo 1.15\n");
+        edit("6.5840/labrpc", "6.824/labrpc");
+        edit("type Entry struct", """
+                func init() {
+                    var all []*int
+                    for k := 0; k < 2; k++ { all = append(all, &k) }
+                    if all[0] != all[1] { panic("each pass has a variable of its own") }
+                }
+                type Entry struct""");
+        assertEquals(EVERYTHING, explain());
+    }
+
+    @Test
+    void mitRaftThatNeedsMoreOfTheNetworkIsToldTheLine() throws IOException, InterruptedException {
+        mit();
+        edit(".Call(\"Raft.\"", ".CallSoon(\"Raft.\"");
+        String said = output(builder(), 1).lines().findFirst().orElseThrow();
+        assertTrue(said.contains("raft/raft.go:") && said.contains("remove this use"), said);
+    }
+
+    /** The adapter's folders are copied into the solution's module. */
+    @Test
+    void mitRaftConformsWithoutTheBuilder() throws IOException, InterruptedException {
+        mit();
+        copy("courses/mit", module);
+        copy("ports/go/conform", module.resolve("checked/conform"));
+        check(OPTIONS.withRuns(2, 150), "-snapshots").mustConform();
+        edit("rf.campaign()\n", "rf.campaign()\ntime.Sleep(5 * time.Millisecond)\n");
+        assertMentions(check(OPTIONS), "import the package sync");
+    }
+
+    @Test
+    void mitRaftWithGlobalVariablesIsUnderstood() throws IOException, InterruptedException {
+        mit();
+        edit("type Entry struct", "var deadline time.Time\ntype Entry struct");
+        edit("rf.deadline", "deadline");
+        edit("rf.nextIndex", "nextIndex");
+        edit("type Entry struct", "var nextIndex []int\ntype Entry struct");
+        assertEquals(EVERYTHING, explain());
+        check(OPTIONS.withRuns(2, 150)).mustConform();
+    }
+
+    @Test
+    void mitRaftThatSendsOnApplyChWithItsLockDies() throws IOException, InterruptedException {
+        mit();
+        edit("make(chan ApplyMsg, 500)", "applyCh");
+        edit("range rf.outbox", "range make(chan ApplyMsg)");
+        ConformReport report = replay("""
+                nodes 3
+                seed 1
+                with snapshots
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                append n1 x 6
+                recover 300
+                """);
+        assertEquals(Grade.DIES, report.grade(), report::text);
+        assertMentions(report, "deadlock");
+    }
+
+    @Test
+    void mitRaftThatSavesItsSnapshotSeparatelyLosesData() throws IOException, InterruptedException {
+        mit();
+        edit(
+                "rf.Log, rf.Offset, rf.snapshot = rf.Log[index-rf.Offset:], index, snapshot",
+                "rf.Log, rf.Offset = rf.Log[index-rf.Offset:], index\nrf.persist()\nrf.snapshot = snapshot");
+        ConformReport report = replay("""
+                nodes 3
+                with snapshots
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                propose n1 x
+                heartbeat n1
+                deliver n1 n2 AppendEntries -1
+                deliver n2 n1 AppendEntriesResponse -1
+                compact n1 crash-after-deeds 2
+                restart n1
+                recover 300
+                """);
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+    }
+
+    /** Each Raft is correct. It has a field that only agrees with the adapter's guess as long as the probe lasts. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            term | min(rf.Epoch, 9)                    | -field currentTerm=NAME
+            mark | rf.Offset + min(rf.Offset, 9)%9 * 7 | -field base=NAME
+            """)
+    void mitAdapterBeginsAgainIfTheTestRefutesItsGuess(String decoy, String value, String advice)
+            throws IOException, InterruptedException {
+        mit();
+        if (decoy.equals("term")) {
+            edit("CurrentTerm", "Epoch");
+        }
+        edit("type Raft struct {", "type Raft struct { " + decoy + " int;");
+        edit(
+                "func (rf *Raft) persist() {",
+                "func (rf *Raft) note() { rf." + decoy + " = " + value + " }\nfunc (rf *Raft) persist() { rf.note()");
+        edit("rf.postponeElection()\n\tgo func() {", "rf.postponeElection()\nrf.note()\ngo func() {");
+        assertEquals(EVERYTHING, explain("-snapshots"));
+        assertMentions(check(OPTIONS.withRuns(6, 150), "-snapshots").mustConform(), advice);
     }
 
     @Test
@@ -160,42 +309,52 @@ class CoursesTest {
         check(OPTIONS).mustConform();
     }
 
-    @Test
-    void mitRaftThatBeginsWithAnElectionConforms() throws IOException, InterruptedException {
+    /** The election may begin in a goroutine, or before Make returns. */
+    @ParameterizedTest
+    @ValueSource(strings = {"for range time.Tick(", "return rf\n"})
+    void mitRaftThatBeginsWithAnElectionConforms(String before) throws IOException, InterruptedException {
         mit();
-        edit("for range time.Tick(", "rf.deadline = time.Time{}\nrf.tick()\nfor range time.Tick(");
-        check(OPTIONS).mustConform();
+        edit(before, "rf.deadline = time.Time{}\nrf.tick()\n" + before);
+        assertEquals(EVERYTHING, explain());
+        check(OPTIONS.withRuns(4, 150)).mustConform();
     }
 
     @Test
-    void mitRaftThatSleepsWithItsLockNeedsTheOtherSync() throws IOException, InterruptedException {
+    void mitRaftThatWaitsBrieflyForRepliesConforms() throws IOException, InterruptedException {
         mit();
-        edit("rf.campaign()\n", "rf.campaign()\ntime.Sleep(5 * time.Millisecond)\n");
-        ConformReport report = check(OPTIONS);
-        assertTrue(report.lines().toString().contains("then import the package sync"), report.lines()::toString);
-        edit("\"sync\"", "\"6.5840/checked/conform/sync\"");
-        check(OPTIONS.withRuns(3, 150)).mustConform();
+        edit("var reply Reply", "var reply Reply\nsent := time.Now()");
+        edit("args, &reply) {", "args, &reply) && time.Since(sent) < 20*time.Millisecond {");
+        replay("nodes 3\nrecover 600\n").mustConform();
     }
 
+    /** It sleeps with its lock held, sleeps exactly until its deadline, and waits in a loop that never sleeps. */
     @Test
-    void mitRaftThatSleepsUntilItsDeadlineNeedsTheOtherTime() throws IOException, InterruptedException {
+    void mitRaftWithHabitsThatStopASimulatedClockConforms() throws IOException, InterruptedException {
         mit();
         edit("} else if time.Now().After(rf.deadline) {", "} else if false {");
         edit("rf.postponeElection()\n\tgo func() {", """
                 go func() {
                     for {
-                        rf.postponeElection()
-                        time.Sleep(time.Until(rf.deadline))
-                        if rf.role != "leader" && time.Now().After(rf.deadline) {
-                            rf.campaign()
+                        select {
+                        case <-make(chan int):
+                        default:
                         }
                     }
                 }()
+                go func() {
+                    for {
+                        rf.postponeElection()
+                        time.Sleep(time.Until(rf.deadline))
+                        rf.mu.Lock()
+                        if rf.role != "leader" && time.Now().After(rf.deadline) {
+                            rf.campaign()
+                            time.Sleep(5 * time.Millisecond)
+                        }
+                        rf.mu.Unlock()
+                    }
+                }()
                 go func() {""");
-        ConformReport report = check(OPTIONS);
-        assertTrue(report.lines().toString().contains("conform/time in place of time"), report.lines()::toString);
-        edit("\"time\"", "\"6.5840/checked/conform/time\"");
-        check(OPTIONS.withRuns(3, 150)).mustConform();
+        check(OPTIONS.withRuns(2, 100)).mustConform();
     }
 
     /** Each Raft is correct, but a field is not what its name suggests. */
@@ -215,7 +374,7 @@ class CoursesTest {
         edit(before, after);
         String explained = explain("-snapshots");
         assertTrue(explained.startsWith("The adapter describes " + level) && explained.contains(reason), explained);
-        check(OPTIONS.withRuns(3, 150), "-snapshots").mustConform();
+        assertMentions(check(OPTIONS.withRuns(3, 150), "-snapshots").mustConform(), reason);
     }
 
     @Test
@@ -236,15 +395,14 @@ class CoursesTest {
 
     private void tinyKv() throws IOException {
         course("tinykv", "github.com/pingcap-incubator/tinykv", "1.13");
+        copy("courses/tinykv", module);
     }
 
     private void mit() throws IOException {
         course("mit", "6.5840", "1.25");
-        copy("ports/go/conform", module.resolve("checked/conform"));
     }
 
     private void course(String course, String name, String goVersion) throws IOException {
-        copy("courses/" + course, module);
         copy("checker/src/test/resources/courses/" + course, module);
         Files.writeString(module.resolve("go.mod"), "module " + name + "\ngo " + goVersion + "\n");
     }
@@ -260,10 +418,25 @@ class CoursesTest {
         }
     }
 
+    private void write(String name, String text) throws IOException {
+        Files.createDirectories(module.resolve(name).getParent());
+        Files.writeString(module.resolve(name), text);
+    }
+
+    private static void assertMentions(ConformReport report, String words) {
+        assertTrue(report.lines().toString().contains(words), report.lines()::toString);
+    }
+
+    private ConformReport replay(String schedule) throws IOException, InterruptedException {
+        List<String> command = List.of(build().toString(), "-snapshots");
+        return new Conformance(() -> PortProcess.start(command), OPTIONS).replay(Schedule.parse(schedule));
+    }
+
     private void edit(String before, String after) throws IOException {
         Path raft = module.resolve("raft/raft.go");
         String text = Files.readString(raft);
         assertTrue(text.contains(before), before);
+        Files.deleteIfExists(module.resolve("adapter"));
         Files.writeString(raft, text.replace(before, after));
     }
 
@@ -291,26 +464,34 @@ class CoursesTest {
     private String explain(String... arguments) throws IOException, InterruptedException {
         List<String> command = Stream.concat(Stream.of(build().toString(), "-explain"), Stream.of(arguments))
                 .toList();
-        List<String> lines = output(new ProcessBuilder(command)).lines().toList();
+        List<String> lines = output(new ProcessBuilder(command), 0).lines().toList();
         return lines.get(lines.size() - 1).strip();
     }
 
-    private static String output(ProcessBuilder builder) throws IOException, InterruptedException {
+    private static String output(ProcessBuilder builder, int exitCode) throws IOException, InterruptedException {
         Process process = builder.redirectErrorStream(true).start();
         String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertEquals(0, process.waitFor(), said);
+        assertEquals(exitCode, process.waitFor(), said);
         return said;
     }
 
     private Path build() throws IOException, InterruptedException {
-        String missing = GO + " is missing (Debian: golang-1.25-go; or set RAFT_GO)";
-        assumeTrue(Files.exists(GO), missing);
-        Path adapter = module.resolve("adapter");
-        ProcessBuilder builder = new ProcessBuilder(
-                        GO.toString(), "build", "-ldflags=-w", "-o", adapter.toString(), "./checked")
-                .directory(module.toFile());
+        if (!Files.exists(module.resolve("adapter"))) {
+            output(builder(), 0);
+        }
+        return module.resolve("adapter");
+    }
+
+    private ProcessBuilder builder() {
+        assumeTrue(Files.exists(GO), GO + " is missing (Debian: golang-1.25-go; or set RAFT_GO)");
+        String forMit = PortingKit.MODULE
+                .resolve("courses/mit/build.go")
+                .toAbsolutePath()
+                .toString();
+        ProcessBuilder builder = Files.exists(module.resolve("checked"))
+                ? new ProcessBuilder(GO.toString(), "build", "-ldflags=-w", "-o", "adapter", "./checked")
+                : new ProcessBuilder(GO.toString(), "run", forMit, ".", "adapter");
         builder.environment().putAll(Map.of("GO111MODULE", "on", "GOPROXY", "off", "CGO_ENABLED", "0"));
-        output(builder);
-        return adapter;
+        return builder.directory(module.toFile());
     }
 }

@@ -35,7 +35,7 @@ type Raft struct {
 	mu                    sync.Mutex
 	peers                 []*labrpc.ClientEnd
 	persister             *Persister
-	applyCh               chan ApplyMsg
+	outbox                chan ApplyMsg // for applyCh, which must not be sent on with the lock held
 	snapshot              []byte
 	role                  string
 	me, commitIndex       int
@@ -62,7 +62,7 @@ type Reply struct {
 }
 
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft {
-	rf := &Raft{peers: peers, me: me, persister: persister, applyCh: applyCh, role: "follower", snapshot: persister.ReadSnapshot()}
+	rf := &Raft{peers: peers, me: me, persister: persister, outbox: make(chan ApplyMsg, 500), role: "follower", snapshot: persister.ReadSnapshot()}
 	rf.VotedFor, rf.Log = -1, []Entry{{}}
 	if state := persister.ReadRaftState(); len(state) > 0 && json.Unmarshal(state, &rf.Durable) != nil {
 		panic("unreadable state")
@@ -73,6 +73,11 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 	go func() {
 		for range time.Tick(50 * time.Millisecond) {
 			rf.tick()
+		}
+	}()
+	go func() {
+		for m := range rf.outbox {
+			applyCh <- m
 		}
 	}()
 	return rf
@@ -199,7 +204,7 @@ func (rf *Raft) countMatches() {
 func (rf *Raft) commit(index int) {
 	for rf.commitIndex = max(rf.commitIndex, index); rf.lastApplied < rf.commitIndex; {
 		rf.lastApplied++
-		rf.applyCh <- ApplyMsg{CommandValid: true, CommandIndex: rf.lastApplied, Command: rf.Log[rf.lastApplied-rf.Offset].Command}
+		rf.outbox <- ApplyMsg{CommandValid: true, CommandIndex: rf.lastApplied, Command: rf.Log[rf.lastApplied-rf.Offset].Command}
 	}
 }
 
@@ -243,7 +248,7 @@ func (rf *Raft) InstallSnapshot(args *SnapshotArgs, reply *Reply) {
 	rf.Log, rf.Offset, rf.snapshot = []Entry{{Term: args.LastIncludedTerm}}, index, args.Data
 	rf.commitIndex, rf.lastApplied = index, index
 	rf.persist()
-	rf.applyCh <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: index, SnapshotTerm: args.LastIncludedTerm}
+	rf.outbox <- ApplyMsg{SnapshotValid: true, Snapshot: args.Data, SnapshotIndex: index, SnapshotTerm: args.LastIncludedTerm}
 }
 
 func (rf *Raft) GetState() (int, bool) {

@@ -114,8 +114,9 @@ func (r *Raft) propose(data []byte) {
 func (r *Raft) replicate(to uint64) {
 	l, prev := r.RaftLog, r.progress[to].Next-1
 	if prev < l.offset() {
-		snapshot, _ := r.config.Storage.Snapshot()
-		r.send(pb.Message{MsgType: pb.MessageType_MsgSnapshot, To: to, Snapshot: &snapshot})
+		if snapshot, err := r.config.Storage.Snapshot(); err == nil {
+			r.send(pb.Message{MsgType: pb.MessageType_MsgSnapshot, To: to, Snapshot: &snapshot})
+		}
 		return
 	}
 	m := pb.Message{MsgType: pb.MessageType_MsgAppend, To: to, Index: prev, LogTerm: l.term(prev), Commit: l.committed}

@@ -6,6 +6,8 @@ import (
 	pb "github.com/pingcap-incubator/tinykv/proto/pkg/eraftpb"
 )
 
+var ErrSnapshotTemporarilyUnavailable = errors.New("the snapshot is not ready yet")
+
 type Storage interface {
 	InitialState() (pb.HardState, pb.ConfState, error)
 	FirstIndex() (uint64, error)
