@@ -10,13 +10,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class MessageLogReader {
     private final TraceInput in;
     private final MessageLogHeader header;
-    private final MessageScanner scanner;
     private final MessageParser parser;
 
     MessageLogReader(TraceInput in) throws IOException {
         this.in = in;
         header = new HeaderParser(in.lines, in.name, in.limits).messageLogHeader();
-        scanner = new MessageScanner(header.servers(), in.limits);
         parser = new MessageParser(in.lines, in.name, in.limits, header.servers());
     }
 
@@ -25,12 +23,13 @@ public final class MessageLogReader {
     }
 
     /** Returns the next message, or null at the end of the log. */
-    public @Nullable LoggedMessage next() throws IOException {
-        if (!in.lines.next()) {
-            return null;
-        }
-        LoggedMessage usual = scanner.message(in.lines);
-        return usual != null ? usual : parser.message();
+    public @Nullable ReportedMessage next() throws IOException {
+        return in.lines.next() ? parser.message() : null;
+    }
+
+    /** The time of the last message returned, as the log has it; empty if it has none. */
+    public String time() {
+        return parser.time();
     }
 
     /** The length of the last line, in bytes. */

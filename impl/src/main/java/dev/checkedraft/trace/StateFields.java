@@ -99,6 +99,11 @@ public final class StateFields {
         return new LinkedHashMap<>(fields);
     }
 
+    /** The fields by name, without a copy. */
+    Map<String, Object> view() {
+        return fields;
+    }
+
     private StateFields put(String field, Object value) {
         fields.put(field, value);
         return this;

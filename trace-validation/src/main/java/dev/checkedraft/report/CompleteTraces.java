@@ -3,9 +3,10 @@ package dev.checkedraft.report;
 import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.safety.recorded.MessageRules;
+import dev.checkedraft.safety.recorded.MessageLogRules;
 import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLocation;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Validates complete trace files or logs of messages, either together as one run or each as a separate run. */
@@ -49,7 +51,9 @@ public final class CompleteTraces {
     public CompleteTraces(
             ValidatorOptions options, @Nullable Set<String> known, Set<String> ignored, boolean failsOnlyIfUnsafe) {
         if (known != null) {
-            known.forEach(WholeTrace::checkName);
+            known.stream()
+                    .filter(name -> Stream.of(Rule.values()).map(Rule::label).noneMatch(name::equals))
+                    .forEach(WholeTrace::checkName);
         }
         this.options = options;
         this.known = known;
@@ -125,10 +129,10 @@ public final class CompleteTraces {
         }
     }
 
-    private static TraceReport checkMessages(String name, List<TraceInput> inputs, long began) throws IOException {
-        MessageRules rules = MessageFiles.read(inputs);
-        RuleVerdict verdict = rules.verdict(true);
-        return TraceReport.ofMessages(name, rules.messages(), verdict, secondsSince(began));
+    private TraceReport checkMessages(String name, List<TraceInput> inputs, long began) throws IOException {
+        MessageLogRules rules = MessageFiles.read(inputs);
+        return TraceReport.ofMessages(
+                name, rules.messages(), new Grading(rules.verdict(true), known), secondsSince(began));
     }
 
     private List<TraceReader> readers(List<TraceInput> inputs) throws IOException {
@@ -167,7 +171,9 @@ public final class CompleteTraces {
         TraceLocation first = firstDivergence(result);
         if (first != null && report.kind() != TraceReport.Kind.UNSAFE) {
             TraceRules rules = new TraceRules(readers.get(0).header(), !ignored.isEmpty());
-            report = report.graded(checkRules(files, rules, first), failsOnlyIfUnsafe);
+            // The replay of merged traces does not check whether answers to reads are current.
+            rules.divergesAt(files.size() == 1 ? first : new TraceLocation("", 0));
+            report = report.graded(new Grading(checkRules(files, rules), known), failsOnlyIfUnsafe);
         }
         return accepted == null ? report : report.withFindings(result);
     }
@@ -182,11 +188,10 @@ public final class CompleteTraces {
     }
 
     /** Reads the files of a diverged run again, for the five rules. So a run without a divergence pays nothing. */
-    private RuleVerdict checkRules(List<String> files, TraceRules rules, TraceLocation divergence) {
+    private RuleVerdict checkRules(List<String> files, TraceRules rules) {
         for (String file : files) {
             if (!Files.isRegularFile(Path.of(file))) {
-                return new RuleVerdict.Kept(
-                        List.of("the rules, because " + file + " can be read only once: use a file"));
+                return RuleVerdict.notChecked("the rules, because " + file + " can be read only once: use a file");
             }
             try (TraceReader reader = withoutIgnored(TraceReader.open(Path.of(file)))) {
                 for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
@@ -194,12 +199,10 @@ public final class CompleteTraces {
                 }
             } catch (IOException e) {
                 String rest = "the rest, which cannot be read: " + ErrorText.message(e);
-                return files.size() == 1
-                        ? rules.verdict(divergence).without(rest)
-                        : new RuleVerdict.Kept(List.of(rest));
+                return files.size() == 1 ? rules.verdict().without(rest) : RuleVerdict.notChecked(rest);
             }
         }
-        return rules.verdict(divergence);
+        return rules.verdict();
     }
 
     /** Validates a run up to the first event that decides the verdict. */

@@ -43,10 +43,10 @@ public final class FindingList {
         List<String> deviating = new ArrayList<>();
         for (TraceReport report : reports) {
             Grading grading = report.grading();
-            if (grading != null && grading.exit() == ExitCode.FAILED) {
+            if (grading != null && grading.verdict().isBroken()) {
                 unsafe.add(grading);
             } else if (grading != null) {
-                (grading.exit() == ExitCode.OK ? deviating : incomplete).add(grading.label() + ": " + report.name());
+                (grading.verdict().isKept() ? deviating : incomplete).add(grading.label() + ": " + report.name());
             }
         }
         return Stream.of(unsafe.stream().map(Grading::line).toList(), incomplete, deviating)

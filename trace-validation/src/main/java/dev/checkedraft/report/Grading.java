@@ -1,14 +1,21 @@
 package dev.checkedraft.report;
 
 import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Words what the five rules say about a run, as text and as JSON. */
-public record Grading(RuleVerdict verdict) {
+/**
+ * Words what the five rules say about a run, as text and as JSON.
+ *
+ * @param known the names of the rules whose violations are accepted; null to show only the first violation
+ */
+public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
     /** The label of a trace that diverges, and is too incomplete for the rules to say more. */
     public static final String INCOMPLETE = "incomplete";
 
@@ -17,63 +24,107 @@ public record Grading(RuleVerdict verdict) {
 
     /** {@code unsafe}, {@code deviates} or {@link #INCOMPLETE}. */
     public String label() {
-        if (verdict instanceof RuleVerdict.Kept kept) {
-            return kept.unchecked().isEmpty() ? Grade.DEVIATES.label() : INCOMPLETE;
-        }
-        return Grade.UNSAFE.label();
+        return verdict.isBroken() ? Grade.UNSAFE.label() : verdict.isKept() ? Grade.DEVIATES.label() : INCOMPLETE;
     }
 
-    /** The exit code for a diverged trace if only unsafe ones fail. */
-    int exit() {
-        if (verdict instanceof RuleVerdict.Kept kept) {
-            return kept.unchecked().isEmpty() ? ExitCode.OK : ExitCode.UNDECIDED;
+    private boolean isKnown(Violation violation) {
+        return known != null && known.contains(violation.rule().label());
+    }
+
+    /** The first violation that is not known; null if there is none. */
+    @Nullable
+    Violation failing() {
+        return verdict.violations().stream()
+                .filter(violation -> !isKnown(violation))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable Violation shown() {
+        Violation failing = failing();
+        return failing != null || !verdict.isBroken()
+                ? failing
+                : verdict.violations().get(0);
+    }
+
+    /** @param needsAll whether a run fails to pass if anything was not checked */
+    int exit(boolean needsAll) {
+        if (failing() != null) {
+            return ExitCode.FAILED;
         }
-        return ExitCode.FAILED;
+        return verdict.isUndecided() || (needsAll && !verdict.unchecked().isEmpty()) ? ExitCode.UNDECIDED : ExitCode.OK;
     }
 
     /** The grade of a diverged trace on one line. */
     public String line() {
-        if (verdict instanceof RuleVerdict.Broken broken) {
-            return label() + ": " + broken.at();
+        Violation shown = shown();
+        if (shown != null) {
+            return label() + ": " + shown.at() + (isKnown(shown) ? " (known)" : "");
         }
         return label()
-                + (exit() == ExitCode.OK
+                + (verdict.isKept()
                         ? ": the whole trace keeps the five rules from which safety is proved. It may still show a bug"
                         : ": no rule is certainly broken, but the trace does not show that all are kept");
     }
 
-    /** The evidence for a violation, or what was not checked, as indented lines that each follow a line break. */
+    /** The evidence for a violation, and what was checked, as indented lines that each follow a line break. */
     String details(String indent) {
         List<String> lines = new ArrayList<>();
-        if (verdict instanceof RuleVerdict.Broken broken) {
-            broken.shownBy().stream().limit(MAX_LINES).forEach(line -> lines.add("shown by " + line));
-            lines.add("breaks " + broken.rule().label() + ": " + broken.rule().statement());
+        Violation failing = failing();
+        if (failing != null) {
+            failing.shownBy().stream().limit(MAX_LINES).forEach(line -> lines.add("shown by " + line));
+            lines.add("breaks " + failing.rule().label() + ": " + failing.rule().statement());
+            if (!failing.condition().isEmpty()) {
+                lines.add("unless " + failing.condition());
+            }
         }
+        for (Violation other : known == null ? List.<Violation>of() : verdict.violations()) {
+            lines.add("found: " + other.rule().label() + ": " + other.at() + (isKnown(other) ? " (known)" : ""));
+        }
+        lines.addAll(verdict.checked().lines());
         unchecked().forEach(what -> lines.add("not checked: " + what));
-        return lines.isEmpty() ? "" : "\n" + indent + String.join("\n" + indent, lines);
+        return "\n" + indent + String.join("\n" + indent, lines);
     }
 
     private List<String> unchecked() {
-        return verdict instanceof RuleVerdict.Kept kept
-                ? kept.unchecked().stream().limit(MAX_LINES).toList()
-                : List.of();
+        return failing() != null
+                ? List.of()
+                : verdict.unchecked().stream().limit(MAX_LINES).toList();
     }
 
-    /** The key {@code violation} or {@code unchecked} of a report in JSON. */
+    /** The keys {@code checked}, and {@code violation} or {@code unchecked}, of a report in JSON. */
     Map<String, Object> fields() {
-        if (!(verdict instanceof RuleVerdict.Broken broken)) {
-            return Map.of("unchecked", unchecked());
+        Map<String, Object> fields = new LinkedHashMap<>();
+        Violation shown = shown();
+        if (shown != null) {
+            fields.put("violation", fields(shown));
         }
-        Map<String, Object> violation = fields(broken.at());
-        violation.put("rule", broken.rule().label());
-        violation.put("shownBy", broken.shownBy().stream().map(Grading::fields).toList());
-        return Map.of("violation", violation);
+        if (failing() == null) {
+            fields.put("unchecked", unchecked());
+        }
+        if (known != null) {
+            fields.put(
+                    "violations",
+                    verdict.violations().stream().map(Grading::fields).toList());
+        }
+        fields.put("checked", verdict.checked().fields());
+        return fields;
+    }
+
+    private static Map<String, Object> fields(Violation violation) {
+        Map<String, Object> fields = fields(violation.at());
+        fields.put("rule", violation.rule().label());
+        fields.put("shownBy", violation.shownBy().stream().map(Grading::fields).toList());
+        return fields;
     }
 
     private static Map<String, Object> fields(RuleVerdict.Line line) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("file", line.where().file());
         fields.put("line", line.where().line());
+        if (!line.time().isEmpty()) {
+            fields.put("time", line.time());
+        }
         fields.put("text", line.text());
         return fields;
     }

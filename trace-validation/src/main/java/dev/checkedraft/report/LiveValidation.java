@@ -3,11 +3,11 @@ package dev.checkedraft.report;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
-import dev.checkedraft.safety.recorded.MessageRules;
+import dev.checkedraft.safety.recorded.MessageLogRules;
 import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.recorded.TraceRules;
-import dev.checkedraft.trace.LoggedMessage;
 import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceInput;
@@ -180,13 +180,13 @@ public final class LiveValidation {
     }
 
     private static void readMessages(Run run, MessageLogReader reader) throws IOException {
-        MessageRules rules = new MessageRules(reader.header());
+        MessageLogRules rules = new MessageLogRules(reader.header());
         synchronized (run) {
             run.messages = rules;
         }
-        for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
+        for (ReportedMessage message = reader.next(); message != null; message = reader.next()) {
             synchronized (run) {
-                rules.add(message, reader.where());
+                rules.add(message, reader.where(), reader.time());
             }
         }
         run.traceEnded(0);
@@ -199,7 +199,7 @@ public final class LiveValidation {
         private @Nullable TraceHeader header;
         private @Nullable TraceValidator validator;
         private @Nullable Merger merger;
-        private @Nullable MessageRules messages;
+        private @Nullable MessageLogRules messages;
 
         /** The rules, which standard input must pass while it arrives, since it cannot be read again. */
         private @Nullable TraceRules rules;
@@ -261,7 +261,12 @@ public final class LiveValidation {
                 if (checked != null) {
                     checked.add(event, where);
                 }
-                hasVerdict = hasVerdict || !only.feed(event, where);
+                if (!hasVerdict && !only.feed(event, where)) {
+                    hasVerdict = true;
+                    if (checked != null) {
+                        checked.divergesAt(where);
+                    }
+                }
                 goesOn = !hasVerdict || (failsOnlyIfUnsafe && only.verdict() instanceof Verdict.Diverged);
             } else {
                 largest[source] = Math.max(largest[source], MemoryEstimates.of(event));
@@ -294,9 +299,10 @@ public final class LiveValidation {
 
         synchronized TraceReport verdict() {
             String name = name();
-            MessageRules log = messages;
+            MessageLogRules log = messages;
             if (log != null) {
-                return TraceReport.ofMessages(name, log.messages(), log.verdict(endedTraces > 0), seconds());
+                return TraceReport.ofMessages(
+                        name, log.messages(), new Grading(log.verdict(endedTraces > 0), null), seconds());
             }
             if (validator == null) {
                 return TraceReport.unreadable(name, name + ": no complete header so far", seconds());
@@ -305,11 +311,12 @@ public final class LiveValidation {
             Verdict verdict = all == null ? validator.verdict() : all.verdict();
             TraceReport report = TraceReport.of(name, verdict, seconds());
             TraceRules checked = rules;
-            if (checked != null && verdict instanceof Verdict.Diverged diverged) {
-                RuleVerdict soFar = checked.verdict(diverged.divergence().where());
+            if (checked != null && verdict instanceof Verdict.Diverged) {
+                RuleVerdict soFar = checked.verdict();
                 String rest = "the rest of the input"
                         + (failsOnlyIfUnsafe ? "" : ", which is read only with --fail-on unsafe, or from a file");
-                return report.graded(endedTraces > 0 ? soFar : soFar.without(rest), failsOnlyIfUnsafe);
+                return report.graded(
+                        new Grading(endedTraces > 0 ? soFar : soFar.without(rest), null), failsOnlyIfUnsafe);
             }
             return options.strict() && all == null ? report.requiringSafety() : report;
         }

@@ -1,9 +1,9 @@
 package dev.checkedraft.report;
 
-import dev.checkedraft.safety.recorded.MessageRules;
-import dev.checkedraft.trace.LoggedMessage;
+import dev.checkedraft.safety.recorded.MessageLogRules;
 import dev.checkedraft.trace.MessageLogHeader;
 import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLocation;
 import java.io.IOException;
@@ -16,17 +16,17 @@ import java.util.concurrent.CompletionException;
 final class MessageFiles {
     private static final int BATCH_BYTES = 1 << 19;
 
-    private record Line(LoggedMessage message, TraceLocation where) {}
+    private record Line(ReportedMessage message, TraceLocation where, String time) {}
 
     private MessageFiles() {}
 
-    static MessageRules read(List<TraceInput> inputs) throws IOException {
+    static MessageLogRules read(List<TraceInput> inputs) throws IOException {
         List<MessageLogReader> readers = new ArrayList<>();
         for (TraceInput input : inputs) {
             readers.add(input.messages());
         }
         MessageLogHeader header = readers.get(0).header();
-        MessageRules rules = new MessageRules(header);
+        MessageLogRules rules = new MessageLogRules(header);
         for (MessageLogReader reader : readers) {
             if (!reader.header().equals(header)) {
                 throw new IOException(reader.where() + ": expected the same header as in the other logs of this run");
@@ -34,8 +34,8 @@ final class MessageFiles {
             List<Line> next = batch(reader);
             while (!next.isEmpty()) {
                 List<Line> batch = next;
-                CompletableFuture<?> collected =
-                        CompletableFuture.runAsync(() -> batch.forEach(line -> rules.add(line.message, line.where)));
+                CompletableFuture<?> collected = CompletableFuture.runAsync(
+                        () -> batch.forEach(line -> rules.add(line.message, line.where, line.time)));
                 next = batch(reader);
                 join(collected);
             }
@@ -46,11 +46,11 @@ final class MessageFiles {
     private static List<Line> batch(MessageLogReader reader) throws IOException {
         List<Line> batch = new ArrayList<>();
         for (int bytes = 0; bytes < BATCH_BYTES; bytes += reader.lineBytes()) {
-            LoggedMessage message = reader.next();
+            ReportedMessage message = reader.next();
             if (message == null) {
                 break;
             }
-            batch.add(new Line(message, reader.where()));
+            batch.add(new Line(message, reader.where(), reader.time()));
         }
         return batch;
     }

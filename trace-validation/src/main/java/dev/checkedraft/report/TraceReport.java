@@ -164,20 +164,26 @@ public record TraceReport(
     }
 
     /** Reports a log of messages. */
-    public static TraceReport ofMessages(String name, long messages, RuleVerdict verdict, double seconds) {
-        Grading grading = new Grading(verdict);
+    public static TraceReport ofMessages(String name, long messages, Grading grading, double seconds) {
         Map<String, Object> fields = new LinkedHashMap<>(Map.of("messages", messages));
         fields.putAll(grading.fields());
         Kind kind = Kind.ACCEPTED;
         String line = String.format(
-                        Locale.ROOT, "%s: accepted, %s in %.1f s", name, Plurals.of(messages, "messages"), seconds)
-                + (messages == 0 ? ": nothing was checked" : "");
-        if (verdict instanceof RuleVerdict.Broken broken) {
+                Locale.ROOT, "%s: accepted, %s in %.1f s", name, Plurals.of(messages, "messages"), seconds);
+        RuleVerdict.Violation failing = grading.failing();
+        if (failing != null) {
             kind = Kind.UNSAFE;
-            line = broken.at().where() + ": unsafe: " + broken.at().text();
-            fields.put("line", broken.at().where().line());
-            fields.put("property", broken.rule().label());
-            fields.put("what", broken.at().text());
+            line = failing.at().where() + ": unsafe: " + failing.at().timed();
+            fields.put("line", failing.at().where().line());
+            fields.put("property", failing.rule().label());
+            fields.put("what", failing.at().text());
+        } else if (grading.exit(false) == ExitCode.UNDECIDED) {
+            kind = Kind.UNDECIDED;
+            String limit = messages == 0
+                    ? "nothing was checked"
+                    : "no rule is certainly broken, but the log does not show that all are kept";
+            line = name + ": undecided after " + Plurals.of(messages, "messages") + ": " + limit;
+            fields.put("limit", limit);
         }
         return plain(name, kind, Evidence.NONE, line, seconds, fields)
                 .with(grading.details("  "), Map.of(), null, kind.exit);
@@ -188,12 +194,13 @@ public record TraceReport(
      *
      * @param failsOnlyIfUnsafe whether the exit code follows from the grade
      */
-    public TraceReport graded(RuleVerdict verdict, boolean failsOnlyIfUnsafe) {
-        Grading graded = new Grading(verdict);
+    public TraceReport graded(Grading graded, boolean failsOnlyIfUnsafe) {
         Map<String, Object> fields = new LinkedHashMap<>(Map.of("grade", graded.label()));
         fields.putAll(graded.fields());
-        int code =
-                failsOnlyIfUnsafe && (kind == Kind.DIVERGED || graded.exit() == ExitCode.FAILED) ? graded.exit() : exit;
+        // Accepting a divergence by its name accepts no broken rule.
+        int code = failsOnlyIfUnsafe && kind == Kind.DIVERGED
+                ? graded.exit(true)
+                : ExitCode.worse(exit, graded.exit(false));
         return with("\n  grade: " + graded.line() + graded.details("    "), fields, graded, code);
     }
 

@@ -92,7 +92,9 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 Verdict.CONFORMS,
                 0,
                 "conforms in this schedule of " + result.steps().size() + " steps",
-                Stream.concat(remarks.stream(), totals.unchecked().stream()).toList(),
+                Stream.of(remarks, result.counts().checked.lines(), totals.unchecked())
+                        .flatMap(List::stream)
+                        .toList(),
                 result.stepTexts(),
                 result.checker().events(),
                 schedule,

@@ -196,7 +196,9 @@ final class RunTotals {
     /** What the runs have tested, and what they have not. */
     private List<String> evidence() {
         if (counts.lacksStates) {
-            return Stream.concat(Stream.of(faults()), unchecked().stream()).toList();
+            return Stream.of(List.of(faults()), counts.checked.lines(), unchecked())
+                    .flatMap(List::stream)
+                    .toList();
         }
         String spec = isExisting() && !options.strict()
                 ? "AnyRaft.tla"
@@ -223,6 +225,7 @@ final class RunTotals {
                         .map(choice -> choice.getKey() + " ("
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
         lines.add(faults());
+        lines.addAll(counts.checked.lines());
         if (isExisting()) {
             add(
                     lines,

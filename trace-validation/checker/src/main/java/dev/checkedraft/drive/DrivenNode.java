@@ -7,6 +7,7 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -86,6 +87,21 @@ public abstract class DrivenNode {
 
     /** The state as the node's answers have it, whatever the spec says. */
     protected abstract RunHistory.State described();
+
+    /** Its term, unless that is only a guess; then {@link ReportedMessage#UNKNOWN}. */
+    protected long reportedTerm() {
+        return currentTerm();
+    }
+
+    /** Whether it leads, unless that is only a guess. */
+    protected boolean reportsLead() {
+        return leads();
+    }
+
+    /** Up to this index, its log is only known from a snapshot. */
+    protected int snapshotEnd() {
+        return 0;
+    }
 
     /** Whether the node may have voted for a candidate in its term, and say so in a message that the spec lacks. */
     protected boolean mayHaveVotedFor(String candidate) {

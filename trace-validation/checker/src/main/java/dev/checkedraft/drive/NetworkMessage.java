@@ -1,12 +1,15 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.port.Messages;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
 import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A message that a node has sent, with its fields; these are empty if the spec has no such message. It is identified by
@@ -16,6 +19,12 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     /** What the receiver gets. Messages with equal payloads on the same link may replace each other. */
     public final Object payload;
 
+    /** The message in terms of the spec; null if the spec has no such message, or it is not described. */
+    public final @Nullable ReportedMessage is;
+
+    /** The number of the input that sent it, among all inputs of the run. */
+    long input;
+
     /** The id of the step that sent it. */
     int sentBy;
     /** The number of earlier messages of this kind that this step sent to the receiver. */
@@ -24,6 +33,7 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     NetworkMessage(int step, int from, int to, MessageKind kind, Map<String, Object> fields, Object payload) {
         super(fields, from, to, kind, step);
         this.payload = payload;
+        this.is = Messages.reported(fields);
         this.sentBy = step;
     }
 

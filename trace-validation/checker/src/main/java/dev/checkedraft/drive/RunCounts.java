@@ -1,6 +1,7 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.safety.rules.Checked;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -28,6 +29,8 @@ public final class RunCounts {
     public long describedMessages = 0;
 
     public long describedLogs = 0;
+    /** What the checks of safety have checked. */
+    public final Checked checked = new Checked();
     /** How often each option was used. */
     public final Map<Extra, Integer> optionUses = new EnumMap<>(Extra.class);
     /** The election timeouts that elapsed through ticks alone, in order. */
@@ -42,6 +45,7 @@ public final class RunCounts {
 
     /** Adds the numbers of another run, but not its timeouts. */
     public void add(RunCounts other) {
+        checked.add(other.checked);
         inputs += other.inputs;
         crashes += other.crashes;
         kills += other.kills;

@@ -2,8 +2,11 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -17,6 +20,9 @@ public final class StateMachineCheck {
 
     /** The name of a finding in which a node goes past a value that another has applied. */
     public static final String SKIPPED_VALUE = "SkippedValue";
+
+    private static final String HIDDEN = "a message without a description may have brought a snapshot";
+    private static final Read NO_READ = new Read(0, 0);
 
     /** A node that skips more indexes than this does not count them as the others do. */
     private static final int MOST_SKIPPED = 10_000;
@@ -33,8 +39,11 @@ public final class StateMachineCheck {
         }
     }
 
-    /** @param value null if the node went past the index without applying anything */
-    private record FirstApplied(@Nullable String value, int node) {
+    /**
+     * @param value null if the node went past the index without applying anything
+     * @param input the number of the input in which it did
+     */
+    private record FirstApplied(@Nullable String value, int node, long input) {
         boolean isNoOp() {
             return value == null || value.isEmpty();
         }
@@ -49,10 +58,24 @@ public final class StateMachineCheck {
     private final long[] highest;
     /** The last index at which any node has applied a client's value. */
     private long lastValue = 0;
-    /** For each read, {@link #lastValue} when it arrived. */
-    private final Map<String, Long> reads = new HashMap<>();
-    /** Whether nodes may load snapshots. Then only their descriptions show whether a node has skipped a value. */
+
+    /** A read, the node that got it, and {@link #lastValue} at that time. */
+    private record Read(int node, long needed) {}
+
+    private final Map<String, Read> reads = new HashMap<>();
+    /** Whether nodes may load snapshots. */
     private boolean hasSnapshots;
+
+    private boolean hidesSnapshots = false;
+    /** For each node, the last index of any snapshot that it may have loaded, as far as descriptions show that. */
+    private final long[] snapshotEnds;
+    /** For each node, the last input that has sent it a message without a description, which may have been a snapshot. */
+    private final long[] unclearInputs;
+
+    /** The inputs of {@link #mayHaveApplied}, by index. */
+    private final Map<Long, Long> unreported = new HashMap<>();
+
+    private final Checked checked = new Checked();
 
     /** For each node, the snapshots that it has installed, and that its state machine may not have loaded yet. */
     private final Map<Integer, List<Snapshot>> installed = new HashMap<>();
@@ -64,6 +87,9 @@ public final class StateMachineCheck {
         this.hasSnapshots = hasSnapshots;
         highest = new long[nodes + 1];
         last = new long[nodes + 1];
+        snapshotEnds = new long[nodes + 1];
+        unclearInputs = new long[nodes + 1];
+        Arrays.fill(unclearInputs, -1);
     }
 
     /** A node has written a snapshot, although the run may not have asked for any. */
@@ -71,8 +97,41 @@ public final class StateMachineCheck {
         hasSnapshots = true;
     }
 
+    /** Nodes may load snapshots without any sign of that, since they report no states. */
+    public void expectHiddenSnapshots() {
+        hasSnapshots = true;
+        hidesSnapshots = true;
+    }
+
     public boolean hasSnapshots() {
         return hasSnapshots;
+    }
+
+    Checked checked() {
+        return checked;
+    }
+
+    /** A node's state machine may get the values up to an index without applying them, as from a snapshot. */
+    public void mayHave(int node, long index) {
+        snapshotEnds[node] = Math.max(snapshotEnds[node], index);
+    }
+
+    /** A node gets a message that may be a snapshot of whatever any node had applied up to an input. */
+    public void mayGetSnapshot(int node, long input) {
+        unclearInputs[node] = Math.max(unclearInputs[node], input);
+    }
+
+    /** A crash has cut off the report of an applied value, which a state machine may have stored all the same. */
+    public void mayHaveApplied(int node, long index, long input) {
+        mayHave(node, index);
+        unreported.putIfAbsent(index, input);
+    }
+
+    /** Whether a message without a description may have brought the value at an index to a node. */
+    private boolean mayBeHidden(int node, long index) {
+        FirstApplied first = applied.get(index);
+        long since = unreported.getOrDefault(index, first == null ? Long.MAX_VALUE : first.input);
+        return hasSnapshots && since <= unclearInputs[node];
     }
 
     /** The last index at which any node has applied a client's value; 0 if there is none. */
@@ -121,37 +180,53 @@ public final class StateMachineCheck {
         return before;
     }
 
-    /** Checks an applied value. Returns null if nothing is wrong. */
-    public @Nullable Fault applies(int node, long index, String value, long commitIndex) {
+    /**
+     * Checks an applied value. Returns null if nothing is wrong.
+     *
+     * @param input the number of the current input
+     */
+    public @Nullable Fault applies(int node, long index, String value, long commitIndex, long input) {
         long before = continuesAfter(node, index);
+        // After a start, a state machine may be durable, or be restored from a snapshot of its own.
+        long had = before > 0 ? before : highest[node];
+        long restorable = hasSnapshots ? highest[node] : 0;
         last[node] = index;
         highest[node] = Math.max(highest[node], index);
-        FirstApplied first = applied.putIfAbsent(index, new FirstApplied(value, node));
+        FirstApplied first = applied.putIfAbsent(index, new FirstApplied(value, node, input));
         if (first == null && !value.isEmpty()) {
             lastValue = Math.max(lastValue, index);
         }
+        Fault fault = null;
+        String whyNot = Checked.FULLY;
         if (first != null && !(first.isNoOp() ? value.isEmpty() : value.equals(first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
-            return fault(
-                    index,
-                    value,
-                    "where " + NodeIds.name(first.node) + " applied " + other,
-                    first.value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
+            String loss = first.value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
+            fault = fault(index, value, "where " + NodeIds.name(first.node) + " applied " + other, loss);
         } else if (index <= before) {
-            return fault(index, value, "but had already applied index " + before, null);
+            fault = fault(index, value, "but had already applied index " + before, null);
         }
-        for (long skipped = Math.max(before + 1, index - MOST_SKIPPED); before > 0 && skipped < index; skipped++) {
-            FirstApplied left =
-                    hasSnapshots ? applied.get(skipped) : applied.putIfAbsent(skipped, new FirstApplied(null, node));
+        for (long skipped = Math.max(had + 1, index - MOST_SKIPPED);
+                skipped < index && (fault == null || !fault.isLoss());
+                skipped++) {
+            boolean mayHaveIt = skipped <= Math.max(snapshotEnds[node], restorable);
+            boolean isHidden = !mayHaveIt && mayBeHidden(node, skipped);
+            FirstApplied left = mayHaveIt || isHidden
+                    ? applied.get(skipped)
+                    : applied.putIfAbsent(skipped, new FirstApplied(null, node, input));
             if (left != null && !left.isNoOp()) {
-                return fault(
-                        index,
-                        value,
-                        "but skipped " + text(left.value) + " at index " + skipped,
-                        hasSnapshots ? null : SKIPPED_VALUE);
+                String why = "but skipped " + text(left.value) + " at index " + skipped;
+                whyNot = isHidden ? HIDDEN : whyNot;
+                if (!mayHaveIt && !isHidden) {
+                    fault = fault(index, value, why, SKIPPED_VALUE);
+                } else if (fault == null && before > 0) {
+                    fault = fault(index, value, why, null);
+                }
             }
         }
-        return index > commitIndex ? fault(index, value, "but its commitIndex is " + commitIndex, null) : null;
+        checked.count(Subject.APPLIED, 1, whyNot);
+        return fault == null && index > commitIndex
+                ? fault(index, value, "but its commitIndex is " + commitIndex, null)
+                : fault;
     }
 
     private static Fault fault(long index, String value, String why, @Nullable String loss) {
@@ -162,8 +237,18 @@ public final class StateMachineCheck {
         return value == null || value.isEmpty() ? "a no-op" : JsonFields.shorten(value);
     }
 
-    public void readArrives(String read) {
-        reads.put(read, lastValue);
+    public void readArrives(String read, int node) {
+        reads.put(read, new Read(node, lastValue));
+    }
+
+    /** Whether a client has asked this node for a read, and not another one that has passed it on. */
+    boolean isAskedBy(String read, int node) {
+        return reads.getOrDefault(read, NO_READ).node == node;
+    }
+
+    /** Whether the entries up to an index have all values that were applied when a read arrived. */
+    boolean covers(String read, long index) {
+        return index >= reads.getOrDefault(read, NO_READ).needed;
     }
 
     /**
@@ -174,10 +259,18 @@ public final class StateMachineCheck {
     @Nullable
     String missedBy(String read, int node, long index) {
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
-        long has = Math.max(index, hasSnapshots || last[node] == 0 ? highest[node] : last[node]);
-        long needed = reads.getOrDefault(read, 0L);
-        FirstApplied missed = applied.get(needed);
-        return has >= needed || missed == null
+        long has = Math.max(
+                Math.max(index, snapshotEnds[node]), hasSnapshots || last[node] == 0 ? highest[node] : last[node]);
+        long needed = reads.getOrDefault(read, NO_READ).needed;
+        FirstApplied missed = has >= needed ? null : applied.get(needed);
+        boolean mayHaveIt = missed != null && hidesSnapshots && mayBeHidden(node, needed);
+        checked.count(
+                Subject.READS,
+                1,
+                mayHaveIt
+                        ? HIDDEN
+                        : reads.containsKey(read) ? Checked.FULLY : "the test has asked for no read of that name");
+        return missed == null || mayHaveIt
                 ? null
                 : text(missed.value) + " at index " + needed + ", which " + NodeIds.name(missed.node)
                         + " had applied before the read arrived";

@@ -10,6 +10,7 @@ import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.safety.rules.RuleMonitor;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.Membership;
@@ -118,9 +119,8 @@ public final class ExistingAdapter implements Adapter {
         }
         TraceHeader header = header(nodes, setup, run.witnesses());
         run.checker.start(header);
-        // The rules only need commit quorums that overlap every election quorum. Half of an even cluster does.
         int election = nodes.get(0).server().quorums(setup.nodes()).election();
-        run.startRules(new Quorums(election, setup.nodes() - election + 1));
+        run.startRules(RuleMonitor.smallestQuorums(election, setup.nodes()));
         nodes.forEach(node -> run.aside(node, () -> node.beginTrace(header)));
     }
 
@@ -133,7 +133,7 @@ public final class ExistingAdapter implements Adapter {
         if (run.checker.isStrict()) {
             throw needsStates(run, "--strict");
         } else if (capabilities.with().contains(Extra.SNAPSHOTS.label())) {
-            run.monitor.machines.expectSnapshots();
+            run.monitor.machines.expectHiddenSnapshots();
         }
         run.checker.goWithoutStates();
         run.counts.lacksStates = true;

@@ -34,6 +34,7 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
@@ -156,7 +157,7 @@ final class ExistingNode extends DrivenNode {
         }
         List<Entry> before = List.copyOf(disk.log());
         disk.crash();
-        run.monitor.crashed(this, before, disk.snapshotEnd());
+        run.monitor.crashed(this, before);
     }
 
     @Override
@@ -213,7 +214,7 @@ final class ExistingNode extends DrivenNode {
                 return false;
             }
             String read = "r" + reads.incrementAndGet();
-            run.monitor.machines.readArrives(read);
+            run.monitor.machines.readArrives(read, number);
             give(its -> its.read(read), Cause.OTHER, crash);
         } else {
             give(input instanceof Compact ? RaftServer::compact : RaftServer::tick, Cause.OTHER, crash);
@@ -339,6 +340,11 @@ final class ExistingNode extends DrivenNode {
         completed.forEach(this::apply);
         completed.forEach(this::answerRead);
         if (crash != null) {
+            for (Deed deed : deeds.subList(completed.size(), deeds.size())) {
+                if (deed instanceof Applied applied) {
+                    run.monitor.machines.mayHaveApplied(number, applied.index(), run.counts.inputs);
+                }
+            }
             disk.syncOldest(crash.kept());
             trace(StepTracer::crash);
             loseUnsynced();
@@ -359,11 +365,11 @@ final class ExistingNode extends DrivenNode {
         MessageFields handled = input;
         for (Deed deed : deeds) {
             if (deed instanceof Sent sent) {
-                transmit(sent, handled == null ? Map.of() : handled.map());
+                transmit(sent, handled == null ? null : ReportedMessage.of(handled.map()));
             } else if (deed instanceof Deeds.Handles earlier) {
                 handled = received.find(earlier);
             } else if (!disk.fits(deed)) {
-                run.monitor.forgetLogs();
+                run.monitor.writesAfterGap(this);
             }
             run.counts.describedLogs += Step.changesLog(deed) ? 1 : 0;
             disk.carryOut(deed);
@@ -379,6 +385,7 @@ final class ExistingNode extends DrivenNode {
         if (deed instanceof Written written && written.snapshotIndex > 0) {
             // A server's own snapshots only have what it has applied, unlike those that it installs from another one.
             run.monitor.machines.expectSnapshots();
+            run.monitor.machines.mayHave(number, written.snapshotIndex);
             if (arriving != null || handlesEarlier) {
                 run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
             }
@@ -400,8 +407,9 @@ final class ExistingNode extends DrivenNode {
     }
 
     private void answerRead(Deed deed) {
-        if (deed instanceof Deeds.Told told && told.event().answersRead() && !hidesSnapshots()) {
-            run.monitor.answers(this, told.read(), Objects.requireNonNullElse(told.index(), commitIndex()));
+        if (deed instanceof Deeds.Told told && told.event().answersRead()) {
+            Long index = told.index();
+            run.monitor.answers(this, told.read(), index == null ? 0 : index, index == null ? commitIndex() : 0);
         }
     }
 
@@ -409,7 +417,7 @@ final class ExistingNode extends DrivenNode {
      * Sends a message. In schedules, one that is not part of the spec counts as a RequestVote, or as a
      * RequestVoteResponse if it was sent while another message was handled, and a heartbeat as an AppendEntries.
      */
-    private void transmit(Sent sent, Map<String, Object> handled) {
+    private void transmit(Sent sent, @Nullable ReportedMessage handled) {
         Map<String, Object> fields = sent.is == null ? Map.of() : sent.is.map();
         MessageKind outside = arriving == null ? MessageKind.REQUEST_VOTE : MessageKind.REQUEST_VOTE_RESPONSE;
         MessageKind kind = fields.isEmpty()
@@ -418,7 +426,7 @@ final class ExistingNode extends DrivenNode {
         run.counts.describedMessages += fields.isEmpty() ? 0 : 1;
         int to = NodeIds.number(sent.to);
         if (to != number && to > 0) {
-            run.monitor.sends(this, sent.to, fields, handled);
+            run.monitor.sends(this, sent.to, ReportedMessage.of(fields), handled);
             run.send(number, to, kind == null ? MessageKind.APPEND_ENTRIES : kind, fields, sent);
         }
     }
@@ -459,6 +467,21 @@ final class ExistingNode extends DrivenNode {
         return guessed == null || state.containsKey("currentTerm")
                 ? ReportedFields.number(state, "currentTerm")
                 : guessed.term();
+    }
+
+    @Override
+    protected long reportedTerm() {
+        return state.containsKey("currentTerm") ? currentTerm() : ReportedMessage.UNKNOWN;
+    }
+
+    @Override
+    protected boolean reportsLead() {
+        return state.containsKey("role") && state.containsKey("currentTerm") && leads();
+    }
+
+    @Override
+    protected int snapshotEnd() {
+        return disk.snapshotEnd();
     }
 
     @Override

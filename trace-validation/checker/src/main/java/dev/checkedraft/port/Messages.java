@@ -10,6 +10,8 @@ import dev.checkedraft.options.PreVoting.PreVote;
 import dev.checkedraft.options.PreVoting.PreVoteResponse;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.text.JsonWriter;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -114,6 +116,15 @@ public final class Messages {
         return kind;
     }
 
+    /** The message with typed fields, an InstallSnapshot as an AppendEntries; null if the spec has no such message. */
+    public static @Nullable ReportedMessage reported(Map<String, Object> message) {
+        Snapshot snapshot = snapshot(message);
+        return ReportedMessage.of(
+                snapshot == null
+                        ? message
+                        : wholeLog(message, new LogSize(snapshot.index(), snapshot.term()), snapshot.index()));
+    }
+
     /** The snapshot in a message; null if the message is not an InstallSnapshot. */
     public static @Nullable Snapshot snapshot(Map<String, Object> message) {
         return message.get("snapshot") instanceof Snapshot snapshot ? snapshot : null;
@@ -129,11 +140,16 @@ public final class Messages {
         if (snapshot == null) {
             return message;
         }
+        return wholeLog(message, List.copyOf(committed.subList(0, (int) snapshot.index())), (Long)
+                message.getOrDefault("leaderCommit", 0L));
+    }
+
+    private static Map<String, Object> wholeLog(Map<String, Object> message, Object entries, long commit) {
         return NamedFields.wholeLog(
                 (Long) message.getOrDefault("term", 0L),
                 String.valueOf(message.get("from")),
                 String.valueOf(message.get("to")),
-                List.copyOf(committed.subList(0, (int) snapshot.index())),
-                (Long) message.getOrDefault("leaderCommit", 0L));
+                entries,
+                commit);
     }
 }

@@ -45,7 +45,8 @@ final class ClientHistory {
 
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
-        StateMachineCheck.Fault fault = machines.applies(number(server), index, value, Long.MAX_VALUE);
+        machines.mayHave(number(server), index); // nothing shows the snapshots that it loads
+        StateMachineCheck.Fault fault = machines.applies(number(server), index, value, Long.MAX_VALUE, 0);
         if (fault != null) {
             wrong.add(server + " " + fault.text());
         }

@@ -20,7 +20,7 @@ class StateMachineCheckTest {
     }
 
     private @Nullable String apply(int index) {
-        StateMachineCheck.Fault fault = check.applies(1, index, "v" + index, 9);
+        StateMachineCheck.Fault fault = check.applies(1, index, "v" + index, 9, 0);
         return fault == null ? null : fault.text();
     }
 

@@ -60,7 +60,7 @@ class KnownFailuresTest {
         assertTrue(
                 report.details().contains("at the end, n3: term 0, commitIndex 0, log of 0 entries"), report::toString);
         report = Conformance.redrive(() -> new SlowServer(0, true), OPTIONS.withKnown(Set.of("stuck")), schedule);
-        assertEquals(List.of("found: stuck (known)"), report.mustConform().details());
+        assertEquals(List.of("found: stuck (known)"), found(report.mustConform()));
     }
 
     @Test

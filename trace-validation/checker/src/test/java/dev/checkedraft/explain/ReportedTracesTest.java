@@ -73,12 +73,12 @@ class ReportedTracesTest {
 
     private static String grade(SampleTrace trace, long divergence) {
         TraceRules rules = new TraceRules(trace.header(), false);
+        rules.divergesAt(new TraceLocation("t", divergence));
         for (int k = 0; k < trace.events().size(); k++) {
             rules.add(trace.events().get(k), new TraceLocation("t", k + 2L));
         }
-        return rules.verdict(new TraceLocation("t", divergence)) instanceof RuleVerdict.Kept kept
-                ? kept.unchecked().isEmpty() ? "deviates" : "incomplete"
-                : "unsafe";
+        RuleVerdict verdict = rules.verdict();
+        return verdict.isBroken() ? "unsafe" : verdict.isKept() ? "deviates" : "incomplete";
     }
 
     @Test
@@ -105,7 +105,7 @@ class ReportedTracesTest {
         Map<String, Integer> counts = new TreeMap<>();
         for (SampleTrace trace : SampleTrace.all()) {
             Verdict verdict = trace.validate();
-            boolean isRefused = checkMessages(trace, verdict) instanceof RuleVerdict.Broken;
+            boolean isRefused = checkMessages(trace, verdict).isBroken();
             if (verdict instanceof Verdict.Accepted || trace.name().endsWith(".ok")) {
                 assertFalse(isRefused || grade(trace, 2).equals("unsafe"), trace.name());
                 counts.merge("good", 1, Integer::sum);

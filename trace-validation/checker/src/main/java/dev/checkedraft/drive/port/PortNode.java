@@ -333,7 +333,7 @@ final class PortNode extends DrivenNode {
     private void accept(Exchange exchange, int sent) {
         Answer answer = exchange.answer();
         if (exchange.input() instanceof Read) {
-            run.monitor.machines.readArrives(String.valueOf(exchange.step()));
+            run.monitor.machines.readArrives(String.valueOf(exchange.step()), number);
         }
         Action action = run.checker.checked(() -> checks.checkAction(exchange));
         state.persist(answer.persist());
@@ -348,7 +348,7 @@ final class PortNode extends DrivenNode {
         for (Map<String, Object> message : answer.messages()) {
             send(message, count++ < sent, exchange.received());
         }
-        answer.reads().forEach(read -> run.monitor.answers(this, String.valueOf(read), state.applied()));
+        answer.reads().forEach(read -> run.monitor.answers(this, String.valueOf(read), state.applied(), 0));
     }
 
     private void trace(Exchange exchange, @Nullable Action action) {
@@ -403,7 +403,7 @@ final class PortNode extends DrivenNode {
         }
         String to = String.valueOf(message.get("to"));
         if (leaves && !to.equals(name)) {
-            run.monitor.sends(this, to, message, handled);
+            run.monitor.sends(this, to, Messages.reported(message), Messages.reported(handled));
             run.send(number, NodeIds.number(to), kind, message, message);
         }
     }

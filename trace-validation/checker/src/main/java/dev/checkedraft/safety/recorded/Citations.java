@@ -14,11 +14,13 @@ import java.util.TreeMap;
 
 /** Finds the lines of a recording that show a violation of a rule. */
 final class Citations {
-    private final Promises promises;
+    private final RecordedPromises promises;
     private final Map<Position, Commit> commits = new HashMap<>();
     private final NavigableMap<Source, String> cited = new TreeMap<>(Comparator.comparingLong(Source::order));
 
-    Citations(Promises promises) {
+    private final Map<Source, String> given = new HashMap<>();
+
+    Citations(RecordedPromises promises) {
         this.promises = promises;
     }
 
@@ -27,24 +29,30 @@ final class Citations {
         commits.putIfAbsent(position, commit);
     }
 
-    /** Cites a line if a check throws. */
+    /** Cites a line if a check finds a violation. */
     void with(Source source, String text, Runnable check) {
-        cited.put(source, text);
+        given.put(source, text);
         check.run();
-        cited.remove(source);
+        given.clear();
     }
 
     /** The lines with these promises, except for the line of the violation itself. */
     List<Line> of(List<Promise> evidence, Source violation) {
+        cited.clear();
+        cited.putAll(given);
         for (Promise promise : evidence) {
             TermPromises term = promises.terms.get(promise.term());
-            if (term != null) {
+            Position position = new Position(promise.term(), promise.index());
+            Commit commit = promise.kind() == Promise.Kind.COMMIT ? commits.get(position) : null;
+            if (commit != null) {
+                cited.put(commit.source(), commit.server() + " treats " + position + " as committed");
+            } else if (term != null) {
                 cite(promise, term, violation);
             }
         }
         cited.remove(violation);
         return cited.entrySet().stream()
-                .map(line -> new Line(line.getKey().where(), line.getValue()))
+                .map(line -> line.getKey().says(line.getValue()))
                 .toList();
     }
 
@@ -77,13 +85,7 @@ final class Citations {
                         cited.put(mark.source(), from + " acknowledges up to " + mark.position());
                     }
                 });
-            case COMMIT -> {
-                Position position = new Position(promise.term(), promise.index());
-                Commit commit = commits.get(position);
-                if (commit != null) {
-                    cited.put(commit.source(), commit.server() + " treats " + position + " as committed");
-                }
-            }
+            case COMMIT -> {}
         }
     }
 
@@ -91,13 +93,13 @@ final class Citations {
     private boolean citeRequest(String server, TermPromises term) {
         term.requests.forEach((request, source) -> {
             if (request.candidate().equals(server)) {
-                Position last = request.last();
-                String log = last.index() == 0 ? "an empty log" : "a log that ends at " + last;
-                cited.put(source, server + " asks for votes in term " + term.term + " with " + log);
+                cited.put(
+                        source,
+                        server + " asks for votes in term " + term.term + " with "
+                                + request.last().asLog());
             }
         });
-        return term.requests.keySet().stream()
-                .anyMatch(request -> request.candidate().equals(server));
+        return term.hasAsked(server);
     }
 
     private void citeLeadership(String server, TermPromises term) {

@@ -9,13 +9,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * How much of a run a recording has. A rule that requires a message is broken only where that message cannot be missing.
  *
  * @param quorums null if votes and acknowledgements cannot be counted
+ * @param whyNoQuorums why they cannot, or why some may be missing
  * @param firstTerms for each server, the last term of which it may have sent messages that are missing. All may be missing
  *     of a server that is not listed
  * @param kind what was recorded
  * @param committed the entries up to this index may have been committed before the recording began
  */
 record Coverage(
-        List<String> servers, @Nullable Quorums quorums, Map<String, Long> firstTerms, Kind kind, long committed) {
+        List<String> servers,
+        @Nullable Quorums quorums,
+        String whyNoQuorums,
+        Map<String, Long> firstTerms,
+        Kind kind,
+        long committed) {
     /** What was recorded. */
     enum Kind {
         /** The messages that servers sent. */
@@ -26,6 +32,11 @@ record Coverage(
         TRACES,
         /** A trace, taken at its word although it may be incomplete. A violation is then only a suspicion. */
         ASSUMED_COMPLETE
+    }
+
+    /** This coverage if any line may be missing. */
+    Coverage withGaps(String why) {
+        return new Coverage(servers, null, why, Map.of(), kind == Kind.MESSAGES ? kind : Kind.TRACES, committed);
     }
 
     /** Whether all that a server has sent in a term is recorded. */

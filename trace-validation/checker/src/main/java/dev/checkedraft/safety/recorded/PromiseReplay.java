@@ -1,23 +1,27 @@
 package dev.checkedraft.safety.recorded;
 
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.recorded.TermPromises.Ballot;
 import dev.checkedraft.safety.recorded.TermPromises.Commit;
 import dev.checkedraft.safety.recorded.TermPromises.Mark;
 import dev.checkedraft.safety.recorded.TermPromises.NewCommit;
-import dev.checkedraft.safety.recorded.TermPromises.OtherValue;
 import dev.checkedraft.safety.recorded.TermPromises.Span;
+import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.RuleMonitor;
 import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.trace.Quorums;
-import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Gives the promises of a run to a {@link RuleMonitor}, term by term, in the order that is most favorable to the servers.
@@ -27,94 +31,185 @@ final class PromiseReplay {
     /** Beyond every index. */
     private static final long ALL = Integer.MAX_VALUE;
 
-    private final Promises promises;
+    /** The most violations that are listed. */
+    private static final int MOST_VIOLATIONS = 100;
+
+    private final RecordedPromises promises;
     private final Coverage coverage;
+    private final boolean needsCarrier;
     private final RuleMonitor monitor;
     private final Citations citations;
+    private final CommittedEntries committed;
 
-    /** The line of the promise that the monitor is checking. */
-    private Source current = new Source(new TraceLocation("", 0), 0);
+    /** The line of the promise that the monitor is checking, and its term. */
+    private Source current = Source.NONE;
+
+    private long currentTerm;
+
+    /** The servers that act as leaders of that term, and those that may only pass a leader's entries on. */
+    private final Map<String, Source> leaders = new LinkedHashMap<>();
+
+    private final Map<String, Source> relays = new LinkedHashMap<>();
+
+    private record Kind(Rule rule, long term) {}
+
+    /** The first violation of each rule in each term. */
+    private final Map<Kind, Violation> violations = new LinkedHashMap<>();
 
     private final List<String> unchecked = new ArrayList<>();
+    private @Nullable Line contradiction;
+    private @Nullable Line gap;
 
-    private PromiseReplay(Promises promises, Coverage coverage) {
+    @SuppressWarnings("nullness:methodref.receiver.bound") // the monitor reports nothing before it is given a promise
+    private PromiseReplay(RecordedPromises promises, Coverage coverage, boolean needsCarrier) {
         this.promises = promises;
         this.coverage = coverage;
-        // The rules only need commit quorums that overlap every election quorum. Half of an even cluster does.
-        Quorums sizes = coverage.quorums();
-        int servers = coverage.servers().size();
-        monitor = new RuleMonitor(sizes == null ? null : new Quorums(sizes.election(), servers - sizes.election() + 1));
+        this.needsCarrier = needsCarrier;
         citations = new Citations(promises);
+        committed = promises.committed.copy();
+        contradiction = promises.contradiction;
+        Quorums sizes = coverage.quorums();
+        monitor = new RuleMonitor(
+                sizes == null
+                        ? null
+                        : RuleMonitor.smallestQuorums(
+                                sizes.election(), coverage.servers().size()),
+                coverage.whyNoQuorums(),
+                this::broken);
     }
 
-    static RuleVerdict check(Promises promises, Coverage coverage) {
-        return new PromiseReplay(promises, coverage).run();
+    /** @param needsCarrier whether an acknowledgement only counts for the entries that a recorded message has carried */
+    static PromiseReplay of(RecordedPromises promises, Coverage coverage, boolean needsCarrier) {
+        PromiseReplay replay = new PromiseReplay(promises, coverage, needsCarrier);
+        replay.run();
+        return replay;
     }
 
-    private RuleVerdict run() {
-        Source disagreement = promises.disagreement;
-        if (disagreement != null) {
-            check(disagreement, monitor::forgetLogs);
-        }
-        try {
-            long next = 1;
-            for (TermPromises term : promises.terms.tailMap(next).values()) {
-                // Of the terms without any promise, the first is the most likely one to hide a leader.
-                if (next < term.term && coverage.mayHideLeader(new TermPromises(next))) {
-                    replay(new TermPromises(next));
-                }
-                replay(term);
-                next = term.term + 1;
+    private void run() {
+        monitor.startWith(Position.unknownAt(coverage.committed()));
+        long next = 1;
+        for (TermPromises term : promises.terms.tailMap(next).values()) {
+            // Of the terms without any promise, the first is the most likely one to hide a leader.
+            if (next < term.term && coverage.mayHideLeader(new TermPromises(next))) {
+                replay(new TermPromises(next));
             }
-            return new RuleVerdict.Kept(unchecked);
-        } catch (RuleViolation e) {
-            Line at = new Line(current.where(), String.valueOf(e.getMessage()));
-            return new RuleVerdict.Broken(e.rule(), at, citations.of(e.evidence(), current));
+            replay(term);
+            next = term.term + 1;
         }
+        addUnlessFound(promises.values.difference());
+        addUnlessFound(committed.conflict());
+    }
+
+    private void addUnlessFound(@Nullable Violation violation) {
+        if (violation != null && violations.keySet().stream().noneMatch(kind -> kind.rule == violation.rule())) {
+            violations.put(new Kind(violation.rule(), 0), violation);
+        }
+    }
+
+    private void broken(RuleViolation violation) {
+        if (violation.rule() == Rule.LOG && !leaders.isEmpty()) {
+            // Servers that send different logs do not pass anything on.
+            Source line = current;
+            lead(relays);
+            current = line;
+        }
+        Kind kind = new Kind(violation.rule(), currentTerm);
+        boolean isNewRule = violations.keySet().stream().noneMatch(other -> other.rule == kind.rule);
+        if (!violations.containsKey(kind) && (isNewRule || violations.size() < MOST_VIOLATIONS)) {
+            List<Line> shownBy = citations.of(violation.evidence(), current);
+            violations.put(kind, new Violation(violation.rule(), current.says(violation.text()), shownBy));
+        }
+    }
+
+    List<Violation> violations() {
+        return List.copyOf(violations.values());
+    }
+
+    Checked checked() {
+        return monitor.checked();
+    }
+
+    /** What a trace does not show. */
+    List<String> unchecked() {
+        return unchecked;
+    }
+
+    /** The first line that describes a log in a way that cannot be true, if there is one. */
+    List<String> contradictions() {
+        Line line = contradiction;
+        return line == null ? List.of() : List.of(line + ": the Raft or its description is wrong");
+    }
+
+    /** The first message whose cause is missing, although the recording should have it; null if there is none. */
+    @Nullable
+    Line gap() {
+        return gap;
+    }
+
+    /** Words a violation that rests on the absence of something. */
+    static String doubt(Violation violation, String unless) {
+        return violation.at().where() + ", which breaks a rule unless " + unless + ": "
+                + violation.at().timed();
     }
 
     private void check(Source source, Runnable promise) {
-        boolean knewLogs = monitor.knowsLogs();
         current = source;
         promise.run();
-        if (knewLogs && !monitor.knowsLogs()) {
-            unchecked.add("the rules on logs and commits, because " + source.where()
-                    + " describes a log that does not fit the other lines");
-        }
+    }
+
+    private void contradict(Source source, String text) {
+        contradiction = contradiction == null ? source.says(text) : contradiction;
     }
 
     private void replay(TermPromises term) {
-        Map<String, Source> leaders = leaders(term);
+        currentTerm = term.term;
+        sortSenders(term);
         String leader = leaders.isEmpty() ? null : leaders.keySet().iterator().next();
         boolean isHidden = leader == null && coverage.mayHideLeader(term);
         boolean mayHaveLeader = term.hasLeader || isHidden;
-        if (leader == null && !term.senders.isEmpty() && coverage.kind() != Coverage.Kind.ASSUMED_COMPLETE) {
-            unchecked.add("the election of term " + term.term + ", because no line shows who leads it");
+        if (leader == null && !term.acknowledgements.isEmpty()) {
+            checked().count(Checked.Subject.ELECTIONS, 1, "no line shows their leaders");
         }
         term.requests.forEach((request, source) -> {
-            if (!startsInTerm(request.last(), term)) {
-                check(source, () -> monitor.ask(request.candidate(), term.term, request.last()));
+            if (!startsInTerm(request.last(), term) && !monitor.ask(request.candidate(), term.term, request.last())) {
+                contradict(
+                        source,
+                        request.candidate() + " asks for votes in term " + term.term + " with "
+                                + request.last().asLog() + ", which no earlier leader has written");
             }
         });
+        Position base = leader == null ? null : monitor.advertised(leader, term.term);
+        base = base != null ? base : shownBase(term);
+        if (leader != null) {
+            monitor.electedWith(leader, term.term, base);
+        }
         term.votes.forEach((ballot, source) -> {
-            if (!mayHaveLeader || (term.earlyVotes.contains(ballot) && coverage.has(ballot.voter(), term.term))) {
+            boolean isEarly = term.earlyVotes.contains(ballot) && coverage.kind() != Coverage.Kind.MESSAGES;
+            if (!mayHaveLeader || (isEarly && coverage.has(ballot.voter(), term.term))) {
                 vote(term, ballot, source);
             }
         });
         if (leader != null) {
-            elect(term, leader, leaders.getOrDefault(leader, current));
+            elect(term, leader, base);
         } else if (mayHaveLeader) {
-            learnBase(term);
+            monitor.learn(term.term, base);
         }
+        // Two leaders say more than that one of them has voted for the other.
+        term.votes.forEach((ballot, source) -> {
+            if (!leaders.containsKey(ballot.voter())) {
+                vote(term, ballot, source);
+            }
+        });
+        lead(leaders);
         term.votes.forEach((ballot, source) -> vote(term, ballot, source));
-        leaders.forEach((server, source) -> check(source, () -> monitor.lead(server, term.term)));
         send(term);
         if (leader != null) {
             acknowledgeMissing(term, leader);
         } else if (isHidden) {
-            coverage.servers().forEach(server -> monitor.mayAcknowledge(server, term.term, ALL));
+            coverage.servers().forEach(server -> monitor.assumeAcknowledged(server, term.term, ALL));
         }
-        acknowledgeAndCommit(term);
+        findGap(term, leader);
+        acknowledgeAndCommit(term, leader);
     }
 
     /** Some Rafts start with committed entries of the term that their first election will have. */
@@ -124,20 +219,65 @@ final class PromiseReplay {
 
     // Elections -------------------------------------------------------------------------------------------------------
 
-    /** The servers that certainly act as leaders, each with the first line that shows it. */
-    private Map<String, Source> leaders(TermPromises term) {
-        Map<String, Source> leaders = new LinkedHashMap<>(term.leaders);
+    private void sortSenders(TermPromises term) {
+        leaders.clear();
+        leaders.putAll(term.leaders);
+        relays.clear();
+        boolean isLog = coverage.kind() == Coverage.Kind.MESSAGES;
         term.senders.forEach((server, source) -> {
-            boolean isOnly = term.senders.size() == 1
-                    && coverage.kind() == Coverage.Kind.MESSAGES
+            boolean isOnly = isLog
+                    && term.senders.size() == 1
                     && coverage.missingFor(server, term).isEmpty();
-            boolean mayFollow = (!isOnly && term.possibleAcknowledgements.containsKey(server))
-                    || (coverage.kind() != Coverage.Kind.MESSAGES && !coverage.has(server, term.term));
-            if (!mayFollow) {
-                leaders.putIfAbsent(server, source);
+            boolean mayFollow =
+                    term.possibleAcknowledgements.containsKey(server) || (!isLog && !coverage.has(server, term.term));
+            boolean mayRelay = mayFollow && !isOnly && !term.hasAsked(server) && !term.leaders.containsKey(server);
+            (mayRelay ? relays : leaders).putIfAbsent(server, source);
+            if (mayRelay && isLog && term.senders.size() > 1 && term.sendersOfEntries.contains(server)) {
+                contradict(
+                        source,
+                        server + " both follows and sends entries in term " + term.term
+                                + " (if it passes them on, write the leader as \"from\")");
             }
         });
-        return leaders;
+        if (leaders.isEmpty() && !relays.isEmpty() && !isLog) {
+            unchecked.add("the election of term " + term.term + ", because no line shows who leads it");
+        }
+    }
+
+    /** These servers act as leaders of the current term, which already has one. */
+    private void lead(Map<String, Source> servers) {
+        servers.forEach(
+                (server, source) -> check(source, () -> monitor.lead(server, currentTerm, Position.EMPTY, List.of())));
+    }
+
+    private void findGap(TermPromises term, @Nullable String leader) {
+        term.votes.forEach((ballot, source) -> {
+            if (gap == null && lacksRequest(term, ballot.candidate())) {
+                gap = source.says(ballot.voter() + " votes for " + ballot.candidate() + ", whose request is missing");
+            }
+        });
+        if (gap == null && leader != null && lacksRequest(term, leader)) {
+            gap = leaders.getOrDefault(leader, current).says(leader + " leads, but its request for votes is missing");
+        }
+        term.possibleAcknowledgements.forEach((server, mark) -> {
+            boolean isRecorded = leader == null
+                    ? coverage.servers().stream().allMatch(any -> coverage.has(any, term.term))
+                    : coverage.has(leader, term.term);
+            if (gap == null && isRecorded && (leader == null || mark.position().index() > carriedTo(server, term))) {
+                gap = mark.source()
+                        .says(server + " acknowledges " + mark.position() + ", which no message has carried to it");
+            }
+        });
+    }
+
+    private boolean lacksRequest(TermPromises term, String candidate) {
+        return coverage.has(candidate, term.term) && !term.hasAsked(candidate);
+    }
+
+    /** Entries of a term reach a server only in messages of that term. */
+    private long carriedTo(String server, TermPromises term) {
+        Position base = monitor.base(term.term);
+        return Math.max(TermPromises.sentTo(server, term.carried), base == null ? 0 : base.index());
     }
 
     private void vote(TermPromises term, Ballot ballot, Source source) {
@@ -145,8 +285,8 @@ final class PromiseReplay {
     }
 
     /** A vote for a log that is not up to date may have been sent after the election, unless the leader needs it. */
-    private void elect(TermPromises term, String leader, Source source) {
-        coverage.missingFor(leader, term).forEach(server -> monitor.mayVote(server, term.term, leader));
+    private void elect(TermPromises term, String leader, Position base) {
+        List<String> missing = coverage.missingFor(leader, term);
         Source leading = coverage.isOrdered() ? term.firstLeading : null;
         Map<Ballot, Source> outdated = new LinkedHashMap<>();
         term.possibleVotes.forEach((ballot, sent) -> {
@@ -158,40 +298,51 @@ final class PromiseReplay {
                 monitor.mayVote(ballot.voter(), term.term, leader);
             }
         });
-        if (coverage.quorums() != null && !monitor.isElected(leader, term.term)) {
+        Quorums sizes = coverage.quorums();
+        long others = Stream.concat(missing.stream(), monitor.votersOf(leader, term.term).stream())
+                .filter(voter -> !voter.equals(leader))
+                .distinct()
+                .count();
+        boolean mayVoteForItself = missing.contains(leader) || monitor.mayVoteForItself(leader, term.term);
+        if (sizes != null && others + (mayVoteForItself ? 1 : 0) < sizes.election()) {
             outdated.forEach((ballot, sent) -> vote(term, ballot, sent));
         }
-        if (!monitor.hasAsked(leader, term.term)) {
-            learnBase(term);
-        }
-        check(source, () -> monitor.lead(leader, term.term));
+        check(leaders.getOrDefault(leader, current), () -> monitor.lead(leader, term.term, base, missing));
     }
 
-    /** Tells the monitor what the entries show of the log of a leader whose request for votes is not recorded. */
-    private void learnBase(TermPromises term) {
+    /** What the entries show of the log with which the leader of a term was elected. */
+    private Position shownBase(TermPromises term) {
         Mark base = term.base;
         Mark first = term.firstEntry;
-        if (base != null) {
-            check(base.source(), () -> monitor.learn(term.term, base.position()));
-        } else {
-            monitor.learn(
-                    term.term,
-                    Position.unknownAt(first == null ? ALL : first.position().index() - 1));
+        if (base != null && !monitor.isPossibleBase(term.term, base.position())) {
+            contradict(
+                    base.source(),
+                    "the entries of term " + term.term + " follow " + base.position()
+                            + ", which no earlier leader has written");
         }
+        return base != null
+                ? base.position()
+                : Position.unknownAt(first == null ? ALL : first.position().index() - 1);
     }
 
     // Replication -----------------------------------------------------------------------------------------------------
 
     private void send(TermPromises term) {
-        ends(term.sent).forEach(mark -> check(mark.source(), () -> monitor.send(term.term, mark.position(), "")));
+        ends(term.sent).forEach(mark -> check(mark.source(), () -> monitor.send(term.term, mark.position())));
         ends(term.held).forEach(mark -> check(mark.source(), () -> monitor.hold(term.term, mark.position())));
-        OtherValue other = term.otherValue;
-        if (other != null) {
-            Position position = other.earlier().position();
-            citations.with(other.earlier().source(), "the earlier value is sent", () -> {
-                check(other.earlier().source(), () -> monitor.send(term.term, position, "one value"));
-                check(other.later(), () -> monitor.send(term.term, position, "another value"));
-            });
+        Mark termless = term.termless;
+        if (termless != null && coverage.kind() == Coverage.Kind.MESSAGES) {
+            check(termless.source(), () -> monitor.send(term.term, termless.position()));
+        }
+        Commit announced = term.announced;
+        for (Span span : Stream.concat(term.sent.values().stream(), term.held.values().stream())
+                .toList()) {
+            Position first = span.first.position();
+            if (announced != null && first.index() <= announced.index() && term.senders.size() <= 1) {
+                long last = Math.min(span.last.position().index(), announced.index());
+                committed.add(announced.server(), first, announced.source());
+                committed.add(announced.server(), new Position(first.term(), last), announced.source());
+            }
         }
     }
 
@@ -210,25 +361,45 @@ final class PromiseReplay {
             boolean isRecorded = coverage.kind() == Coverage.Kind.TRACE
                     && coverage.has(server, Long.MAX_VALUE)
                     && !term.unclear.contains(server);
-            monitor.mayAcknowledge(server, term.term, isRecorded ? lengthAtStart : ALL);
+            boolean hasAllRequests = isLimited(term, leader) && coverage.has(leader, term.term);
+            monitor.assumeAcknowledged(
+                    server, term.term, isRecorded ? lengthAtStart : hasAllRequests ? carriedTo(server, term) : ALL);
         }
     }
 
-    private void acknowledgeAndCommit(TermPromises term) {
+    /** Whether acknowledgements in a term only count for the entries that recorded messages have carried. */
+    private boolean isLimited(TermPromises term, String leader) {
+        boolean isRecorded = coverage.isOrdered() || coverage.has(leader, term.term);
+        return needsCarrier && isRecorded && term.hasRequests && !term.hasUnclearRequest;
+    }
+
+    private void acknowledgeAndCommit(TermPromises term, @Nullable String leader) {
+        ToLongFunction<String> most =
+                server -> leader != null && isLimited(term, leader) ? carriedTo(server, term) : Long.MAX_VALUE;
+        BiConsumer<String, Long> mayAcknowledge =
+                (server, index) -> monitor.mayAcknowledge(server, term.term, Math.min(index, most.applyAsLong(server)));
         if (coverage.isOrdered()) {
             term.newCommits.values().stream()
                     .sorted(Comparator.comparingLong(made -> made.commit().index()))
-                    .forEach(made -> commitFirst(term, made));
+                    .forEach(made -> {
+                        made.acknowledged().forEach(mayAcknowledge);
+                        commitFirst(term, made);
+                    });
         }
-        term.possibleAcknowledgements.forEach((server, mark) ->
-                monitor.mayAcknowledge(server, term.term, mark.position().index()));
-        term.acknowledgements.forEach((server, mark) -> check(
-                mark.source(),
-                () -> monitor.acknowledge(server, term.term, mark.position().index())));
+        term.possibleAcknowledgements.forEach(
+                (server, mark) -> mayAcknowledge.accept(server, mark.position().index()));
+        term.acknowledgements.forEach((server, mark) -> {
+            long index = Math.min(mark.position().index(), most.applyAsLong(server));
+            // A log of messages does not show which request a response answers. That to a snapshot binds nobody.
+            if (coverage.kind() != Coverage.Kind.MESSAGES || index > TermPromises.sentTo(server, term.snapshots)) {
+                check(mark.source(), () -> monitor.acknowledge(server, term.term, index));
+            }
+        });
         Commit announced = term.announced;
         if (announced != null) {
             commit(announced);
-            monitor.announce(term.term, monitor.positionAt(term.term, announced.index()));
+            Position position = monitor.positionAt(term.term, announced.index());
+            monitor.announce(term.term, position);
         }
         term.commits.values().forEach(this::commit);
         term.losses.forEach((server, loss) -> {
@@ -243,7 +414,6 @@ final class PromiseReplay {
     }
 
     private void commitFirst(TermPromises term, NewCommit made) {
-        made.acknowledged().forEach((server, index) -> monitor.mayAcknowledge(server, term.term, index));
         commit(made.commit());
         String server = made.commit().server();
         monitor.keep(server, new Position(term.term, monitor.acknowledged(server, term.term)), made.stored(), "disk");

@@ -1,6 +1,7 @@
 package dev.checkedraft.safety.recorded;
 
 import dev.checkedraft.safety.rules.Position;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,11 +19,7 @@ final class TermPromises {
     record Ballot(String voter, String candidate) {}
 
     /** A position, and the line that has it. */
-    record Mark(Position position, Source source) {
-        static Mark lower(Mark a, Mark b) {
-            return b.position.index() < a.position.index() ? b : a;
-        }
-    }
+    record Mark(Position position, Source source) {}
 
     /** The first and the last entry of one term that are known in a log. They determine those in between. */
     static final class Span {
@@ -56,10 +53,11 @@ final class TermPromises {
     record NewCommit(Commit commit, Map<String, Long> acknowledged, long stored) {}
 
     /** @param where whether the server's {@code log} or its {@code disk} is too short */
-    record Loss(Mark acknowledged, long length, String where, Source source) {}
-
-    /** Two lines with different values at one position. */
-    record OtherValue(Mark earlier, Source later) {}
+    record Loss(Mark acknowledged, long length, String where, Source source) {
+        boolean isWorseThan(Loss other) {
+            return length < other.length || acknowledged.position.term() > other.acknowledged.position.term();
+        }
+    }
 
     final long term;
 
@@ -75,6 +73,8 @@ final class TermPromises {
     final Map<String, Source> leaders = new LinkedHashMap<>();
     /** The servers that send what a leader sends. One that also follows may only pass the leader's entries on. */
     final Map<String, Source> senders = new LinkedHashMap<>();
+    /** Those of them that send entries. */
+    final Set<String> sendersOfEntries = new HashSet<>();
     /** The first event in which a server itself acts as leader. */
     @Nullable
     Source firstLeading;
@@ -87,11 +87,20 @@ final class TermPromises {
     Mark firstEntry;
     /** The entries that the leader has sent, by their terms. */
     final Map<Long, Span> sent = new TreeMap<>();
+    /** The first request that gives an entry the term 0. */
+    @Nullable
+    Mark termless;
     /** The ends of the logs that the leader has reported, by their terms. */
     final Map<Long, Span> held = new TreeMap<>();
 
-    @Nullable
-    OtherValue otherValue;
+    /** For each receiver, or "" for all, the last entry that a message has carried to it. */
+    final Map<String, Long> carried = new HashMap<>();
+    /** The same for snapshots. */
+    final Map<String, Long> snapshots = new HashMap<>();
+    /** Whether the leader's own requests are recorded, and whether any lacks the fields that say what it carries. */
+    boolean hasRequests;
+
+    boolean hasUnclearRequest;
 
     final Map<String, Mark> acknowledgements = new LinkedHashMap<>();
     /** Has every server that has accepted a leader of this term, with index 0 if it has acknowledged nothing. */
@@ -120,6 +129,15 @@ final class TermPromises {
         this.term = term;
     }
 
+    boolean hasAsked(String server) {
+        return requests.keySet().stream().anyMatch(request -> request.candidate.equals(server));
+    }
+
+    /** The last index that one of these maps has for a server. */
+    static long sentTo(String server, Map<String, Long> byReceiver) {
+        return Math.max(byReceiver.getOrDefault(server, 0L), byReceiver.getOrDefault("", 0L));
+    }
+
     void vote(Ballot ballot, Source source) {
         possibleVotes.putIfAbsent(ballot, source);
         // A candidate may still give its vote to another one, until it has needed it.
@@ -133,10 +151,10 @@ final class TermPromises {
         raise(possibleAcknowledgements, server, index, source);
     }
 
-    void acknowledge(String server, long index, Source source) {
-        if (raise(acknowledgements, server, index, source)) {
-            mayAcknowledge(server, index, source);
-        }
+    /** Returns whether the server has not acknowledged as much before. */
+    boolean acknowledge(String server, long index, Source source) {
+        mayAcknowledge(server, index, source);
+        return raise(acknowledgements, server, index, source);
     }
 
     private boolean raise(Map<String, Mark> marks, String server, long index, Source source) {
@@ -148,11 +166,12 @@ final class TermPromises {
         return isHigher;
     }
 
-    void announce(String server, long index, Source source) {
+    /** Returns whether the leader has not announced as much before. */
+    boolean announce(String server, long index, Source source) {
         Commit before = announced;
-        if (index > (before == null ? 0 : before.index)) {
-            announced = new Commit(server, term, index, true, source);
-        }
+        boolean isHigher = index > (before == null ? 0 : before.index);
+        announced = isHigher ? new Commit(server, term, index, true, source) : before;
+        return isHigher;
     }
 
     void commit(Commit commit) {

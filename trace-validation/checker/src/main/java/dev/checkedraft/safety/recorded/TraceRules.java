@@ -1,15 +1,26 @@
 package dev.checkedraft.safety.recorded;
 
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Checked.Subject;
+import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -17,84 +28,208 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>A trace that has diverged may lack anything, so it is checked twice. If a rule is broken although every doubt counts
  * in favor of the servers, the trace is unsafe. If none is broken although no doubt does, it keeps the rules. Otherwise it
- * is too incomplete to say.
+ * is too incomplete to say. If it shows a gap, it is only unsafe by lines that each say enough alone.
  */
 public final class TraceRules {
     private final TraceHeader header;
     private final boolean lacksServers;
-    private final Promises promises = new Promises();
-    private final EventPromises events;
+    private final TraceReading whole;
+    private final TraceReading lineByLine;
+    private final TraceGaps gaps;
+
+    /** For each server whose term is ever known, the highest term that it may have had before its first event. */
+    private final Map<String, Long> firstTerms = new HashMap<>();
+
+    /** For each server, the first of its responses that another server has handled. */
+    private final Map<String, Source> heardFrom = new LinkedHashMap<>();
+    /** The servers that report a response of their own. */
+    private final Set<String> responding = new HashSet<>();
+    /** The first promise that is not clear; null if there is none. */
+    private @Nullable String unclear;
 
     private @Nullable String firstFile;
     private boolean hasSeveralFiles;
-    private @Nullable TraceLocation lastRead;
+    private long lines;
+
+    private @Nullable TraceLocation divergence;
+    private @Nullable TraceLocation uncheckedRead;
+    private final Checked reads = new Checked();
 
     /** @param lacksServers whether servers were removed from the trace and its header */
     public TraceRules(TraceHeader header, boolean lacksServers) {
         this.header = header;
         this.lacksServers = lacksServers;
-        events = new EventPromises(header, promises);
+        whole = new TraceReading(header, true);
+        lineByLine = new TraceReading(header, false);
+        gaps = new TraceGaps(header);
+    }
+
+    /** Sets the line up to which the replay checks the reads, for which there is no rule. Call this before later lines. */
+    public void divergesAt(TraceLocation where) {
+        divergence = where;
     }
 
     /** Adds the next event. The files of one run may be added one after the other. */
     public void add(TraceEvent event, TraceLocation where) {
         if (firstFile == null) {
             firstFile = where.file();
-            events.start(promises.next(new TraceLocation(where.file(), 1)));
+            Source start = new Source(new TraceLocation(where.file(), 1), ++lines, "");
+            whole.start(start);
+            lineByLine.start(start);
         }
         hasSeveralFiles |= !where.file().equals(firstFile);
-        if (event.action() == TraceAction.ANSWER_READ || event.action() == TraceAction.LEASE_READ) {
-            lastRead = where;
+        if (event.action().answersRead()) {
+            TraceLocation end = divergence;
+            boolean isChecked = end == null || (where.file().equals(end.file()) && where.line() <= end.line());
+            reads.count(Subject.READS, 1, isChecked ? Checked.FULLY : "they follow the divergence");
+            uncheckedRead = isChecked ? uncheckedRead : where;
         } else if (!event.action().isRead()) {
-            events.add(event, promises.next(where));
+            add(TraceStep.of(event, header.late()), new Source(where, ++lines, ""));
         }
     }
 
-    /**
-     * The verdict on the events so far.
-     *
-     * @param divergence the line up to which the replay has checked the reads, for which there is no rule
-     */
-    public RuleVerdict verdict(TraceLocation divergence) {
-        boolean knowsTerms = events.unknownTerm() == null;
+    private void add(TraceStep step, Source source) {
+        TracedServer server = whole.server(step.event().node());
+        ReportedMessage received = step.received();
+        boolean wasSent = received != null && gaps.wasSent(received);
+        gaps.add(step, server, source);
+        lineByLine.add(step, wasSent, source);
+        if (!whole.add(step, wasSent, source)) {
+            cannotCheck("the commit at " + source.where() + ", which lacks the term, the role or the entry");
+        }
+        ReportedMessage sent = step.sent();
+        // A message that the server receives may be of an older term than its own, and so may a refusal that repeats
+        // it.
+        if (server.term() != UNKNOWN
+                || (sent != null && sent.term() != UNKNOWN && (sent.accepts() || !sent.isResponse()))) {
+            boolean starts = step.action() == TraceAction.START_ELECTION;
+            firstTerms.putIfAbsent(server.name(), server.highestTerm() - (starts ? 1 : 0));
+        }
+        if (received != null
+                && received.isResponse()
+                && !received.refuses()
+                && !received.from().equals(server.name())) {
+            heardFrom.putIfAbsent(received.from(), source);
+        } else if (received != null && sent != null && step.event().sent() != null) {
+            noteResponse(server, received, sent, step.event().msg() != null, source);
+        }
+    }
+
+    /** Notes why a response may promise more or less than it shows. */
+    private void noteResponse(
+            TracedServer server, ReportedMessage request, ReportedMessage response, boolean hasRequest, Source source) {
+        String missing = null;
+        Position last = server.last();
+        long match = response.matchIndex();
+        if (response.agrees() != null) {
+            responding.add(server.name());
+        }
+        if (response.agrees() == null || (response.accepts() && !response.isOfElection() && match == UNKNOWN)) {
+            missing = response.isOfElection() ? "voteGranted" : "success or matchIndex";
+        } else if (response.accepts() && response.to().isEmpty() && response.isOfElection()) {
+            missing = "from";
+        } else if (response.accepts() && match > 0 && request.lastIndex() == UNKNOWN) {
+            missing = hasRequest ? "prevLogIndex or entries" : null;
+        } else if (response.accepts()
+                && match > Math.max(request.lastIndex(), server.commitIndex())
+                && (last == null || last.term() != server.highestTerm() || match > last.index())) {
+            cannotCheck("the acknowledgement at " + source.where() + ", which goes beyond its request");
+        }
+        if (missing != null) {
+            cannotCheck("the message at " + source.where() + ", which lacks " + missing);
+        }
+    }
+
+    private void cannotCheck(String what) {
+        unclear = unclear == null ? what : unclear;
+    }
+
+    /** The verdict on the events so far. */
+    public RuleVerdict verdict() {
+        Source unknownTerm = whole.promises.unknownTerm;
+        Line gap = gaps.first(firstTerms);
         Quorums given = header.quorums();
         Quorums quorums = header.membership() != null || lacksServers
                 ? null
                 : given == null ? Quorums.majorities(header.servers().size()) : given;
-        RuleVerdict certain = PromiseReplay.check(
-                promises,
-                new Coverage(
-                        header.servers(),
-                        knowsTerms ? quorums : null,
-                        knowsTerms && !lacksServers ? events.firstTerms() : new HashMap<>(),
-                        hasSeveralFiles ? Coverage.Kind.TRACES : Coverage.Kind.TRACE,
-                        committedAtStart()));
-        if (!(certain instanceof RuleVerdict.Kept kept)) {
-            return certain;
+        String why = quorums == null
+                ? lacksServers ? "servers are left out" : "the voters may change"
+                : "the trace has no quorum for them, but lacks events or fields";
+        Coverage.Kind kind = hasSeveralFiles ? Coverage.Kind.TRACES : Coverage.Kind.TRACE;
+        Coverage coverage = new Coverage(
+                header.servers(), quorums, why, lacksServers ? Map.of() : firstTerms, kind, committedAtStart());
+        PromiseReplay certain = gap != null
+                ? PromiseReplay.of(lineByLine.promises, coverage.withGaps("the trace has a gap"), false)
+                : PromiseReplay.of(
+                        whole.promises,
+                        unknownTerm == null ? coverage : coverage.withGaps("events have no term"),
+                        hasAllRequests());
+
+        List<String> unchecked = new ArrayList<>();
+        if (gap != null) {
+            unchecked.add("whatever rests on lines that are missing or repeated, as at " + gap);
         }
-        List<String> unchecked = new ArrayList<>(events.unchecked());
-        unchecked.addAll(kept.unchecked());
+        // Even a trace whose divergences are all known must not pass if its own lines conflict.
+        List<String> conflicts = doubts(null, why, certain);
+        unchecked.addAll(conflicts);
+        unchecked.addAll(certain.contradictions());
+        unchecked.addAll(certain.unchecked());
+        unchecked.addAll(missingFields());
         if (quorums == null) {
-            unchecked.add("quorums, because " + (lacksServers ? "servers are left out" : "the voters may change"));
+            unchecked.add("quorums, because " + why);
         }
-        TraceLocation read = lastRead;
-        if (read != null && (hasSeveralFiles || read.line() > divergence.line())) {
-            unchecked.add("the answers to reads after the divergence, such as at " + read);
+        if (uncheckedRead != null) {
+            unchecked.add("the answers to reads after the divergence, such as at " + uncheckedRead);
         }
-        Coverage complete =
-                new Coverage(header.servers(), quorums, Map.of(), Coverage.Kind.ASSUMED_COMPLETE, committedAtStart());
-        if (unchecked.isEmpty() && PromiseReplay.check(promises, complete) instanceof RuleVerdict.Broken suspicion) {
-            Line at = suspicion.at();
-            unchecked.add(at.where() + ", which breaks a rule unless the trace lacks events or fields: " + at.text());
+        if (quorums != null && conflicts.isEmpty() && (unchecked.isEmpty() || gap != null)) {
+            unchecked.addAll(doubts(quorums, why, certain));
         }
-        return new RuleVerdict.Kept(unchecked);
+        Checked checked = certain.checked();
+        checked.add(reads);
+        return new RuleVerdict(certain.violations(), unchecked, !conflicts.isEmpty(), checked);
+    }
+
+    /** The first further rule that is broken if the trace is taken at its word. */
+    private List<String> doubts(@Nullable Quorums quorums, String why, PromiseReplay certain) {
+        Coverage complete = new Coverage(
+                header.servers(), quorums, why, Map.of(), Coverage.Kind.ASSUMED_COMPLETE, committedAtStart());
+        List<Violation> suspected =
+                PromiseReplay.of(whole.promises, complete, hasAllRequests()).violations();
+        return suspected.stream()
+                .filter(violation -> certain.violations().stream().noneMatch(other -> other.rule() == violation.rule()))
+                .limit(1)
+                .map(violation -> PromiseReplay.doubt(violation, "the trace lacks events or fields"))
+                .toList();
+    }
+
+    private boolean hasAllRequests() {
+        return !header.omits().contains("SendAppendEntries");
+    }
+
+    private List<String> missingFields() {
+        List<String> missing = new ArrayList<>();
+        Source term = whole.promises.unknownTerm;
+        if (term != null) {
+            missing.add("quorums, because " + term.where() + " has no term: report currentTerm in every event");
+        }
+        String field = unclear;
+        if (field != null) {
+            missing.add(field);
+        }
+        heardFrom.forEach((server, source) -> {
+            if (!server.isEmpty() && !responding.contains(server)) {
+                missing.add("the responses of " + server + ", such as the one handled at " + source.where()
+                        + ", because no event of " + server + " has one in \"sent\"");
+            }
+        });
+        return missing;
     }
 
     private long committedAtStart() {
         return header.initial().isEmpty()
-                ? promises.firstLength()
+                ? whole.promises.firstLength()
                 : header.initial().values().stream()
-                        .mapToLong(state -> state.get("commitIndex") instanceof Long index ? index : 0)
+                        .mapToLong(state -> Math.max(0, ReportedState.of(state).commitIndex()))
                         .max()
                         .orElse(0);
     }

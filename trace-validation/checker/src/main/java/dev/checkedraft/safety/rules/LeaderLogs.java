@@ -1,6 +1,5 @@
 package dev.checkedraft.safety.rules;
 
-import dev.checkedraft.core.Entry;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,33 +44,24 @@ final class LeaderLogs {
                         && position.index() > base(position.term()).index());
     }
 
-    /** Records a leader's log. Returns false if that contradicts what is known, and records nothing then. */
+    /** Whether the leader of a term may have been elected with a log that ends at a position. */
+    boolean isPossibleBase(long term, Position base) {
+        return !base.isKnown() || (isWritten(base) && base.term() < term);
+    }
+
+    /** Records a possible log of a leader, unless one is known. Returns whether it did. */
     boolean add(long term, Position base) {
-        if (base.isKnown() && (!isWritten(base) || base.term() >= term)) {
+        if (hasLeader(term) && (base(term).isKnown() || !base.isKnown())) {
             return false;
         }
-        Position known = bases.putIfAbsent(term, base);
+        bases.put(term, base);
         Shortcut first = shortcuts.get(base.term());
         Shortcut second = first == null ? null : shortcuts.get(first.term);
-        shortcuts.putIfAbsent(
+        shortcuts.put(
                 term,
                 first != null && second != null && first.length == second.length
                         ? new Shortcut(second.term, 2 * first.length + 1)
                         : new Shortcut(base.term(), 1));
-        return known == null || known.equals(base);
-    }
-
-    /** Records the leaders of those terms in a log that have none yet. Returns false if the log is impossible. */
-    boolean learn(List<Entry> log) {
-        if (log.isEmpty() || hasLeader(log.get(log.size() - 1).term())) {
-            return true;
-        }
-        for (int index = 1; index <= log.size(); index++) {
-            long term = log.get(index - 1).term();
-            if (!hasLeader(term) && !add(term, Position.in(log, index - 1))) {
-                return false;
-            }
-        }
         return true;
     }
 

@@ -20,6 +20,16 @@ public record Position(long term, long index) {
         return term != UNKNOWN_TERM;
     }
 
+    /** The position of an entry whose term may be unknown, or 0 in place of that. */
+    public static Position of(long term, long index) {
+        return index == 0 ? EMPTY : term > 0 ? new Position(term, index) : unknownAt(index);
+    }
+
+    /** Describes a log that ends here. */
+    public String asLog() {
+        return equals(EMPTY) ? "an empty log" : "a log that ends at " + this;
+    }
+
     /** The position of a log's entry at an index, or {@link #EMPTY} at index 0. */
     public static Position in(List<Entry> log, int index) {
         return index == 0 ? EMPTY : new Position(log.get(index - 1).term(), index);
@@ -43,6 +53,6 @@ public record Position(long term, long index) {
 
     @Override
     public String toString() {
-        return "index " + index + " of term " + term;
+        return "index " + index + (isKnown() ? " of term " + term : "");
     }
 }

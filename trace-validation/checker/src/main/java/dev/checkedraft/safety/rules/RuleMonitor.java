@@ -1,22 +1,24 @@
 package dev.checkedraft.safety.rules;
 
-import dev.checkedraft.core.Entry;
+import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.Promise.Kind;
 import dev.checkedraft.trace.Quorums;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks what the servers of one run promise against the rules of RaftMessages.tla. Each method throws a {@link
- * RuleViolation} if a rule is broken; the monitor is of no use after that.
+ * Checks what the servers of one run promise against the rules of RaftMessages.tla. It goes on after a violation,
+ * and counts the elections and commits that it has checked.
  *
  * <p>A violation must be certain, so every doubt counts in favor of the servers. A vote or an acknowledgement that may
  * have been made counts towards a quorum, but binds nobody. A leader's own vote and acknowledgement are never sent;
@@ -27,13 +29,24 @@ public final class RuleMonitor {
     private final @Nullable Quorums quorums;
 
     private final LeaderLogs logs = new LeaderLogs();
-    /** Whether the leaders' logs follow from the requests for votes. If not, only Vote and Leader are checked. */
+    private final Consumer<RuleViolation> violations;
+    private final Checked checked = new Checked();
+
+    /** Why quorums are not counted, or may include promises that were only assumed. */
+    private final String whyNoQuorums;
+
+    /** Whether anything is known of the logs. If not, only Vote and Leader are checked. */
     private boolean knowsLogs = true;
+
+    /** False once a candidate has advertised a log that no server can have. Only entries show a leader's log then. */
+    private boolean trustsRequests = true;
 
     private record Candidate(long term, String server) {}
 
-    /** The end of the log with which each candidate asked for votes. */
+    /** The end of the most up-to-date log with which each candidate asked for votes; of a leader, its real one. */
     private final Map<Candidate, Position> asked = new HashMap<>();
+    /** The candidates that have asked with several logs. */
+    private final Set<Candidate> ambiguous = new HashSet<>();
     /** The servers that may have voted for each candidate. */
     private final Map<Candidate, Set<String>> voters = new HashMap<>();
 
@@ -41,14 +54,21 @@ public final class RuleMonitor {
     /** For each term, the highest index that each server may have acknowledged. */
     private final Map<Long, Map<String, Long>> matches = new HashMap<>();
 
-    private final Map<Position, String> values = new HashMap<>();
+    /** The same for acknowledgements that may be missing from a recording. */
+    private final Map<Long, Map<String, Long>> assumedMatches = new HashMap<>();
+
+    /** The servers that have acted as leader of a term after another one. */
+    private final Set<Candidate> rivals = new HashSet<>();
+
+    /** The highest index that any server has treated as committed, whether or not its entry is known. */
+    private long counted = 0;
     /** The last position that any server has treated as committed. */
     private Position committed = Position.EMPTY;
     /** The last position that the leader of a term has announced as committed, if no earlier leader has got as far. */
     private final NavigableMap<Long, Position> announced = new TreeMap<>();
 
     /** What a server has certainly promised, by term. */
-    private static final class Promises {
+    private static final class Promised {
         final Map<Long, String> votes = new HashMap<>();
         /** The votes that were sent before their term had a leader. Later ones elect nobody. */
         final NavigableMap<Long, String> earlyVotes = new TreeMap<>();
@@ -56,55 +76,115 @@ public final class RuleMonitor {
         final NavigableMap<Long, Long> acknowledged = new TreeMap<>();
     }
 
-    private final Map<String, Promises> promises = new HashMap<>();
+    private final Map<String, Promised> promises = new HashMap<>();
 
-    /** @param quorums the sizes of the quorums; null if the voters change */
-    public RuleMonitor(@Nullable Quorums quorums) {
+    /**
+     * @param quorums the sizes of the quorums; null if they cannot be counted
+     * @param whyNoQuorums why they cannot, or why promises are assumed
+     */
+    public RuleMonitor(@Nullable Quorums quorums, String whyNoQuorums, Consumer<RuleViolation> violations) {
         this.quorums = quorums;
+        this.whyNoQuorums = whyNoQuorums;
+        this.violations = violations;
     }
 
-    private Promises promisesOf(String server) {
-        return promises.computeIfAbsent(server, first -> new Promises());
+    /** The quorums that the rules need: any commit quorum that overlaps every election quorum, as half of an even cluster does. */
+    public static Quorums smallestQuorums(int election, int servers) {
+        return new Quorums(election, servers - election + 1);
+    }
+
+    public Checked checked() {
+        return checked;
+    }
+
+    private Promised promisesOf(String server) {
+        return promises.computeIfAbsent(server, first -> new Promised());
+    }
+
+    private void broken(Rule rule, String text, Promise... evidence) {
+        violations.accept(new RuleViolation(rule, text, List.of(evidence)));
     }
 
     // Logs ------------------------------------------------------------------------------------------------------------
 
-    /** A server starts the run with this log, which counts as committed. */
-    public void startWith(List<Entry> log) {
-        learn(log);
-        committed = log.size() > committed.index() ? Position.in(log, log.size()) : committed;
+    /** The log up to a position, whose term may be unknown, was committed before the run or its recording began. */
+    public void startWith(Position position) {
+        counted = Math.max(counted, position.index());
+        committed = position.isKnown() && position.index() > committed.index() ? position : committed;
     }
 
-    /** A server has this log. It shows leaders that have sent no message, such as a sole voter. */
-    public void learn(List<Entry> log) {
-        knowsLogs &= logs.learn(log);
+    /** Whether the leader of a term may have been elected with a log that ends at a position. */
+    public boolean isPossibleBase(long term, Position base) {
+        return logs.isPossibleBase(term, base);
     }
 
-    /** A term has, or may have, a leader that was elected with a log that ends at a position, which may be unknown. */
+    /**
+     * A term has, or may have, a leader that was elected with a log that ends at a position, which may be unknown. If no
+     * server can have such a log, only its length counts.
+     */
     public void learn(long term, Position base) {
-        knowsLogs &= logs.add(term, base);
+        boolean isPossible = logs.isPossibleBase(term, base);
+        String leader = leaders.get(term);
+        if (logs.add(term, isPossible ? base : Position.unknownAt(base.index())) && leader != null) {
+            checkElectedWith(leader, term, logs.base(term));
+            checkHasCommitted(term);
+        }
     }
 
-    /** Whether the rules that depend on logs are still checked. */
-    public boolean knowsLogs() {
-        return knowsLogs;
+    /** The end of the log with which a term's leader was elected, which may be unknown; null if it has no leader. */
+    public @Nullable Position base(long term) {
+        return logs.hasLeader(term) ? logs.base(term) : null;
     }
 
-    /** Stops checking the rules that depend on logs, because the descriptions of logs and messages disagree. */
+    /** Stops checking the rules that depend on logs, because these are not described. */
     public void forgetLogs() {
         knowsLogs = false;
     }
 
     // Elections -------------------------------------------------------------------------------------------------------
 
-    /** A candidate asks for votes with a log that ends at a position. */
-    public void ask(String server, long term, Position last) {
-        Position before = asked.putIfAbsent(new Candidate(term, server), last);
-        knowsLogs &= logs.isWritten(last) && last.term() < term && (before == null || before.equals(last));
+    /** A candidate asks for votes with a log that ends at a position. Returns false if no server can have that log. */
+    public boolean ask(String server, long term, Position last) {
+        if (!logs.isPossibleBase(term, last)) {
+            trustsRequests = false;
+            return false;
+        }
+        Candidate candidate = new Candidate(term, server);
+        Position before = asked.putIfAbsent(candidate, last);
+        if (before != null && !before.equals(last) && !leads(server, term)) {
+            ambiguous.add(candidate);
+            asked.put(candidate, before.isAtLeast(last) ? before : last);
+        }
+        return true;
     }
 
-    public boolean hasAsked(String server, long term) {
-        return asked.containsKey(new Candidate(term, server));
+    /** The end of a candidate's log; null if its requests do not show it. */
+    public @Nullable Position advertised(String server, long term) {
+        Candidate candidate = new Candidate(term, server);
+        return trustsRequests && !ambiguous.contains(candidate) ? asked.get(candidate) : null;
+    }
+
+    /** Entries show the log with which a server was elected. That counts, whatever it has advertised. */
+    public void electedWith(String server, long term, Position base) {
+        if (base.isKnown() && logs.isPossibleBase(term, base)) {
+            asked.put(new Candidate(term, server), base);
+        }
+    }
+
+    /** Judges the votes for a leader by its real log. */
+    private void checkElectedWith(String leader, long term, Position base) {
+        Position before = asked.get(new Candidate(term, leader));
+        electedWith(leader, term, base);
+        for (String voter : base.equals(before) ? Set.<String>of() : votersOf(leader, term)) {
+            if (leader.equals(promisesOf(voter).earlyVotes.get(term))) {
+                checkVote(voter, term, leader);
+            }
+        }
+    }
+
+    /** The servers that may have voted for a candidate, without the candidate's own vote until it has needed that. */
+    public Set<String> votersOf(String candidate, long term) {
+        return voters.getOrDefault(new Candidate(term, candidate), Set.of());
     }
 
     /** A server may have voted for a candidate. */
@@ -115,37 +195,40 @@ public final class RuleMonitor {
 
     /** A server votes for a candidate. */
     public void vote(String voter, long term, String candidate) {
-        Promises own = promisesOf(voter);
+        Promised own = promisesOf(voter);
         String before = own.votes.putIfAbsent(term, candidate);
         if (before != null && !before.equals(candidate)) {
-            throw new RuleViolation(
-                    Rule.VOTE,
-                    voter + " votes for " + before + " and for " + candidate + " in term " + term,
-                    Promise.of(Kind.VOTE, voter, term));
+            String text = voter + " votes for " + before + " and for " + candidate + " in term " + term;
+            broken(Rule.VOTE, text, Promise.of(Kind.VOTE, voter, term));
         }
         mayVote(voter, term, candidate);
         if (before == null && !logs.hasLeader(term)) {
             own.earlyVotes.put(term, candidate);
-            rivalsOf(candidate, term, own).forEach(position -> checkUpToDate(voter, position, term, candidate));
+            checkVote(voter, term, candidate);
         }
+    }
+
+    private void checkVote(String voter, long term, String candidate) {
+        acknowledgedBefore(candidate, term, promisesOf(voter))
+                .forEach(position -> checkUpToDate(voter, position, term, candidate));
     }
 
     /** Whether the rule Up to date lets a server vote for a candidate before the term has a leader. */
     public boolean isUpToDateFor(String voter, long term, String candidate) {
-        return rivalsOf(candidate, term, promisesOf(voter)).stream()
+        return acknowledgedBefore(candidate, term, promisesOf(voter)).stream()
                 .allMatch(position -> isUpToDate(position, term, candidate));
     }
 
     /** What a server has acknowledged in earlier terms, except in those before the last term of a candidate's log. */
-    private List<Position> rivalsOf(String candidate, long term, Promises own) {
+    private List<Position> acknowledgedBefore(String candidate, long term, Promised own) {
         Position last = asked.get(new Candidate(term, candidate));
-        List<Position> rivals = new ArrayList<>();
+        List<Position> positions = new ArrayList<>();
         if (last != null && last.term() < term) {
             own.acknowledged
                     .subMap(last.term(), term)
-                    .forEach((earlier, index) -> rivals.add(new Position(earlier, index)));
+                    .forEach((earlier, index) -> positions.add(new Position(earlier, index)));
         }
-        return rivals;
+        return positions;
     }
 
     /** Whether a server has the votes that it needs to lead a term, with its own if that is free. */
@@ -159,11 +242,15 @@ public final class RuleMonitor {
     }
 
     private Set<String> votersWithOwn(String server, long term) {
-        Set<String> all = new TreeSet<>(voters.getOrDefault(new Candidate(term, server), Set.of()));
-        if (promisesOf(server).votes.getOrDefault(term, server).equals(server)) {
+        Set<String> all = new TreeSet<>(votersOf(server, term));
+        if (mayVoteForItself(server, term)) {
             all.add(server);
         }
         return all;
+    }
+
+    public boolean mayVoteForItself(String server, long term) {
+        return promisesOf(server).votes.getOrDefault(term, server).equals(server);
     }
 
     /** Whether a server has acted as the leader of a term. */
@@ -171,32 +258,51 @@ public final class RuleMonitor {
         return server.equals(leaders.get(term));
     }
 
-    /** A server acts as the leader of a term. */
-    public void lead(String server, long term) {
+    /** Whether any server has. */
+    public boolean hasLeader(long term) {
+        return leaders.containsKey(term);
+    }
+
+    /**
+     * A server acts as the leader of a term.
+     *
+     * @param base the end of the log with which it was elected, which may be unknown
+     * @param assumed the servers whose votes may be missing from a recording
+     */
+    public void lead(String server, long term, Position base, List<String> assumed) {
         String leader = leaders.get(term);
-        if (server.equals(leader)) {
-            return;
-        } else if (leader != null) {
-            throw new RuleViolation(
-                    Rule.LEADER,
-                    server + " acts as leader of term " + term + ", as " + leader + " did",
-                    Promise.of(Kind.LEADERSHIP, leader, term));
-        }
-        Candidate candidate = new Candidate(term, server);
-        Quorums sizes = quorums;
-        if (sizes != null && voters.getOrDefault(candidate, Set.of()).size() < sizes.election()) {
-            if (!isElected(server, term)) {
-                throw new RuleViolation(
-                        Rule.LEADER,
-                        server + " acts as leader of term " + term + " with the votes of "
-                                + names(votersWithOwn(server, term)) + ", but needs " + sizes.election(),
-                        Promise.of(Kind.ELECTION, server, term));
+        if (leader != null) {
+            if (!server.equals(leader) && rivals.add(new Candidate(term, server))) {
+                String text = server + " acts as leader of term " + term + ", as " + leader + " did";
+                broken(Rule.LEADER, text, Promise.of(Kind.LEADERSHIP, leader, term));
             }
+            return;
+        }
+        checkElectedWith(server, term, base);
+        Quorums sizes = quorums;
+        boolean hasVotes = isElected(server, term);
+        assumed.forEach(voter -> mayVote(voter, term, server));
+        checked.count(
+                Subject.ELECTIONS,
+                1,
+                sizes == null || (!hasVotes && isElected(server, term)) ? whyNoQuorums : Checked.FULLY);
+        if (sizes != null && !isElected(server, term)) {
+            broken(
+                    Rule.LEADER,
+                    server + " acts as leader of term " + term + " with the votes of "
+                            + names(votersWithOwn(server, term))
+                            + (mayVoteForItself(server, term) ? "" : " (it gave its own to another)") + ", but needs "
+                            + sizes.election(),
+                    Promise.of(Kind.ELECTION, server, term));
+        } else if (sizes != null && votersOf(server, term).size() < sizes.election()) {
             vote(server, term, server);
         }
+        learn(term, base);
         leaders.put(term, server);
-        Position base = asked.get(candidate);
-        knowsLogs &= base == null ? logs.hasLeader(term) : logs.add(term, base);
+        checkHasCommitted(term);
+    }
+
+    private void checkHasCommitted(long term) {
         Map.Entry<Long, Position> earlier = announced.lowerEntry(term);
         if (earlier != null) {
             checkHas(term, earlier.getKey(), earlier.getValue());
@@ -211,14 +317,14 @@ public final class RuleMonitor {
 
     // Replication -----------------------------------------------------------------------------------------------------
 
-    /** The leader of a term sends an entry, or refers to it. An empty value may stand for an unknown one. */
-    public void send(long term, Position position, String value) {
+    /** The leader of a term sends an entry, or refers to it. */
+    public void send(long term, Position position) {
         checkInLog(term, position, " has sent ");
-        String before = value.isEmpty() || !knowsLogs ? null : values.putIfAbsent(position, value);
-        if (before != null && !before.equals(value)) {
-            throw new RuleViolation(
-                    Rule.LOG, leaderOf(term) + " has sent another value at " + position + " than was sent before");
-        }
+    }
+
+    /** The leader of a term has an entry with another value than the one at that position before. */
+    public void sendOtherValue(long term, Position position) {
+        broken(Rule.LOG, leaderOf(term) + " has sent another value at " + position + " than was sent before");
     }
 
     /** The leader of a term reports that its log ends at a position. */
@@ -229,7 +335,7 @@ public final class RuleMonitor {
     private void checkInLog(long term, Position position, String verb) {
         if (knowsLogs && logs.hasLeader(term) && position.index() > 0 && logs.lacks(term, position)) {
             Position own = logs.at(term, position.index());
-            throw new RuleViolation(
+            broken(
                     Rule.LOG,
                     leaderOf(term) + verb + position + ", but its log has "
                             + (own.isKnown() ? "term " + own.term() + " there" : "no entry of a later term"),
@@ -243,10 +349,15 @@ public final class RuleMonitor {
         matches.computeIfAbsent(term, first -> new TreeMap<>()).merge(server, index, Math::max);
     }
 
+    /** Acknowledgements of a server up to an index may be missing from a recording. */
+    public void assumeAcknowledged(String server, long term, long index) {
+        assumedMatches.computeIfAbsent(term, first -> new TreeMap<>()).put(server, index);
+    }
+
     /** A server acknowledges the log of a term's leader up to an index. */
     public void acknowledge(String server, long term, long index) {
         mayAcknowledge(server, term, index);
-        Promises own = promisesOf(server);
+        Promised own = promisesOf(server);
         Position position = new Position(term, index);
         if (logs.isWritten(position) && index > own.acknowledged.getOrDefault(term, 0L)) {
             own.acknowledged.put(term, index);
@@ -268,7 +379,7 @@ public final class RuleMonitor {
     private void checkUpToDate(String server, Position acknowledged, long term, String candidate) {
         if (!isUpToDate(acknowledged, term, candidate)) {
             Position last = asked.getOrDefault(new Candidate(term, candidate), Position.EMPTY);
-            throw new RuleViolation(
+            broken(
                     Rule.UP_TO_DATE,
                     server + " acknowledges " + acknowledged + ", and votes in term " + term + " for " + candidate
                             + ", whose log " + (last.index() == 0 ? "is empty" : "ends at " + last),
@@ -284,8 +395,7 @@ public final class RuleMonitor {
             Position owed = logs.keptByLeadersBefore(Long.MAX_VALUE, new Position(term, index));
             if (knowsLogs && owed.index() > 0 && isLost.test(owed)) {
                 String promise = leads(server, term) ? " has counted its own copy of " : " has acknowledged ";
-                throw new RuleViolation(
-                        Rule.UP_TO_DATE, server + promise + owed + " before it was synced, and loses it in a crash");
+                broken(Rule.UP_TO_DATE, server + promise + owed + " before it was synced, and loses it in a crash");
             }
         });
     }
@@ -304,8 +414,7 @@ public final class RuleMonitor {
         Position owed = logs.keptByLeadersBefore(Long.MAX_VALUE, acknowledged);
         if (knowsLogs && logs.isWritten(acknowledged) && owed.index() > length) {
             String promise = leads(server, owed.term()) ? " has counted its own copy of " : " has acknowledged ";
-            throw new RuleViolation(
-                    Rule.UP_TO_DATE, server + promise + owed + ", but its " + where + " ends at index " + length);
+            broken(Rule.UP_TO_DATE, server + promise + owed + ", but its " + where + " ends at index " + length);
         }
     }
 
@@ -322,31 +431,40 @@ public final class RuleMonitor {
      * @param needsQuorum false if every server holds the entry, which commits it whatever its term (5.4.2)
      */
     public void commit(String server, Position position, boolean needsQuorum) {
-        if (!knowsLogs || !logs.isWritten(position) || position.index() == 0) {
-            return;
-        }
+        boolean isKnown = knowsLogs && logs.isWritten(position) && position.index() > 0;
+        String whyNot = knowsLogs ? "nothing shows the terms of these entries" : "the logs are not described";
+        whyNot = isKnown ? checkCommit(server, position, needsQuorum) : whyNot;
+        checked.count(Subject.COMMITS, position.index() - counted, whyNot);
+        counted = Math.max(counted, position.index());
+    }
+
+    /** Returns why the quorum of a commit could not be checked, or {@link Checked#FULLY}. */
+    private String checkCommit(String server, Position position, boolean needsQuorum) {
         boolean isNew = position.index() > committed.index();
         Position earlier = isNew ? committed : position;
         long laterTerm = (isNew ? position : committed).term();
         if (logs.lacks(laterTerm, earlier)) {
-            throw new RuleViolation(
+            broken(
                     Rule.COMMIT,
                     server + " treats " + position + " as committed, but another log is committed up to " + committed,
                     Promise.commit(committed),
                     Promise.base(laterTerm));
-        }
-        Quorums sizes = quorums;
-        if (isNew && needsQuorum && sizes != null) {
-            checkChosen(server, position, sizes.commit());
+            return Checked.FULLY;
         }
         committed = isNew ? position : committed;
+        Quorums sizes = quorums;
+        if (sizes != null && isNew && needsQuorum) {
+            boolean isShown = assumedMatches.isEmpty() || chosenAt(position, sizes.commit(), false) != null;
+            checkChosen(server, position, sizes.commit());
+            return isShown ? Checked.FULLY : whyNoQuorums;
+        }
+        return sizes == null ? whyNoQuorums : Checked.FULLY;
     }
 
     /** The leader of a term has told others that a position is committed, so all later leaders must have it. */
     public void announce(long term, Position position) {
         Map.Entry<Long, Position> before = announced.floorEntry(term);
-        if (position.isKnown()
-                && position.index() > (before == null ? 0 : before.getValue().index())) {
+        if (position.index() > (before == null ? 0 : before.getValue().index())) {
             announced.tailMap(term).values().removeIf(later -> later.index() <= position.index());
             announced.put(term, position);
             logs.termsFrom(term + 1).forEach(later -> checkHas(later, term, position));
@@ -354,8 +472,12 @@ public final class RuleMonitor {
     }
 
     private void checkHas(long term, long committedIn, Position position) {
-        if (knowsLogs && leaders.containsKey(term) && logs.lacks(term, position)) {
-            throw new RuleViolation(
+        // Whatever the term of a committed entry is, it is not later than the one in which it was committed.
+        boolean lacks = position.isKnown()
+                ? logs.lacks(term, position)
+                : logs.at(term, position.index()).term() > committedIn;
+        if (knowsLogs && leaders.containsKey(term) && lacks) {
+            broken(
                     Rule.COMMIT,
                     leaders.getOrDefault(committedIn, "a leader") + " commits " + position + " in term " + committedIn
                             + ", but " + leaders.get(term) + " leads term " + term + " without that entry",
@@ -366,52 +488,61 @@ public final class RuleMonitor {
 
     /** Checks that a quorum has acknowledged a position, or a later one of the same log, in that position's term. */
     private void checkChosen(String server, Position position, int quorum) {
-        List<Position> chosenWithLeader = new ArrayList<>();
+        List<Position> withLeader = chosenAt(position, quorum, true);
+        if (withLeader == null) {
+            broken(
+                    Rule.COMMIT,
+                    server + " treats " + position + " as committed, but no quorum of " + quorum
+                            + " has acknowledged it in that term, or a later entry in its own term",
+                    Promise.of(Kind.ACKNOWLEDGEMENT, "", position.term()));
+        } else if (withLeader.size() == 1) {
+            // If there are several, it is unknown which of the leaders has counted itself.
+            Position own = withLeader.get(0);
+            String leader = leaders.get(own.term());
+            if (leader != null) {
+                acknowledge(leader, own.term(), own.index());
+            }
+        }
+    }
+
+    /** The positions that commit one if their leaders count themselves. Empty if no leader must; null if none commits it. */
+    private @Nullable List<Position> chosenAt(Position position, int quorum, boolean assumes) {
+        List<Position> withLeader = new ArrayList<>();
         for (long term : logs.termsFrom(position.term())) {
             Position own = new Position(
                     term, Math.max(position.index(), logs.base(term).index() + 1));
             if (logs.lacks(term, position)) {
                 continue;
             }
-            Set<String> holders = holders(own);
+            Set<String> holders = holders(own, assumes);
             if (holders.size() >= quorum) {
-                return;
+                return List.of();
             } else if (holders.size() + 1 == quorum && leaderMayCountItself(own, holders)) {
-                chosenWithLeader.add(own);
+                withLeader.add(own);
             }
         }
-        if (chosenWithLeader.isEmpty()) {
-            throw new RuleViolation(
-                    Rule.COMMIT,
-                    server + " treats " + position + " as committed, but no quorum of " + quorum
-                            + " has acknowledged it in that term, or a later entry in its own term",
-                    Promise.of(Kind.ACKNOWLEDGEMENT, "", position.term()));
-        }
-        // If there are several, it is unknown which of the leaders has counted itself.
-        Position own = chosenWithLeader.get(0);
-        String leader = leaders.get(own.term());
-        if (chosenWithLeader.size() == 1 && leader != null) {
-            acknowledge(leader, own.term(), own.index());
-        }
+        return withLeader.isEmpty() ? null : withLeader;
     }
 
     /** Whether the leader of some term may know that all these servers hold the entry at a position (5.4.2). */
     public boolean isOnAll(Position position, List<String> servers) {
         return position.index() > committed.index()
                 && logs.termsFrom(position.term() + 1).stream().anyMatch(term -> {
-                    Set<String> holders = holders(new Position(term, position.index()));
+                    Set<String> holders = holders(new Position(term, position.index()), true);
                     return !logs.lacks(term, position)
                             && servers.stream().allMatch(server -> holders.contains(server) || leads(server, term));
                 });
     }
 
-    private Set<String> holders(Position position) {
+    private Set<String> holders(Position position, boolean assumes) {
         Set<String> holders = new TreeSet<>();
-        matches.getOrDefault(position.term(), Map.of()).forEach((server, index) -> {
-            if (index >= position.index()) {
-                holders.add(server);
-            }
-        });
+        for (Map<Long, Map<String, Long>> some : assumes ? List.of(matches, assumedMatches) : List.of(matches)) {
+            some.getOrDefault(position.term(), Map.of()).forEach((server, index) -> {
+                if (index >= position.index()) {
+                    holders.add(server);
+                }
+            });
+        }
         return holders;
     }
 

@@ -1,7 +1,6 @@
 package dev.checkedraft.safety.recorded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.TestRuns;
@@ -36,7 +35,9 @@ class CorrectRunsTest {
         Random random = new Random(seed);
         Run run = run(random);
         if (run.header.membership() == null) {
-            assertEquals(new RuleVerdict.Kept(List.of()), check(run.header, run.events, false));
+            assertEquals(
+                    List.of(),
+                    notBroken(check(run.header, run.events, false), "").unchecked());
         }
         for (int k = 0; k < 6; k++) {
             checkLogs(run, random);
@@ -96,8 +97,12 @@ class CorrectRunsTest {
                         .toList())
                 .toList();
         if (run.header.membership() == null) {
-            assertEquals(new RuleVerdict.Kept(List.of()), checkLog(run, "run", whole, random));
-            assertInstanceOf(RuleVerdict.Kept.class, checkLog(run, "tail", tails, random));
+            assertEquals(
+                    List.of(),
+                    checkLog(run, "run", whole, random).unchecked().stream()
+                            .filter(what -> !all.isEmpty())
+                            .toList());
+            checkLog(run, "tail", tails, random);
         }
         checkLog(run, null, some, random);
     }
@@ -109,8 +114,12 @@ class CorrectRunsTest {
         keys.put("complete", complete);
         keys.put("quorums", run.header.quorums());
         String log = MessageLogs.text(run.header.servers(), keys, MessageLogs.shuffled(byServer, random));
-        RuleVerdict verdict = MessageLogs.check(log);
-        return assertInstanceOf(RuleVerdict.Kept.class, verdict, () -> complete + ": " + verdict);
+        return notBroken(MessageLogs.check(log), String.valueOf(complete));
+    }
+
+    private static RuleVerdict notBroken(RuleVerdict verdict, Object damage) {
+        assertEquals(List.of(), verdict.violations(), damage::toString);
+        return verdict;
     }
 
     /** Cuts a trace, removes a server, sends, one event or fields, or gives each server a file. */
@@ -154,8 +163,7 @@ class CorrectRunsTest {
         TraceHeader its = run.header;
         TraceHeader header = new TraceHeader(
                 its.version(), its.servers(), observes, Map.of(), Set.of(), its.quorums(), Map.of(), its.membership());
-        RuleVerdict verdict = check(header, events, isSplit);
-        assertInstanceOf(RuleVerdict.Kept.class, verdict, () -> damage + ": " + verdict);
+        notBroken(check(header, events, isSplit), damage);
     }
 
     private static boolean happens(String what, List<String> damage, Random random) {
@@ -177,6 +185,6 @@ class CorrectRunsTest {
         for (int k = 0; k < events.size(); k++) {
             rules.add(events.get(k), new TraceLocation(isSplit ? events.get(k).node() : "t", k + 2L));
         }
-        return rules.verdict(new TraceLocation("t", 2));
+        return rules.verdict();
     }
 }

@@ -3,8 +3,8 @@ package dev.checkedraft.safety.recorded;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.checkedraft.text.JsonWriter;
-import dev.checkedraft.trace.LoggedMessage;
 import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLimits;
@@ -97,9 +97,9 @@ public final class MessageLogs {
     static RuleVerdict check(byte[] log) throws IOException {
         try (TraceInput input = new TraceInput(new ByteArrayInputStream(log), "m", TraceLimits.DEFAULT)) {
             MessageLogReader reader = input.messages();
-            MessageRules rules = new MessageRules(reader.header());
-            for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
-                rules.add(message, reader.where());
+            MessageLogRules rules = new MessageLogRules(reader.header());
+            for (ReportedMessage message = reader.next(); message != null; message = reader.next()) {
+                rules.add(message, reader.where(), reader.time());
             }
             return rules.verdict(true);
         }

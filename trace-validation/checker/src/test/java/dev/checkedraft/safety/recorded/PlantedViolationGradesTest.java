@@ -26,11 +26,8 @@ class PlantedViolationGradesTest {
             if (violation.plant(events, new Random(seed)) >= 0) {
                 planted++;
                 RuleVerdict verdict = CorrectRunsTest.check(TestRuns.header(3), events, false);
-                unsafe += verdict instanceof RuleVerdict.Broken ? 1 : 0;
-                incomplete += verdict instanceof RuleVerdict.Kept kept
-                                && !kept.unchecked().isEmpty()
-                        ? 1
-                        : 0;
+                unsafe += verdict.isBroken() ? 1 : 0;
+                incomplete += verdict.isBroken() || verdict.isKept() ? 0 : 1;
             }
         }
         assertTrue(

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -86,8 +87,9 @@ class RuleMonitorAgainstTlcTest {
             switch (is) {
                 case "ask" -> monitor.ask(from, term, at);
                 case "vote" -> monitor.vote(from, term, candidate);
-                case "lead" -> monitor.lead(from, term);
-                case "send" -> monitor.send(term, at, "");
+                case "lead" ->
+                    monitor.lead(from, term, Objects.requireNonNull(monitor.advertised(from, term)), List.of());
+                case "send" -> monitor.send(term, at);
                 case "ack" -> monitor.acknowledge(from, term, at.index());
                 default -> monitor.commit(from, at, true);
             }
@@ -141,16 +143,18 @@ class RuleMonitorAgainstTlcTest {
         List<Message> messages = new ArrayList<>();
         int length = 10 + random.nextInt(100);
         for (int k = 0; k <= length; k++) {
-            Message next = randomMessage(random, servers, messages, replayed(messages, quorums), k == length);
+            Message next = randomMessage(
+                    random, servers, messages, replayed(messages, quorums, new ArrayList<>()), k == length);
             if (next == null) {
                 continue;
             }
             messages.add(next);
-            try {
-                replayed(messages, quorums);
-            } catch (RuleViolation e) {
-                if (k == length || random.nextInt(e.rule() == Rule.UP_TO_DATE ? 5 : 40) == 0) {
-                    return new Case(messages, e.rule());
+            List<RuleViolation> found = new ArrayList<>();
+            replayed(messages, quorums, found);
+            if (!found.isEmpty()) {
+                Rule rule = found.get(0).rule();
+                if (k == length || random.nextInt(rule == Rule.UP_TO_DATE ? 5 : 40) == 0) {
+                    return new Case(messages, rule);
                 }
                 messages.remove(messages.size() - 1);
             }
@@ -158,8 +162,8 @@ class RuleMonitorAgainstTlcTest {
         return new Case(messages, null);
     }
 
-    private static RuleMonitor replayed(List<Message> messages, Quorums quorums) {
-        RuleMonitor monitor = new RuleMonitor(quorums);
+    private static RuleMonitor replayed(List<Message> messages, Quorums quorums, List<RuleViolation> found) {
+        RuleMonitor monitor = new RuleMonitor(quorums, "", found::add);
         messages.forEach(message -> message.tell(monitor));
         return monitor;
     }
@@ -177,7 +181,9 @@ class RuleMonitorAgainstTlcTest {
         } else if (kind < 2 || asked == null) {
             Position last = random.nextInt(4) == 0 ? Position.EMPTY : position;
             long term = last.term() + 1 + random.nextInt(2);
-            return term > TERMS || monitor.hasAsked(from, term) ? null : new Message("ask", from, term, last, "");
+            return term > TERMS || monitor.advertised(from, term) != null
+                    ? null
+                    : new Message("ask", from, term, last, "");
         } else if (kind < 6) {
             // The monitor also refuses a second vote that elects nobody. The spec has no step for any late vote.
             boolean isLate = servers.stream().anyMatch(server -> monitor.leads(server, asked.term));

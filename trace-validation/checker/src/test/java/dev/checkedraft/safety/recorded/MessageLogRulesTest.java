@@ -1,23 +1,18 @@
 package dev.checkedraft.safety.recorded;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.replay.MutatedBytes;
 import dev.checkedraft.replay.TestRuns;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.LogSize;
-import dev.checkedraft.trace.LoggedMessage;
-import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.TraceFormatException;
-import dev.checkedraft.trace.TraceInput;
-import dev.checkedraft.trace.TraceLimits;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks logs of messages that break each rule, and logs that violate the format. */
-class MessageRulesTest {
+class MessageLogRulesTest {
     private static final List<String> SERVERS = List.of("a", "b", "c");
 
     /** In term 1, a leads and commits index 1 with b. Then c gets it, too, and b gets index 2. */
@@ -88,14 +83,20 @@ class MessageRulesTest {
                 MessageLogs.text(SERVERS, complete.equals("-") ? Map.of() : Map.of("complete", complete), messages));
     }
 
+    private static Violation violation(RuleVerdict verdict) {
+        assertTrue(verdict.isBroken(), verdict::toString);
+        return verdict.violations().get(0);
+    }
+
     /** @param lines the line of the violation, and those that show it; the header is line 1 */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         -    | VOTE       | 3 2      | b votes 9 a; b votes 9 c
-        run  | VOTE       | 4 5      | a asks 1 0@0; b votes 1 a; a votes 1 c; a sends 1 0@0 1 0
+        run  | VOTE       | 4 5      | a asks 1 0@0; b votes 1 a; a votes 1 c; a sends 1 0@0 1 0; c asks 1 0@0
         -    | LEADER     | 6 5      | MIDDLE c sends 8 90@7 8 80; b sends 8 90@7 8 80
         run  | LEADER     | 10 9     | START b asks 2 2@1; b sends 2 2@1 2 1
         tail | LEADER     | 6 5      | MIDDLE b asks 8 91@7; b sends 8 91@7 8 80
+        run  | LEADER     | 10 4     | START b asks 1 0@0; b sends 1 1@1 1 1
         -    | LOG        | 6 5      | MIDDLE a sends 7 90@7 7=x 80; a sends 7 90@7 7=y 80
         -    | LOG        | 6 5      | MIDDLE a sends 7 90@7 7=Aa 80; a sends 7 90@7 7=BB 80
         -    | LOG        | 7 5      | MIDDLE b asks 8 91@7; c votes 8 b; b sends 8 90@7 8 80
@@ -108,7 +109,7 @@ class MessageRulesTest {
         """)
     void findsViolationInAnyOrder(String complete, Rule rule, String lines, String log) throws IOException {
         List<Map<String, Object>> messages = messages(log);
-        RuleVerdict.Broken broken = assertInstanceOf(RuleVerdict.Broken.class, check(complete, messages));
+        Violation broken = violation(check(complete, messages));
         assertEquals(rule, broken.rule(), broken::toString);
         List<String> cited = Stream.concat(Stream.of(broken.at()), broken.shownBy().stream())
                 .map(line -> String.valueOf(line.where().line()))
@@ -116,10 +117,7 @@ class MessageRulesTest {
         assertEquals(lines, String.join(" ", cited), broken::toString);
         for (int seed = 0; seed < 10; seed++) {
             RuleVerdict other = check(complete, MessageLogs.shuffled(MessageLogs.byServer(messages), new Random(seed)));
-            assertEquals(
-                    rule,
-                    assertInstanceOf(RuleVerdict.Broken.class, other, "seed " + seed)
-                            .rule());
+            assertEquals(rule, violation(other).rule(), "seed " + seed);
         }
     }
 
@@ -127,7 +125,6 @@ class MessageRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
         the votes may be missing           | -    | START b asks 2 2@1; b sends 2 2@1 2 1
         acknowledged before the log begins | tail | MIDDLE a sends 7 99@7 7 95
-        a follower passes entries on       | run  | START b sends 1 1@1 1 1
         a witness gets no value            | run  | START a sends 1 2@1 1=x 1; a sends 1 2@1 1 1
         a leader in between lacked it      | run  | a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; b acks 1 1; c asks 2 0@0; a votes 2 c; c sends 2 0@0 2 0; a asks 3 0@0; b votes 3 a
         the cluster starts with entries    | run  | a asks 6 5@5; b votes 6 a; a sends 6 5@5 6 5
@@ -136,8 +133,8 @@ class MessageRulesTest {
         """)
     void acceptsWhatOnlyLooksLikeViolation(String why, String complete, String log) throws IOException {
         RuleVerdict verdict = check(complete, messages(log));
-        RuleVerdict.Kept kept = assertInstanceOf(RuleVerdict.Kept.class, verdict, why + ": " + verdict);
-        assertEquals(complete.equals("run"), kept.unchecked().isEmpty(), kept::toString);
+        assertFalse(verdict.isBroken(), why + ": " + verdict);
+        assertEquals(complete.equals("run"), verdict.isKept(), verdict::toString);
     }
 
     @ParameterizedTest
@@ -163,11 +160,9 @@ class MessageRulesTest {
         List<String> four = List.of("a", "b", "c", "d");
         Map<String, Object> complete = Map.of("complete", "run");
         String leads = "a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; b acks 1 1; a sends 1 1@1 1 1";
-        assertInstanceOf(
-                RuleVerdict.Broken.class, MessageLogs.check(MessageLogs.text(four, complete, messages(leads))));
-        assertEquals(
-                new RuleVerdict.Kept(List.of()),
-                MessageLogs.check(MessageLogs.text(four, complete, messages("c votes 1 a; " + leads))));
+        violation(MessageLogs.check(MessageLogs.text(four, complete, messages(leads))));
+        assertTrue(MessageLogs.check(MessageLogs.text(four, complete, messages("c votes 1 a; " + leads)))
+                .isKept());
     }
 
     /** The log of the last leader has an entry of each term, so its entries are looked up through all earlier leaders. */
@@ -180,14 +175,13 @@ class MessageRulesTest {
         }
         for (int index = 1; index < terms; index++) {
             String sends = run + "a sends " + terms + " " + (index - 1) + "@" + (index - 1) + " ";
-            assertEquals(new RuleVerdict.Kept(List.of()), check("run", messages(sends + index + " 0")));
-            assertInstanceOf(RuleVerdict.Broken.class, check("run", messages(sends + (index + 1) + " 0")));
+            assertTrue(check("run", messages(sends + index + " 0")).isKept());
+            violation(check("run", messages(sends + (index + 1) + " 0")));
         }
     }
 
-    /** A space before a line makes the fast scanner leave it to the parser. */
     @Test
-    void damagedLogsGetVerdictOrOneLineFromScannerAndParserAlike() throws IOException {
+    void damagedLogsGetVerdictOrOneLine() throws IOException {
         List<Map<String, Object>> messages = MessageLogs.sentBy(TestRuns.events(1, 3, 70));
         messages.stream()
                 .skip(25)
@@ -200,29 +194,13 @@ class MessageRulesTest {
         for (int seed = 0; seed < seeds; seed++) {
             String valid = seed % 2 == 0 ? compact : compact.replace(",", ", ").replace(":", ": ");
             byte[] log = MutatedBytes.of(valid.getBytes(UTF_8), 1 + seed % 3, new Random(seed));
-            String text = new String(log, ISO_8859_1);
-            List<Object> read = read(log);
-            assertEquals(read(text.replace("\n{", "\n {").getBytes(ISO_8859_1)), read, "seed " + seed);
-            if (read.stream().allMatch(LoggedMessage.class::isInstance)) {
+            try {
                 MessageLogs.check(log);
                 verdicts++;
+            } catch (TraceFormatException e) {
+                assertEquals(1, e.getMessage().lines().count(), "seed " + seed + ": " + e.getMessage());
             }
         }
         assertTrue(verdicts > seeds / 20 && verdicts < seeds - seeds / 20, verdicts + " verdicts");
-    }
-
-    /** The messages of a log, and the number of the line with an error. */
-    private static List<Object> read(byte[] log) throws IOException {
-        List<Object> read = new ArrayList<>();
-        try (TraceInput input = new TraceInput(new ByteArrayInputStream(log), "m", TraceLimits.DEFAULT)) {
-            MessageLogReader reader = input.messages();
-            for (LoggedMessage message = reader.next(); message != null; message = reader.next()) {
-                read.add(message);
-            }
-        } catch (TraceFormatException e) {
-            assertEquals(1, e.getMessage().lines().count(), e.getMessage());
-            read.add(e.line());
-        }
-        return read;
     }
 }

@@ -1,0 +1,56 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Rule;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Compares the entries that are reported as committed. It infers nothing about leaders, so it finds two entries at one
+ * index whatever else a recording lacks, or contradicts. It keeps the first and the last such entry of each term.
+ */
+final class CommittedEntries {
+    private record Commit(String server, Position position, Source source) {}
+
+    private final NavigableMap<Long, Commit> firsts = new TreeMap<>();
+    private final NavigableMap<Long, Commit> lasts = new TreeMap<>();
+
+    CommittedEntries copy() {
+        CommittedEntries copy = new CommittedEntries();
+        copy.firsts.putAll(firsts);
+        copy.lasts.putAll(lasts);
+        return copy;
+    }
+
+    void add(String server, Position position, Source source) {
+        Commit commit = new Commit(server, position, source);
+        firsts.merge(position.term(), commit, (old, now) -> position.index() < old.position.index() ? now : old);
+        lasts.merge(position.term(), commit, (old, now) -> position.index() > old.position.index() ? now : old);
+    }
+
+    /** Two committed entries that cannot be in one log; null if there are none. */
+    @Nullable
+    Violation conflict() {
+        for (Commit newer : firsts.values()) {
+            var before = lasts.lowerEntry(newer.position.term());
+            Commit older = before == null ? null : before.getValue();
+            if (older != null && older.position.index() >= newer.position.index()) {
+                Commit later = older.source.order() > newer.source.order() ? older : newer;
+                Commit earlier = older.source.order() > newer.source.order() ? newer : older;
+                return new Violation(
+                        Rule.COMMIT,
+                        later.source.says(
+                                text(later) + ", but " + earlier.server + " has committed " + earlier.position),
+                        List.of(earlier.source.says(text(earlier))));
+            }
+        }
+        return null;
+    }
+
+    private static String text(Commit commit) {
+        return commit.server + " treats " + commit.position + " as committed";
+    }
+}

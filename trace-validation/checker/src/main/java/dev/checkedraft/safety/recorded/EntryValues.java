@@ -1,0 +1,129 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Finds two different values at one position. It keeps hashes, in pages of consecutive indexes, and forgets the page that
+ * was used least recently beyond {@value #MAX_PAGES} of them.
+ *
+ * <p>A witness gets entries without their values. So a no-op only differs from a value if its holder ever has a value.
+ */
+final class EntryValues {
+    private static final int PAGE_SIZE = 64;
+    private static final int MAX_PAGES = 16_384;
+
+    /** For each index, the hash of its value and the line that first had it. The file is null if there is none. */
+    private static final class Page {
+        final int[] hashes = new int[PAGE_SIZE];
+        final @Nullable String[] files = new @Nullable String[PAGE_SIZE];
+        /** The server that had a no-op; null for a value. */
+        final @Nullable String[] noOps = new @Nullable String[PAGE_SIZE];
+
+        final long[] lines = new long[PAGE_SIZE];
+        final long[] orders = new long[PAGE_SIZE];
+        final long term;
+        final long first;
+
+        Page(long term, long first) {
+            this.term = term;
+            this.first = first;
+        }
+    }
+
+    /** The pages by the term and the index of their first positions. */
+    private final Map<Long, Page> pages = new LinkedHashMap<>(16, 0.75f, true);
+
+    private @Nullable Page recent;
+
+    private final Set<String> witnesses;
+    private final Set<String> withValues = new HashSet<>();
+    /** The first two values that differ, by the holder of the one that is a no-op, or by "" if neither is. */
+    private final Map<String, Violation> differences = new LinkedHashMap<>();
+
+    private boolean hasConfiguration;
+
+    EntryValues(Set<String> witnesses) {
+        this.witnesses = witnesses;
+    }
+
+    private Page page(long term, long first) {
+        Page page = recent;
+        if (page == null || page.term != term || page.first != first) {
+            page = pages.computeIfAbsent((term << Integer.SIZE) | first, key -> new Page(term, first));
+            recent = page;
+            if (pages.size() > MAX_PAGES) {
+                pages.remove(pages.keySet().iterator().next());
+            }
+        }
+        return page;
+    }
+
+    /**
+     * A server sends or holds an entry.
+     *
+     * @param holder the receiver, which is empty if it is unknown; or else the server
+     */
+    void add(String server, String holder, Position position, Entry entry, Source source) {
+        hasConfiguration |= entry.voters() != null;
+        if (witnesses.contains(holder) || (entry.isNoOp() && holder.isEmpty())) {
+            return;
+        } else if (!entry.isNoOp()) {
+            withValues.add(holder);
+        }
+        int slot = (int) (position.index() % PAGE_SIZE);
+        Page page = page(position.term(), position.index() - slot);
+        String file = page.files[slot];
+        String noOp = page.noOps[slot];
+        int hash = hash(entry.value());
+        boolean differs = file != null && (page.hashes[slot] != hash || entry.isNoOp() != (noOp != null));
+        if (file != null && differs) {
+            Source earlier = new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
+            String text = server + (server.equals(holder) ? " holds" : " has sent") + " another value at " + position
+                    + " than that entry had before";
+            differences.putIfAbsent(
+                    noOp != null ? noOp : entry.isNoOp() ? holder : "",
+                    new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
+        }
+        if (file == null || (noOp != null && (differs || withValues.contains(holder)))) {
+            page.hashes[slot] = hash;
+            page.noOps[slot] = entry.isNoOp() ? holder : null;
+            page.files[slot] = source.where().file();
+            page.lines[slot] = source.where().line();
+            page.orders[slot] = source.order();
+        }
+    }
+
+    /** Mixes after each character. With {@link String#hashCode}, short values such as Aa and BB would collide. */
+    private static int hash(String value) {
+        long hash = value.length();
+        for (int k = 0; k < value.length(); k++) {
+            hash = (hash ^ value.charAt(k) ^ (hash >>> 29)) * 0x9E3779B97F4A7C15L + 1;
+        }
+        return Long.hashCode(hash * 0xBF58476D1CE4E5B9L);
+    }
+
+    /** Whether an entry changes the voters. */
+    boolean hasConfiguration() {
+        return hasConfiguration;
+    }
+
+    /** The first two values that differ; null if there are none. */
+    @Nullable
+    Violation difference() {
+        return differences.entrySet().stream()
+                .filter(pair -> pair.getKey().isEmpty() || withValues.contains(pair.getKey()))
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,174 @@
+package dev.checkedraft.safety.recorded;
+
+import dev.checkedraft.safety.recorded.RuleVerdict.Line;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Checked.Subject;
+import dev.checkedraft.safety.rules.RuleTranslator;
+import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.trace.MessageLogHeader;
+import dev.checkedraft.trace.MessageLogHeader.Completeness;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceLocation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Checks a log of sent messages against the five rules. The order between servers does not matter. */
+public final class MessageLogRules {
+    private final MessageLogHeader header;
+    private final RecordedPromises promises;
+    private final RuleTranslator translator;
+
+    /** The terms of a server's messages. Refusals are left out, since many Rafts fill in their terms carelessly. */
+    private static final class Sender implements ServerFacts {
+        final String name;
+        final long firstTerm;
+        long lastTerm;
+        boolean isAscending = true;
+
+        Sender(ReportedMessage first) {
+            name = first.from();
+            firstTerm = first.term();
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+    }
+
+    private final Map<String, Sender> senders = new HashMap<>();
+    private long lines;
+    private long lowestCommit = Long.MAX_VALUE;
+
+    public MessageLogRules(MessageLogHeader header) {
+        this.header = header;
+        promises = new RecordedPromises(header.servers(), Set.of());
+        translator = new RuleTranslator(promises, true);
+    }
+
+    /** @param time empty if the line has none */
+    public void add(ReportedMessage message, TraceLocation where, String time) {
+        lines++;
+        if (message.refuses()
+                || (message.isResponse()
+                        && !message.isOfElection()
+                        && message.from().equals(message.to()))) {
+            return;
+        }
+        Sender sender = senders.get(message.from());
+        if (sender == null) {
+            sender = new Sender(message);
+            senders.put(message.from(), sender);
+        }
+        sender.isAscending &= message.term() >= sender.lastTerm;
+        sender.lastTerm = message.term();
+        lowestCommit = message.isFromLeader() ? Math.min(lowestCommit, message.leaderCommit()) : lowestCommit;
+        promises.at(new Source(where, lines, time));
+        promises.mayCommitFirst(false, ReportedMessage.UNKNOWN);
+        translator.sends(sender, message, null);
+        promises.request(message, message.term());
+    }
+
+    /** The number of messages so far. */
+    public long messages() {
+        return lines;
+    }
+
+    /**
+     * The verdict on the messages so far.
+     *
+     * @param hasEnded false if more messages may follow, so that the log is not yet as complete as its header says
+     */
+    public RuleVerdict verdict(boolean hasEnded) {
+        boolean changesVoters = promises.values.hasConfiguration();
+        Completeness complete = hasEnded && !changesVoters ? header.complete() : Completeness.UNKNOWN;
+        Coverage coverage = coverage(
+                complete,
+                changesVoters
+                        ? "the voters change"
+                        : hasEnded ? "the header does not say that the log is \"complete\"" : "the log has not ended");
+        PromiseReplay replay = PromiseReplay.of(promises, coverage, false);
+        List<Violation> violations = replay.violations();
+        List<String> doubts = new ArrayList<>(replay.contradictions());
+        if (complete != Completeness.UNKNOWN) {
+            Line gap = replay.gap();
+            if (!violations.isEmpty()) {
+                List<Violation> certain =
+                        PromiseReplay.of(promises, coverage.withGaps(""), false).violations();
+                if (certain.isEmpty() && gap != null) {
+                    doubts.add(PromiseReplay.doubt(violations.get(0), "the log lacks messages"));
+                    doubts.add("the messages that the log lacks, although it is \"complete\": " + gap);
+                    violations = List.of();
+                } else if (certain.isEmpty()) {
+                    violations = violations.stream()
+                            .map(violation ->
+                                    violation.unless("the log lacks messages, although its header says \"complete\""))
+                            .toList();
+                } else if (gap != null) {
+                    violations = certain;
+                }
+            } else if (gap != null) {
+                for (Violation violation :
+                        PromiseReplay.of(promises, coverage, true).violations()) {
+                    doubts.add(PromiseReplay.doubt(violation, "the log lacks messages") + "; " + gap);
+                    break;
+                }
+            }
+        }
+        Checked checked = replay.checked();
+        boolean isUndecided = lines == 0 || !doubts.isEmpty() || (hasEnded && breaksItsPromise(checked));
+        if (lines == 0) {
+            doubts.add("anything, because the log has no messages");
+        } else if (complete == Completeness.UNKNOWN) {
+            doubts.add("whether leaders and commits have quorums, and votes are for logs that are up to date, because "
+                    + coverage.whyNoQuorums());
+        } else if (complete == Completeness.TAIL) {
+            List<String> missing = new ArrayList<>();
+            for (String server : header.servers()) {
+                Long first = coverage.firstTerms().get(server);
+                missing.add(server + (first == null ? " in any term" : " up to term " + first));
+            }
+            doubts.add(
+                    "the votes and acknowledgements of " + String.join(", ", missing)
+                            + ", which may have been sent before the log begins; an election while you record leads to a term that is checked in full");
+        }
+        return new RuleVerdict(violations, doubts, isUndecided, checked);
+    }
+
+    /** Whether the header says that the log is complete, but the checks that need this could not be made. */
+    private boolean breaksItsPromise(Checked checked) {
+        long all = checked.all(Subject.ELECTIONS) + checked.all(Subject.COMMITS);
+        long made = checked.checked(Subject.ELECTIONS) + checked.checked(Subject.COMMITS);
+        return switch (header.complete()) {
+            case RUN -> made < all;
+            case TAIL -> made == 0 && checked.all(Subject.COMMITS) > 0;
+            case UNKNOWN -> false;
+        };
+    }
+
+    private Coverage coverage(Completeness complete, String whyUnknown) {
+        Map<String, Long> firstTerms = new HashMap<>();
+        for (String server : header.servers()) {
+            Sender own = senders.get(server);
+            if (complete == Completeness.RUN) {
+                firstTerms.put(server, 0L);
+            } else if (complete == Completeness.TAIL && own != null && own.isAscending) {
+                firstTerms.put(server, own.firstTerm);
+            }
+        }
+        boolean beginsLate = complete != Completeness.RUN && promises.beginsWithLeader();
+        return new Coverage(
+                header.servers(),
+                complete == Completeness.UNKNOWN ? null : header.quorums(),
+                complete == Completeness.UNKNOWN
+                        ? whyUnknown
+                        : "the log has no quorum for them, but may have begun after it",
+                firstTerms,
+                Coverage.Kind.MESSAGES,
+                beginsLate ? lowestCommit : promises.firstLength());
+    }
+}

@@ -1,0 +1,404 @@
+package dev.checkedraft.safety.recorded;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.safety.recorded.RuleVerdict.Line;
+import dev.checkedraft.safety.recorded.TermPromises.Ballot;
+import dev.checkedraft.safety.recorded.TermPromises.Commit;
+import dev.checkedraft.safety.recorded.TermPromises.Loss;
+import dev.checkedraft.safety.recorded.TermPromises.Mark;
+import dev.checkedraft.safety.recorded.TermPromises.Request;
+import dev.checkedraft.safety.recorded.TermPromises.Span;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Promises;
+import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Collects what the servers of a recorded run have promised, by term, each promise with its line. */
+final class RecordedPromises implements Promises {
+    final NavigableMap<Long, TermPromises> terms = new TreeMap<>();
+    final CommittedEntries committed = new CommittedEntries();
+    final EntryValues values;
+
+    /** The first line that contradicts the reported log of its sender, and the first with a promise of an unknown term. */
+    @Nullable
+    Line contradiction;
+
+    @Nullable
+    Source unknownTerm;
+
+    private final List<String> servers;
+
+    private record LoneRequest(Request request, Source source) {}
+
+    /** The terms with nothing but one request for votes. A server that is cut off may go through very many. */
+    private final Map<Long, LoneRequest> loneRequests = new HashMap<>();
+
+    /** The lowest term with a request for votes, and the longest log in such a request. */
+    private long firstTerm = Long.MAX_VALUE;
+
+    private long firstLength;
+
+    /** The last acknowledgement of each server, or its last commit as leader, until its state is compared with it. */
+    private final Map<String, Mark> owed = new HashMap<>();
+
+    private long highestCommit;
+    private TermPromises recent = new TermPromises(-1);
+
+    // Of the current line:
+    private Source source = Source.NONE;
+    private long serverTerm = UNKNOWN;
+    private boolean mayCommitFirst = true;
+    private long stored = UNKNOWN;
+
+    RecordedPromises(List<String> servers, Set<String> witnesses) {
+        this.servers = servers;
+        values = new EntryValues(witnesses);
+    }
+
+    /** Sets the line of the following promises. */
+    void at(Source line) {
+        source = line;
+        mayCommitFirst = true;
+        stored = UNKNOWN;
+    }
+
+    /** Sets the server of the following commits, which belong to its highest term. Returns false if that is unknown. */
+    boolean isOf(ServerFacts server) {
+        serverTerm = server.highestTerm();
+        return serverTerm != UNKNOWN;
+    }
+
+    /**
+     * @param may whether the line shows what its commit follows from, which must then be in earlier lines
+     * @param onDisk how much of its log a leader has on disk; {@code UNKNOWN} if that is not reported
+     */
+    void mayCommitFirst(boolean may, long onDisk) {
+        mayCommitFirst = may;
+        stored = onDisk;
+    }
+
+    TermPromises in(long term) {
+        if (recent.term != term) {
+            recent = terms.computeIfAbsent(term, TermPromises::new);
+            LoneRequest lone = loneRequests.remove(term);
+            if (lone != null) {
+                recent.requests.put(lone.request, lone.source);
+            }
+        }
+        return recent;
+    }
+
+    /** The length of the log with which the first candidate asks for votes. A cluster may start with these entries. */
+    long firstLength() {
+        return firstLength;
+    }
+
+    /** Whether a server acts as leader of a term before the first in which one asks for votes. */
+    boolean beginsWithLeader() {
+        return terms.headMap(firstTerm).values().stream().anyMatch(term -> !term.senders.isEmpty());
+    }
+
+    /** The highest index that anybody has treated as committed. */
+    long highestCommit() {
+        return highestCommit;
+    }
+
+    @Override
+    public void unclear(String server, long term) {
+        if (term != UNKNOWN) {
+            in(term).unclear.addAll(server.isEmpty() ? servers : List.of(server));
+        } else if (unknownTerm == null) {
+            unknownTerm = source;
+        }
+    }
+
+    @Override
+    public void contradict(String text) {
+        contradiction = contradiction == null ? source.says(text) : contradiction;
+    }
+
+    // Elections -------------------------------------------------------------------------------------------------------
+
+    @Override
+    public void ask(String candidate, long term, Position last) {
+        if (term <= firstTerm) {
+            firstLength = Math.max(term < firstTerm ? 0 : firstLength, last.index());
+            firstTerm = term;
+        }
+        Request request = new Request(candidate, last);
+        if (terms.containsKey(term)
+                || !loneRequests
+                        .computeIfAbsent(term, first -> new LoneRequest(request, source))
+                        .request
+                        .equals(request)) {
+            in(term).requests.putIfAbsent(request, source);
+        }
+        if (last.term() < term) {
+            exists(last);
+        }
+    }
+
+    @Override
+    public void mayVote(String voter, long term, String candidate) {
+        in(term).possibleVotes.putIfAbsent(new Ballot(voter, candidate), source);
+    }
+
+    @Override
+    public void vote(String voter, long term, String candidate) {
+        TermPromises its = in(term);
+        its.vote(new Ballot(voter, candidate), source);
+        if (!its.hasLeader) {
+            its.earlyVotes.add(new Ballot(voter, candidate));
+        }
+    }
+
+    @Override
+    public void lead(String server, long term, ReportedMessage request) {
+        in(term).hasLeader = true;
+        if (!server.isEmpty()) {
+            in(term).senders.putIfAbsent(server, source);
+        }
+        if (request.hasEntries()) {
+            in(term).sendersOfEntries.add(server);
+        }
+    }
+
+    @Override
+    public boolean mayLead(String server, long term) {
+        in(term).hasLeader = true;
+        return true;
+    }
+
+    /** A server reports the role of leader. */
+    void reportsLead(ServerFacts server) {
+        if (server.term() == UNKNOWN) {
+            unclear(server.name(), UNKNOWN);
+            return;
+        }
+        TermPromises term = in(server.term());
+        term.hasLeader = true;
+        term.leaders.putIfAbsent(server.name(), source);
+        term.firstLeading = term.firstLeading == null ? source : term.firstLeading;
+        Position last = server.last();
+        if (last != null && server.isLastCertain()) {
+            add(term, term.held, last);
+        }
+    }
+
+    // Logs ------------------------------------------------------------------------------------------------------------
+
+    /** A server starts in this state. Its log shows where the entries of each term begin. */
+    void startWith(String server, ReportedState state) {
+        LogChange whole = state.log();
+        Position last = TracedServer.end(state);
+        List<Entry> log = whole == null ? List.of() : whole.entries();
+        for (int index = 1; index <= log.size(); index++) {
+            Position entry = Position.in(log, index);
+            exists(entry);
+            follows(entry.term(), Position.in(log, index - 1), entry);
+            if (index <= state.commitIndex()) {
+                committed.add(server, entry, source);
+            }
+        }
+        if (last != null) {
+            exists(last);
+        }
+        if (last != null && last.term() > 0 && last.index() == state.commitIndex()) {
+            committed.add(server, last, source);
+        }
+        highestCommit = Math.max(highestCommit, state.commitIndex());
+        if (state.leads()) {
+            TermPromises term = in(state.currentTerm());
+            term.hasLeader = true;
+            term.leaders.putIfAbsent(server, source);
+            term.carried.put("", last == null ? 0 : last.index());
+            servers.forEach(voter -> mayVote(voter, term.term, server));
+            state.matchIndex().forEach((peer, match) -> {
+                if (!peer.equals(server)) {
+                    term.mayAcknowledge(peer, match, source);
+                }
+            });
+        }
+    }
+
+    /** Some log has an entry at this position, so its term had a leader. */
+    private void exists(Position position) {
+        if (position.term() > 0 && position.index() > 0) {
+            TermPromises its = in(position.term());
+            Mark first = its.firstEntry;
+            its.firstEntry =
+                    first == null || position.index() < first.position().index() ? new Mark(position, source) : first;
+            its.hasLeader = true;
+        }
+    }
+
+    @Override
+    public long lastOlderEntry(long term) {
+        Mark first = in(term).firstEntry;
+        return first == null ? Long.MAX_VALUE : first.position().index() - 1;
+    }
+
+    /** A server reports entries of its log. */
+    void holds(String server, LogChange change) {
+        long index = change.from();
+        for (Entry entry : change.entries()) {
+            values.add(server, server, new Position(entry.term(), index++), entry, source);
+        }
+    }
+
+    /** A line reports the sending of a message. */
+    void request(ReportedMessage message, long term) {
+        if (message.isFromLeader() && term != UNKNOWN) {
+            TermPromises its = in(term);
+            its.hasRequests = true;
+            its.hasUnclearRequest |= message.lastIndex() == UNKNOWN;
+            its.firstLeading = its.firstLeading == null && message.hasEntries() ? source : its.firstLeading;
+            carry(message, term);
+        }
+    }
+
+    /** A message may carry entries to its receiver. */
+    void carry(ReportedMessage message, long term) {
+        if (message.hasEntries() && term != UNKNOWN) {
+            in(term).carried.merge(message.to(), message.lastIndex(), Math::max);
+            if (message.isSnapshot()) {
+                in(term).snapshots.merge(message.to(), message.lastIndex(), Math::max);
+            }
+        }
+    }
+
+    @Override
+    public void send(long leaderTerm, ReportedMessage request, long upTo) {
+        TermPromises term = in(leaderTerm);
+        Position before = Position.of(request.logTerm(), Math.max(0, request.logIndex()));
+        add(term, term.sent, before);
+        if (request.logTerm() == 0 && request.logIndex() > 0 && term.termless == null) {
+            term.termless = new Mark(new Position(0, request.logIndex()), source);
+        }
+        if (request.entries().isEmpty() && request.hasEntries() && request.lastIndex() <= upTo) {
+            Position last = Position.of(request.lastTerm(), request.lastIndex());
+            add(term, term.sent, last);
+            follows(leaderTerm, before, last);
+        }
+        for (Entry entry : request.entries()) {
+            Position position = new Position(entry.term(), before.index() + 1);
+            if (position.index() > upTo) {
+                break;
+            } else if (position.term() != before.term()) {
+                add(term, term.sent, before);
+                add(term, term.sent, position);
+                follows(leaderTerm, before, position);
+            } else if (position.index() == Math.min(upTo, request.lastIndex())) {
+                add(term, term.sent, position);
+            }
+            values.add(request.from(), request.to(), position, entry, source);
+            before = position;
+        }
+    }
+
+    private void add(TermPromises term, Map<Long, Span> spans, Position position) {
+        if (position.term() <= 0 || position.index() == 0) {
+            return;
+        }
+        Span span = spans.get(position.term());
+        if (span == null || position.index() < span.first.position().index()) {
+            Mark mark = new Mark(position, source);
+            spans.computeIfAbsent(position.term(), first -> new Span(mark)).first = mark;
+            if (position.term() <= term.term) {
+                exists(position);
+            }
+        } else if (position.index() > span.last.position().index()) {
+            span.last = new Mark(position, source);
+        }
+    }
+
+    /** Where the term changes between two entries, the earlier one is the base of the later one's term. */
+    private void follows(long leaderTerm, Position before, Position entry) {
+        boolean isKnown = before.isKnown() && before.index() + 1 == entry.index();
+        if (isKnown && before.term() < entry.term() && entry.term() <= leaderTerm && in(entry.term()).base == null) {
+            in(entry.term()).base = new Mark(before, source);
+        }
+    }
+
+    // Acknowledgements and commits ------------------------------------------------------------------------------------
+
+    @Override
+    public void mayAcknowledge(String server, long term, long index) {
+        in(term).mayAcknowledge(server, index, source);
+    }
+
+    @Override
+    public void acknowledge(String server, long term, long index) {
+        if (in(term).acknowledge(server, index, source)) {
+            owe(server, new Position(term, index));
+        }
+    }
+
+    private void owe(String server, Position position) {
+        Mark before = owed.get(server);
+        if (before == null || !before.position().isAtLeast(position)) {
+            owed.put(server, new Mark(position, source));
+        }
+    }
+
+    /** Notes a log or a disk that is shorter than what its server has acknowledged. */
+    void keeps(ServerFacts server, ReportedState state) {
+        if (server.leads() && state.commitIndex() > 0 && server.term() != UNKNOWN) {
+            owe(server.name(), new Position(server.term(), state.commitIndex())); // if it has counted itself
+        }
+        Mark promised = owed.get(server.name());
+        if (promised == null || server.term() == UNKNOWN) {
+            return;
+        } else if (promised.source().equals(source)
+                && server.highestTerm() > promised.position().term()) {
+            owed.remove(server.name()); // a late response, after a later leader may have replaced the entries
+            return;
+        }
+        Position last = TracedServer.end(state);
+        // A leader may commit what only others have on disk.
+        boolean hasLed = in(promised.position().term()).leaders.containsKey(server.name());
+        boolean isOnDisk = state.stored() != UNKNOWN && !hasLed && (last == null || state.stored() < last.index());
+        long length = isOnDisk ? state.stored() : last == null ? Long.MAX_VALUE : last.index();
+        if (length < promised.position().index()) {
+            Loss loss = new Loss(promised, length, isOnDisk ? "disk" : "log", source);
+            in(server.highestTerm()).losses.merge(server.name(), loss, (old, now) -> now.isWorseThan(old) ? now : old);
+        }
+    }
+
+    @Override
+    public void announce(String leader, long term, long index) {
+        if (term != UNKNOWN && in(term).announce(leader, index, source)) {
+            commitFirst(in(term), new Commit(leader, term, index, true, source));
+        }
+    }
+
+    @Override
+    public void commit(String server, long logTerm, long index, boolean isCertain) {
+        Commit commit = new Commit(server, logTerm, index, isCertain, source);
+        in(serverTerm).commit(commit);
+        commitFirst(in(serverTerm), commit);
+    }
+
+    private void commitFirst(TermPromises term, Commit commit) {
+        if (mayCommitFirst && commit.index() > highestCommit) {
+            highestCommit = commit.index();
+            term.commitFirst(commit, stored == UNKNOWN ? Long.MAX_VALUE : stored);
+        }
+    }
+
+    /** A leader has told a server that an index is committed, whether or not its own event is recorded. */
+    void hearsOfCommit(long index) {
+        highestCommit = Math.max(highestCommit, index);
+    }
+}

@@ -1,0 +1,92 @@
+package dev.checkedraft.safety.recorded;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.RuleTranslator;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+
+/** Gives the events of a trace to the {@link RuleTranslator}, each with what is known of its server. */
+final class TraceReading {
+    final RecordedPromises promises;
+
+    private final TraceHeader header;
+    private final boolean connectsLines;
+    private final RuleTranslator translator;
+    private final Map<String, TracedServer> servers = new HashMap<>();
+
+    /** @param connectsLines false to read each line alone, so that lost or repeated lines mislead nobody */
+    TraceReading(TraceHeader header, boolean connectsLines) {
+        this.header = header;
+        this.connectsLines = connectsLines;
+        promises = new RecordedPromises(header.servers(), header.witnesses());
+        translator = new RuleTranslator(promises, false);
+    }
+
+    private ReportedState initial(String server) {
+        return ReportedState.of(header.initial().getOrDefault(server, Map.of()));
+    }
+
+    /** Adds what the initial states of the header show. */
+    void start(Source source) {
+        promises.at(source);
+        header.initial().keySet().forEach(server -> promises.startWith(server, initial(server)));
+    }
+
+    /** A server after the events so far. */
+    TracedServer server(String name) {
+        if (!connectsLines) {
+            return new TracedServer(name, Set.of(), null);
+        }
+        return servers.computeIfAbsent(name, first -> {
+            Position last = TracedServer.end(initial(name));
+            return new TracedServer(name, header.observes(), last == null ? Position.EMPTY : last);
+        });
+    }
+
+    /**
+     * @param wasSent whether the sending of the message that the event handles is in the trace
+     * @return false if nothing shows which entry the event's commit index refers to
+     */
+    boolean add(TraceStep step, boolean wasSent, Source source) {
+        TracedServer server = server(step.event().node());
+        ReportedState state = step.state();
+        ReportedMessage received = step.received();
+        ReportedMessage sent = step.sent();
+        server.update(step);
+        promises.at(source);
+        if (received != null && (!wasSent || !received.isResponse())) {
+            translator.receives(server, received);
+            promises.hearsOfCommit(received.leaderCommit());
+            promises.carry(received, received.term() == UNKNOWN ? server.term() : received.term());
+        }
+        Position accepted = Position.EMPTY;
+        if (sent != null) {
+            accepted = translator.sends(server, sent, received);
+            promises.request(sent, sent.term() == UNKNOWN ? server.term() : sent.term());
+        }
+        LogChange change = state.log();
+        if (change != null) {
+            promises.holds(server.name(), change);
+        }
+        if (server.leads()) {
+            promises.reportsLead(server);
+        }
+        promises.mayCommitFirst(
+                server.leads() || (received != null && received.leaderCommit() != UNKNOWN),
+                server.leads() ? state.stored() : UNKNOWN);
+        boolean isShown = state.commitIndex() <= 0
+                || (promises.isOf(server) && translator.commits(server, state.commitIndex(), accepted));
+        server.committedEntries(position -> promises.committed.add(server.name(), position, source));
+        if (connectsLines) {
+            promises.keeps(server, state);
+        }
+        return isShown || state.commitIndex() <= promises.highestCommit();
+    }
+}

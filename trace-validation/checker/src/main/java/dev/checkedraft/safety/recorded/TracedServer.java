@@ -1,0 +1,183 @@
+package dev.checkedraft.safety.recorded;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.ServerFacts;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedState;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * What the events of a server say about its state after the last of them. The trace may have been cut, or may lack events.
+ * So term and role are not taken from the header, and are forgotten when an event shows that they are out of date.
+ */
+final class TracedServer implements ServerFacts {
+    private final String name;
+    /** The fields that are unchanged unless an event reports them. */
+    private final Set<String> observed;
+
+    private long term = UNKNOWN;
+    private long highestTerm = UNKNOWN;
+    private boolean leads;
+    private long commitIndex = UNKNOWN;
+
+    private @Nullable Position last;
+    private boolean isLastReported;
+    private boolean hasReportedLog;
+
+    /** The terms in the log, each by its first index, from where the events show them to the end of the log. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
+    /** Up to this index, the entries have not changed since they were given to {@link #committedEntries}. */
+    private long compared;
+
+    /** @param last the end of its log before the first event; null if it is unknown */
+    TracedServer(String name, Set<String> observed, @Nullable Position last) {
+        this.name = name;
+        this.observed = observed;
+        this.last = last;
+    }
+
+    /** The end of the log that a state reports; null if it reports none. */
+    static @Nullable Position end(ReportedState state) {
+        LogSize size = state.logSize();
+        return size == null ? null : Position.of(size.lastTerm(), size.length());
+    }
+
+    void update(TraceStep step) {
+        ReportedState state = step.state();
+        Position reported = end(state);
+        updateLog(step, reported);
+        long shown = Math.max(step.sentTerm(), reported == null ? UNKNOWN : reported.term());
+        long newest = Math.max(shown, step.receivedTerm());
+        if (state.currentTerm() != UNKNOWN) {
+            leads &= state.currentTerm() == term;
+            term = state.currentTerm();
+        } else if (newest > term || !keeps(step, "currentTerm")) {
+            leads = false;
+            term = UNKNOWN;
+        }
+        leads = state.role().isEmpty() ? leads && keeps(step, "role") : state.leads();
+        commitIndex = state.commitIndex() == UNKNOWN && keeps(step, "commitIndex") ? commitIndex : state.commitIndex();
+        highestTerm = Math.max(highestTerm, Math.max(term, newest));
+    }
+
+    /** Whether an event that does not report a field leaves it unchanged. */
+    boolean keeps(TraceStep step, String field) {
+        return observed.contains(field) && !step.event().unknown().contains(field);
+    }
+
+    private void updateLog(TraceStep step, @Nullable Position reported) {
+        LogChange change = step.state().log();
+        boolean continues = keeps(step, "log");
+        if (reported == null && continues) {
+            isLastReported = false;
+            return;
+        } else if (change != null) {
+            terms.tailMap(continues && change.from() <= length() + 1 ? change.from() : 0, true)
+                    .clear();
+            compared = Math.min(compared, change.from() - 1);
+            long index = change.from();
+            for (Entry entry : change.entries()) {
+                if (termAt(index) != entry.term()) {
+                    terms.put(index, entry.term());
+                }
+                index++;
+            }
+        } else {
+            // All entries of a term come from one log, so those that were reported before are still there.
+            Map.Entry<Long, Long> run = reported == null ? null : terms.floorEntry(reported.index());
+            terms.clear();
+            if (reported != null && reported.term() > 0) {
+                boolean isSame = run != null && run.getValue() == reported.term();
+                terms.put(run != null && isSame ? run.getKey() : reported.index(), reported.term());
+                compared = isSame ? compared : 0;
+            }
+        }
+        last = reported;
+        isLastReported = reported != null;
+        hasReportedLog = reported != null;
+    }
+
+    private long termAt(long index) {
+        Map.Entry<Long, Long> run = terms.floorEntry(index);
+        return run == null ? UNKNOWN : run.getValue();
+    }
+
+    /** The length of the log as the events have reported it; {@code UNKNOWN} if they have not. */
+    long length() {
+        Position end = last;
+        return end == null || !hasReportedLog ? UNKNOWN : end.index();
+    }
+
+    long commitIndex() {
+        return commitIndex;
+    }
+
+    /** Names the first and the last entry of each term that the server has newly committed, or replaced since. */
+    void committedEntries(Consumer<Position> each) {
+        long end = Math.min(commitIndex, length());
+        if (end > compared) {
+            for (long index = compared + 1; index <= end; ) {
+                Long next = terms.higherKey(index);
+                long stop = next == null ? end : Math.min(end, next - 1);
+                if (termAt(index) != UNKNOWN) {
+                    each.accept(new Position(termAt(index), index));
+                    each.accept(new Position(termAt(index), stop));
+                }
+                index = stop + 1;
+            }
+            compared = end;
+        }
+    }
+
+    @Override
+    public String name() {
+        return name;
+    }
+
+    @Override
+    public long term() {
+        return term;
+    }
+
+    @Override
+    public long highestTerm() {
+        return highestTerm;
+    }
+
+    @Override
+    public boolean leads() {
+        return leads;
+    }
+
+    @Override
+    public @Nullable Position last() {
+        return last;
+    }
+
+    @Override
+    public boolean isLastCertain() {
+        return isLastReported;
+    }
+
+    @Override
+    public long lastIndexOf(long entryTerm) {
+        Position end = last;
+        return end == null ? UNKNOWN : end.term() == entryTerm || !end.isKnown() ? end.index() : 0;
+    }
+
+    @Override
+    public boolean hasOtherEntry(Position position) {
+        return position.index() <= length()
+                && termAt(position.index()) != UNKNOWN
+                && termAt(position.index()) != position.term();
+    }
+}

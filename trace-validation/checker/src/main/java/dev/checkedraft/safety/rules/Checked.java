@@ -1,0 +1,89 @@
+package dev.checkedraft.safety.rules;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Counts what the checks of safety have checked, and why they have not checked the rest. Each check counts for itself. */
+public final class Checked {
+    public enum Subject {
+        ELECTIONS("elections", "elections"),
+        /** Each entry counts once, when the first server treats it as committed. */
+        COMMITS("commits", "commits"),
+        APPLIED("applied values", "applied"),
+        READS("reads", "reads");
+
+        private final String label;
+        private final String key;
+
+        Subject(String label, String key) {
+            this.label = label;
+            this.key = key;
+        }
+    }
+
+    /** Stands in place of a reason for what was checked. */
+    public static final String FULLY = "";
+
+    /** The counts by reason. */
+    private final Map<Subject, Map<String, Long>> counts = new EnumMap<>(Subject.class);
+
+    /** @param whyNot completes "because", or is {@link #FULLY} */
+    public void count(Subject subject, long number, String whyNot) {
+        if (number > 0) {
+            counts.computeIfAbsent(subject, first -> new TreeMap<>()).merge(whyNot, number, Long::sum);
+        }
+    }
+
+    public void add(Checked other) {
+        other.counts.forEach((subject, reasons) -> reasons.forEach((why, number) -> count(subject, number, why)));
+    }
+
+    private Map<String, Long> reasons(Subject subject) {
+        return counts.getOrDefault(subject, Map.of());
+    }
+
+    public long checked(Subject subject) {
+        return reasons(subject).getOrDefault(FULLY, 0L);
+    }
+
+    public long all(Subject subject) {
+        return reasons(subject).values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** A line such as {@code checked: 3 of 4 elections, ...}, and one for each reason why something was not. */
+    public List<String> lines() {
+        List<String> shares = new ArrayList<>();
+        Map<String, String> rest = new LinkedHashMap<>();
+        for (Subject subject : Subject.values()) {
+            shares.add(share(checked(subject), subject));
+            reasons(subject)
+                    .forEach((why, number) -> rest.merge(why, share(number, subject), (a, b) -> a + " and " + b));
+        }
+        List<String> lines = new ArrayList<>(List.of("checked: " + String.join(", ", shares)));
+        rest.remove(FULLY);
+        rest.forEach((why, what) -> lines.add("not checked: " + what + ", because " + why));
+        return lines;
+    }
+
+    private String share(long number, Subject subject) {
+        return String.format(Locale.ROOT, "%,d of %,d %s", number, all(subject), subject.label);
+    }
+
+    /** The counts for a report in JSON. */
+    public Map<String, Map<String, ?>> fields() {
+        Map<String, Map<String, ?>> fields = new LinkedHashMap<>();
+        for (Subject subject : Subject.values()) {
+            Map<String, Long> rest = new TreeMap<>(reasons(subject));
+            rest.remove(FULLY);
+            fields.put(
+                    subject.key,
+                    new TreeMap<>(Map.of("checked", checked(subject), "of", all(subject), "unchecked", rest)));
+        }
+        return fields;
+    }
+}

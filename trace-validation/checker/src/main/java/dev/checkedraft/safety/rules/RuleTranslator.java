@@ -1,0 +1,237 @@
+package dev.checkedraft.safety.rules;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.trace.ReportedMessage;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Says what messages and states promise under the rules of RaftMessages.tla: for tests, traces and logs of messages alike.
+ *
+ * <p>A field that the receiver ignores promises nothing, and some Rafts fill such fields carelessly. So a promise is
+ * certain only if the message and the request that it answers agree on it. If a message contradicts the log that its
+ * sender reports, that is a finding, and the checks go on with both.
+ */
+public final class RuleTranslator {
+    private final Promises promises;
+    private final boolean isLiteral;
+
+    /** @param isLiteral whether every field counts, as in a log of messages, whose writer leaves out those that do not */
+    public RuleTranslator(Promises promises, boolean isLiteral) {
+        this.promises = promises;
+        this.isLiteral = isLiteral;
+    }
+
+    /**
+     * A server sends a message.
+     *
+     * @param request the message that a response answers; null if there is none
+     * @return up to here, the server has certainly accepted the log of this term's leader; empty for other messages
+     */
+    public Position sends(ServerFacts server, ReportedMessage message, @Nullable ReportedMessage request) {
+        long term = termOf(message, server);
+        // The receiver of a response may go by its term, or by that of the request. They are equal in most Rafts.
+        long asked = request == null || termOf(request, server) == UNKNOWN ? term : termOf(request, server);
+        term = term == UNKNOWN ? asked : term;
+        if (term == UNKNOWN) {
+            if (message.isOfElection() && (message.refuses() || !message.isResponse())) {
+                return Position.EMPTY;
+            }
+            promises.unclear(server.name(), UNKNOWN);
+        } else if (message.isFromLeader()) {
+            replicates(server, message, term);
+        } else if (!message.isResponse()) {
+            asks(server, message, term);
+        } else if (message.isOfElection()) {
+            answersCandidate(server, message, term, asked);
+        } else {
+            mayHold(server, message, request, term);
+            if (term == asked) {
+                return answersLeader(server, message, request, term);
+            }
+            mayHold(server, message, request, asked);
+        }
+        return Position.EMPTY;
+    }
+
+    private static long termOf(ReportedMessage message, ServerFacts server) {
+        return message.term() == UNKNOWN ? server.term() : message.term();
+    }
+
+    /** A server sends a message that the spec does not have. It may say anything that is true. */
+    public void sendsOther(ServerFacts server, String to, boolean mayHaveVotedForIt) {
+        Position last = server.last();
+        if (server.term() == UNKNOWN) {
+            if (last != null && last.index() > 0) {
+                promises.mayAcknowledge(server.name(), last.term(), last.index());
+            }
+            return;
+        } else if (server.leads()) {
+            promises.mayLead(server.name(), server.term());
+        }
+        promises.mayAcknowledge(server.name(), server.term(), Math.max(0, server.lastIndexOf(server.term())));
+        if (mayHaveVotedForIt) {
+            promises.mayVote(server.name(), server.term(), to);
+        }
+    }
+
+    /** A server handles a message whose sending may not be reported. */
+    public void receives(ServerFacts server, ReportedMessage message) {
+        long term = termOf(message, server);
+        if (message.isOfElection() && !message.isResponse()) {
+            Position last = advertised(message);
+            if (last != null && message.term() != UNKNOWN && !message.from().isEmpty()) {
+                promises.ask(message.from(), term, last);
+            }
+        } else if (!message.isResponse() || message.refuses() || message.from().equals(server.name())) {
+            return;
+        } else if (term == UNKNOWN || message.from().isEmpty()) {
+            promises.unclear("", term);
+        } else if (message.isOfElection()) {
+            promises.mayVote(message.from(), term, server.name());
+        } else if (message.matchIndex() == UNKNOWN) {
+            promises.unclear(message.from(), term);
+        } else {
+            promises.mayAcknowledge(message.from(), term, message.matchIndex());
+        }
+    }
+
+    // Elections -------------------------------------------------------------------------------------------------------
+
+    private static @Nullable Position advertised(ReportedMessage request) {
+        boolean isKnown = request.logTerm() != UNKNOWN && request.logIndex() != UNKNOWN;
+        return isKnown ? new Position(request.logTerm(), request.logIndex()) : null;
+    }
+
+    private void asks(ServerFacts server, ReportedMessage request, long term) {
+        Position told = advertised(request);
+        Position own = server.last();
+        // The log may have changed since the election began: the server may have won it, or followed another leader.
+        if (own != null && (server.highestTerm() > term || server.leads() || own.term() >= term)) {
+            own = null;
+        }
+        if (told != null) {
+            promises.ask(server.name(), term, told);
+        }
+        if (told != null && own != null && (own.isKnown() ? !own.equals(told) : own.index() != told.index())) {
+            promises.contradict(server.name() + " asks for votes with " + told.asLog() + ", but is reported to have "
+                    + own.asLog());
+        }
+        if (own != null && own.isKnown() && server.isLastCertain() && !own.equals(told)) {
+            promises.ask(server.name(), term, own);
+        }
+    }
+
+    private void answersCandidate(ServerFacts server, ReportedMessage response, long term, long requestTerm) {
+        if (response.refuses()) {
+            return;
+        } else if (response.to().isEmpty()) {
+            promises.unclear(server.name(), term);
+            promises.unclear(server.name(), requestTerm);
+        } else if (response.accepts() && term == requestTerm && term > 0) {
+            promises.vote(server.name(), term, response.to());
+        } else {
+            promises.mayVote(server.name(), term, response.to());
+            promises.mayVote(server.name(), requestTerm, response.to());
+        }
+    }
+
+    // Replication -----------------------------------------------------------------------------------------------------
+
+    private void replicates(ServerFacts server, ReportedMessage request, long term) {
+        if (isLiteral || request.hasEntries() || (server.leads() && server.term() == term)) {
+            promises.lead(server.name(), term, request);
+        } else if (!promises.mayLead(server.name(), term)) {
+            return;
+        }
+        if (isLiteral) {
+            promises.send(term, request, request.lastIndex());
+        }
+        // The receiver may ignore a commit index beyond the entries that the message covers.
+        long commit = isLiteral ? request.leaderCommit() : Math.min(request.leaderCommit(), request.lastIndex());
+        if (commit > 0) {
+            promises.announce(server.name(), term, commit);
+        }
+    }
+
+    /** The leader may conclude from a response, from its own request, or even from a refusal, what the server holds. */
+    private void mayHold(ServerFacts server, ReportedMessage response, @Nullable ReportedMessage request, long term) {
+        long held = server.lastIndexOf(term);
+        long covered = request == null ? UNKNOWN : request.lastIndex();
+        long claimed = response.matchIndex();
+        if (response.refuses()) {
+            if (!isLiteral) {
+                boolean isOwnTerm = server.leads() && server.term() == term;
+                promises.mayAcknowledge(
+                        server.name(), term, isOwnTerm ? 0 : Math.max(0, held == UNKNOWN ? claimed : held));
+            }
+            return;
+        } else if (claimed == UNKNOWN && covered == UNKNOWN) {
+            promises.unclear(server.name(), term);
+        } else if (claimed > covered && server.isLastCertain() && server.highestTerm() <= term) {
+            // Beyond the request, only what the log has counts.
+            claimed = Math.min(claimed, held > 0 ? held : promises.lastOlderEntry(term));
+        }
+        claimed = Math.max(claimed, server.isLastCertain() ? held : 0);
+        promises.mayAcknowledge(server.name(), term, Math.max(0, Math.max(claimed, covered)));
+    }
+
+    private Position answersLeader(
+            ServerFacts server, ReportedMessage response, @Nullable ReportedMessage request, long term) {
+        if (!response.accepts() || response.matchIndex() <= 0 || response.to().equals(server.name())) {
+            return Position.EMPTY;
+        }
+        long covered = request != null ? request.lastIndex() : isLiteral ? Long.MAX_VALUE : server.lastIndexOf(term);
+        long upTo = Math.min(response.matchIndex(), covered);
+        if (upTo <= 0 || !promises.mayLead(response.to(), term)) {
+            return Position.EMPTY;
+        } else if (request != null && request.hasEntries()) {
+            promises.lead(response.to(), term, request);
+            promises.send(term, request, upTo);
+        }
+        Position last = server.last();
+        // A server may load a snapshot after it has answered, and may answer after it has followed a later leader.
+        if (request != null && last != null && !request.isSnapshot() && server.highestTerm() <= term) {
+            Position end = new Position(request.lastTerm(), upTo);
+            if (last.index() < upTo) {
+                promises.contradict(
+                        server.name() + " acknowledges index " + upTo + ", but is reported to have " + last.asLog());
+            } else if (upTo == covered && end.term() > 0 && server.hasOtherEntry(end)) {
+                promises.contradict(
+                        server.name() + " acknowledges " + end + ", but is reported to have another entry there");
+            }
+        }
+        // No commit depends on entries that arrive as committed, so the server need not keep them.
+        if (request == null || !request.hasEntries() || request.leaderCommit() < upTo) {
+            promises.acknowledge(server.name(), term, upTo);
+        }
+        return new Position(term, upTo);
+    }
+
+    // Commits ---------------------------------------------------------------------------------------------------------
+
+    /**
+     * A server reports a commit index.
+     *
+     * @param accepted what {@link #sends} has returned for the same step
+     * @return whether anything shows which entry that is
+     */
+    public boolean commits(ServerFacts server, long index, Position accepted) {
+        if (server.leads()) {
+            promises.announce(server.name(), server.term(), index);
+            return true;
+        }
+        // Without its term, it is not known which acknowledgements came before.
+        boolean hasTerm = server.term() != UNKNOWN;
+        Position last = server.last();
+        if (index <= accepted.index()) {
+            promises.commit(server.name(), accepted.term(), index, hasTerm);
+        }
+        // The server commits its own entries, whatever it has accepted.
+        if (last != null && last.isKnown() && index <= last.index()) {
+            promises.commit(server.name(), last.term(), index, hasTerm && server.isLastCertain());
+            return true;
+        }
+        return index <= accepted.index();
+    }
+}
