@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.explain.Finding;
 import dev.checkedraft.explain.WholeTrace;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -17,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -173,9 +175,30 @@ public final class CompleteTraces {
             TraceRules rules = new TraceRules(readers.get(0).header(), !ignored.isEmpty());
             // The replay of merged traces does not check whether answers to reads are current.
             rules.divergesAt(files.size() == 1 ? first : new TraceLocation("", 0));
-            report = report.graded(new Grading(checkRules(files, rules), known), failsOnlyIfUnsafe);
+            RuleVerdict verdict = checkRules(files, rules);
+            report = report.graded(new Grading(verdict, knownRules(verdict, result.findings())), failsOnlyIfUnsafe);
         }
         return accepted == null ? report : report.withFindings(result);
+    }
+
+    /**
+     * The known names. A vote that is itself a known divergence is accepted with it, but nothing that follows from it,
+     * such as a second leader or a lost entry.
+     */
+    private @Nullable Set<String> knownRules(RuleVerdict verdict, List<Finding> findings) {
+        Set<String> names = known == null ? null : new HashSet<>(known);
+        for (RuleVerdict.Violation violation : verdict.violations()) {
+            String line = violation.at().where().toString();
+            if (names != null
+                    && !failsOnlyIfUnsafe
+                    && violation.rule() == Rule.VOTE
+                    && findings.stream()
+                            .anyMatch(finding ->
+                                    finding.isKnown() && finding.first().equals(line))) {
+                names.add(violation.rule().label());
+            }
+        }
+        return names;
     }
 
     private static @Nullable TraceLocation firstDivergence(WholeTrace.Result result) {

@@ -47,6 +47,13 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
                 : verdict.violations().get(0);
     }
 
+    private List<Violation> others() {
+        Violation failing = failing();
+        return verdict.violations().stream()
+                .filter(other -> known != null && !other.equals(failing))
+                .toList();
+    }
+
     /** @param needsAll whether a run fails to pass if anything was not checked */
     int exit(boolean needsAll) {
         if (failing() != null) {
@@ -78,8 +85,8 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
                 lines.add("unless " + failing.condition());
             }
         }
-        for (Violation other : known == null ? List.<Violation>of() : verdict.violations()) {
-            lines.add("found: " + other.rule().label() + ": " + other.at() + (isKnown(other) ? " (known)" : ""));
+        for (Violation other : others()) {
+            lines.add("breaks " + other.rule().label() + ": " + other.at() + (isKnown(other) ? " (known)" : ""));
         }
         lines.addAll(verdict.checked().lines());
         unchecked().forEach(what -> lines.add("not checked: " + what));
@@ -102,10 +109,8 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
         if (failing() == null) {
             fields.put("unchecked", unchecked());
         }
-        if (known != null) {
-            fields.put(
-                    "violations",
-                    verdict.violations().stream().map(Grading::fields).toList());
+        if (!others().isEmpty()) {
+            fields.put("otherViolations", others().stream().map(Grading::fields).toList());
         }
         fields.put("checked", verdict.checked().fields());
         return fields;

@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  * lines anew.
  *
  * <pre>
- * # loses data: applied
+ * # loses data: DifferentValues
  * # after HandleAppendEntries: sent.matchIndex
  * </pre>
  */
