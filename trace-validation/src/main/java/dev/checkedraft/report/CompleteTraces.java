@@ -171,12 +171,14 @@ public final class CompleteTraces {
         // Events of merged traces that are tried in several orders are not checked, whatever the traces report.
         report = options.strict() && files.size() == 1 ? report.requiringSafety() : report;
         TraceLocation first = firstDivergence(result);
-        if (first != null && report.kind() != TraceReport.Kind.UNSAFE) {
+        TraceLocation end = first == null && result.verdict() instanceof Verdict.Unsafe unsafe ? unsafe.where() : first;
+        if (end != null) {
             TraceRules rules = new TraceRules(readers.get(0).header(), !ignored.isEmpty());
             // The replay of merged traces does not check whether answers to reads are current.
-            rules.divergesAt(files.size() == 1 ? first : new TraceLocation("", 0));
+            rules.divergesAt(files.size() == 1 ? end : new TraceLocation("", 0));
             RuleVerdict verdict = checkRules(files, rules);
-            report = report.graded(new Grading(verdict, knownRules(verdict, result.findings())), failsOnlyIfUnsafe);
+            report = report.graded(
+                    new Grading(verdict, knownRules(verdict, result.findings())), rules.hasGap(), failsOnlyIfUnsafe);
         }
         return accepted == null ? report : report.withFindings(result);
     }

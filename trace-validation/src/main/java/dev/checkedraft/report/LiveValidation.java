@@ -311,12 +311,14 @@ public final class LiveValidation {
             Verdict verdict = all == null ? validator.verdict() : all.verdict();
             TraceReport report = TraceReport.of(name, verdict, seconds());
             TraceRules checked = rules;
-            if (checked != null && verdict instanceof Verdict.Diverged) {
+            if (checked != null && (verdict instanceof Verdict.Diverged || verdict instanceof Verdict.Unsafe)) {
                 RuleVerdict soFar = checked.verdict();
                 String rest = "the rest of the input"
                         + (failsOnlyIfUnsafe ? "" : ", which is read only with --fail-on unsafe, or from a file");
                 return report.graded(
-                        new Grading(endedTraces > 0 ? soFar : soFar.without(rest), null), failsOnlyIfUnsafe);
+                        new Grading(endedTraces > 0 ? soFar : soFar.without(rest), null),
+                        checked.hasGap(),
+                        failsOnlyIfUnsafe);
             }
             return options.strict() && all == null ? report.requiringSafety() : report;
         }

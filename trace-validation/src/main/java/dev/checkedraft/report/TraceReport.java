@@ -192,9 +192,17 @@ public record TraceReport(
     /**
      * This report on a trace with a divergence, and what the five rules say about it.
      *
+     * @param hasGap whether the trace shows that lines are missing or repeated
      * @param failsOnlyIfUnsafe whether the exit code follows from the grade
      */
-    public TraceReport graded(Grading graded, boolean failsOnlyIfUnsafe) {
+    public TraceReport graded(Grading graded, boolean hasGap, boolean failsOnlyIfUnsafe) {
+        if (kind == Kind.UNSAFE) {
+            // The replay takes a trace at its word, so a missing or repeated line can make a read look stale.
+            String limit = line + "; but the trace has a gap";
+            return hasGap && !graded.verdict().isBroken()
+                    ? undecided(name, evidence, limit, seconds).graded(graded, true, false)
+                    : this;
+        }
         Map<String, Object> fields = new LinkedHashMap<>(Map.of("grade", graded.label()));
         fields.putAll(graded.fields());
         // Accepting a divergence by its name accepts no broken rule.

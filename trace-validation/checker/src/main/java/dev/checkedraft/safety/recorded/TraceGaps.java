@@ -14,6 +14,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -34,33 +35,66 @@ final class TraceGaps {
             TraceAction.RESTART);
 
     /** The fields by which a message is recognized. A request may be reported once for all receivers. */
-    private record Key(TraceMessage kind, String from, long term, String to, long index, long number) {}
+    private record Key(TraceMessage kind, String from, long term, String to, long index, long number) {
+        /** Whether it was sent after the trace began. A response was, if its request was. */
+        boolean followsBeginning(Map<String, Long> firstTerms) {
+            Long first = firstTerms.get(from);
+            return first != null && term > Math.min(first, firstTerms.getOrDefault(to, first));
+        }
+
+        /** Null if one of these fields is unknown. */
+        static @Nullable Key of(ReportedMessage message) {
+            long index = switch (message.kind()) {
+                case REQUEST_VOTE -> message.logIndex();
+                case APPEND_ENTRIES_RESPONSE -> message.refuses() ? 0 : message.matchIndex();
+                default -> message.lastIndex();
+            };
+            long number = message.isFromLeader() ? message.leaderCommit() : message.accepts() ? 1 : 0;
+            boolean lacksField = message.term() == UNKNOWN
+                    || index == UNKNOWN
+                    || number == UNKNOWN
+                    || message.from().isEmpty();
+            if (lacksField
+                    || (message.isResponse()
+                            && (message.agrees() == null || message.to().isEmpty()))) {
+                return null;
+            }
+            return new Key(
+                    message.kind(),
+                    message.from(),
+                    message.term(),
+                    message.isResponse() ? message.to() : "",
+                    index,
+                    number);
+        }
+    }
 
     private record Sender(String name, TraceMessage kind) {}
 
-    private final boolean omitsRequests;
     private final Set<Key> sent = new HashSet<>();
     /** The messages that were handled, but not sent so far. With several files, their sending may follow. */
     private final Map<Key, Source> unsent = new LinkedHashMap<>();
     /** The servers that may have sent messages of a kind without reporting all fields. */
     private final Set<Sender> vague = new HashSet<>();
 
-    /** The last term that each server is known to have led, or may have led before its first event. */
+    /** The last term that each server has led, or may have led before its term was known. */
     private final Map<String, Long> led = new HashMap<>();
-
+    /** The greatest length of each server's log. One that wrongly reports less, and goes on as before, shows no gap. */
     private final Map<String, Long> longest = new HashMap<>();
 
     /** The hashes of all pairs of consecutive lines. */
     private final Set<Long> pairs = new HashSet<>();
 
+    private final Set<List<String>> openReads = new HashSet<>();
     private int previousLine;
     private boolean hasGoneBack;
 
     private @Nullable Line first;
 
     TraceGaps(TraceHeader header) {
-        omitsRequests =
-                header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat");
+        if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
+            header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
+        }
     }
 
     /** @param before the server before the event */
@@ -68,19 +102,13 @@ final class TraceGaps {
         if (first != null) {
             return;
         }
-        String sign = isRepeated(step, before) ? "repeats earlier lines" : changeWithoutEvent(step, before);
+        String sign = isRepeated(step, before) ? "repeats earlier lines" : logWithoutEvent(step, before);
+        sign = sign == null ? roleWithoutEvent(step, before) : sign;
         first = sign == null ? null : source.says(before.name() + " " + sign);
-        if (before.term() == UNKNOWN || before.leads()) {
-            led.put(
-                    before.name(),
-                    Math.max(
-                            before.term(),
-                            Math.max(step.sentTerm(), step.state().currentTerm())));
-        }
         ReportedMessage out = step.sent();
         ReportedMessage in = step.received();
-        Key outKey = out == null ? null : key(out);
-        Key inKey = in == null ? null : key(in);
+        Key outKey = out == null ? null : Key.of(out);
+        Key inKey = in == null ? null : Key.of(in);
         if (out != null && (outKey == null || sent.size() >= MEMORY)) {
             vague.add(new Sender(before.name(), out.kind()));
         } else if (outKey != null) {
@@ -92,25 +120,9 @@ final class TraceGaps {
         }
     }
 
-    /** Null if a field is unknown. */
-    private static @Nullable Key key(ReportedMessage message) {
-        long index = message.isResponse()
-                ? (message.accepts() && !message.isOfElection() ? message.matchIndex() : 0)
-                : message.isOfElection() ? message.logIndex() : message.lastIndex();
-        long number = message.isFromLeader() ? message.leaderCommit() : message.accepts() ? 1 : 0;
-        boolean isKnown = message.term() != UNKNOWN
-                && index != UNKNOWN
-                && number != UNKNOWN
-                && !message.from().isEmpty()
-                && (!message.isResponse()
-                        || (message.agrees() != null && !message.to().isEmpty()));
-        String to = message.isResponse() ? message.to() : "";
-        return isKnown ? new Key(message.kind(), message.from(), message.term(), to, index, number) : null;
-    }
-
     /** Whether the sending of a message that a server handles is in the trace so far. */
     boolean wasSent(ReportedMessage message) {
-        Key key = key(message);
+        Key key = Key.of(message);
         return key != null && sent.contains(key);
     }
 
@@ -118,13 +130,19 @@ final class TraceGaps {
     private boolean isRepeated(TraceStep step, TracedServer before) {
         ReportedState state = step.state();
         Position end = TracedServer.end(state);
-        boolean goesBack = (state.currentTerm() != UNKNOWN && state.currentTerm() < before.term())
-                || (state.commitIndex() != UNKNOWN && state.commitIndex() < before.commitIndex())
-                || (end != null && end.index() < before.length())
-                || (step.action() == TraceAction.START_ELECTION && step.sentTerm() != UNKNOWN);
-        goesBack &= step.action() != TraceAction.RESTART;
+        List<String> read = List.of(before.name(), String.valueOf(step.event().value()));
+        boolean goesBack = switch (step.action()) {
+            case RESTART -> state.currentTerm() != UNKNOWN && state.currentTerm() < before.term();
+            case START_ELECTION -> step.sentTerm() != UNKNOWN;
+            case START_READ -> openReads.size() < MEMORY && !openReads.add(read);
+            case ANSWER_READ -> !openReads.remove(read);
+            default ->
+                (state.currentTerm() != UNKNOWN && state.currentTerm() < before.term())
+                        || (state.commitIndex() != UNKNOWN && state.commitIndex() < before.commitIndex())
+                        || (end != null && end.index() < before.length());
+        };
         int line = step.event().toString().hashCode();
-        long pair = ((long) previousLine << Integer.SIZE) ^ line;
+        long pair = ((long) previousLine << Integer.SIZE) | Integer.toUnsignedLong(line);
         boolean isRepeated = pairs.size() < MEMORY ? !pairs.add(pair) : pairs.contains(pair);
         boolean shows = isRepeated && (goesBack || hasGoneBack);
         previousLine = line;
@@ -132,55 +150,55 @@ final class TraceGaps {
         return shows;
     }
 
-    private @Nullable String changeWithoutEvent(TraceStep step, TracedServer before) {
-        ReportedState state = step.state();
-        ReportedMessage out = step.sent();
+    private @Nullable String logWithoutEvent(TraceStep step, TracedServer before) {
+        if (before.length() == UNKNOWN || !before.keeps(step, "log")) {
+            return null;
+        }
+        long length = longest.merge(before.name(), before.length(), Math::max);
+        LogChange change = step.state().log();
+        Position end = TracedServer.end(step.state());
         ReportedMessage in = step.received();
-        LogChange change = state.log();
-        Position end = TracedServer.end(state);
-        // A server that has wrongly reported a shorter log shows no gap if it goes on with the longer one.
-        long length = before.length() == UNKNOWN || !before.keeps(step, "log")
-                ? UNKNOWN
-                : longest.merge(before.name(), before.length(), Math::max);
-        long term = state.currentTerm() != UNKNOWN || !before.keeps(step, "currentTerm")
-                ? state.currentTerm()
-                : step.action().isSend() || (out != null && out.accepts()) ? step.sentTerm() : UNKNOWN;
-        boolean onlySends = step.action().isSend();
-        if (length != UNKNOWN && change != null && change.from() > length + 1) {
+        ReportedMessage out = step.sent();
+        if (change != null && change.from() > length + 1) {
             return "changes its log from index " + change.from() + " on, but never had more than " + length
                     + " entries";
-        } else if (length != UNKNOWN
-                && end != null
-                && end.index() > length
-                && step.action() == TraceAction.HANDLE_REQUEST_VOTE) {
-            return "has entries that no event has appended";
-        } else if (length != UNKNOWN
-                && end == null
-                && in != null
-                && in.isFromLeader()
-                && in.logIndex() > length
-                && out != null
-                && out.accepts()
-                && out.matchIndex() > length) {
-            return "acknowledges entries that no event has appended";
-        } else if (before.term() != UNKNOWN
-                && term > Math.max(before.term(), step.receivedTerm())
-                && (onlySends || step.receivedTerm() != UNKNOWN)
-                && step.action() != TraceAction.HANDLE_REQUEST_VOTE_RESPONSE) {
-            return "is in term " + term + ", which no event has entered";
-        } else if (state.leads()
-                && before.term() != UNKNOWN
-                && !before.leads()
-                && before.keeps(step, "role")
-                && !ELECTING.contains(step.action())
-                && led.getOrDefault(before.name(), 0L) < Math.max(term, before.term())) {
-            return "leads, although no event has elected it";
+        } else if (in == null || out == null) {
+            return null;
         }
-        long commit = out == null || !onlySends
-                ? UNKNOWN
-                : state.commitIndex() == UNKNOWN ? out.leaderCommit() : state.commitIndex();
-        boolean knowsCommit = before.leads() && before.commitIndex() != UNKNOWN && before.keeps(step, "commitIndex");
-        return knowsCommit && commit > before.commitIndex()
+        boolean hasMore = end != null
+                ? in.isOfElection() && end.index() > length
+                : out.accepts() && Math.min(in.logIndex(), out.matchIndex()) > length;
+        return hasMore ? "has entries that no event has appended" : null;
+    }
+
+    /** Looks at the term, the role and a leader's commit index. */
+    private @Nullable String roleWithoutEvent(TraceStep step, TracedServer before) {
+        ReportedState state = step.state();
+        ReportedMessage out = step.sent();
+        boolean onlySends = step.action().isSend();
+        long term = state.currentTerm() == UNKNOWN && onlySends && before.keeps(step, "currentTerm")
+                ? step.sentTerm()
+                : state.currentTerm();
+        if (before.term() == UNKNOWN || before.leads()) {
+            led.put(before.name(), before.leads() ? before.term() : term);
+        }
+        // A candidate may begin its next election when it handles a refusal.
+        boolean needsTerm = onlySends || (step.receivedTerm() != UNKNOWN && !ELECTING.contains(step.action()));
+        if (before.term() != UNKNOWN && needsTerm && term > Math.max(before.term(), step.receivedTerm())) {
+            return "is in term " + term + ", which no event has entered";
+        }
+        boolean hasNotLed = before.term() != UNKNOWN
+                && before.keeps(step, "role")
+                && led.getOrDefault(before.name(), 0L) < Math.max(term, before.term());
+        if ((state.leads() || (onlySends && before.isCandidate() && state.role().isEmpty()))
+                && hasNotLed
+                && !ELECTING.contains(step.action())) {
+            return "leads, although no event has elected it";
+        } else if (out == null || !onlySends || !before.leads() || !before.keeps(step, "commitIndex")) {
+            return null;
+        }
+        long commit = state.commitIndex() == UNKNOWN ? out.leaderCommit() : state.commitIndex();
+        return before.commitIndex() != UNKNOWN && commit > before.commitIndex()
                 ? "sends commit index " + commit + ", which no event has reached"
                 : null;
     }
@@ -192,14 +210,15 @@ final class TraceGaps {
      */
     @Nullable
     Line first(Map<String, Long> firstTerms) {
-        for (Map.Entry<Key, Source> handled : first == null ? unsent.entrySet() : Set.<Map.Entry<Key, Source>>of()) {
-            Key key = handled.getKey();
-            boolean mayBeOmitted = vague.contains(new Sender(key.from, key.kind))
-                    || (omitsRequests && key.kind == TraceMessage.APPEND_ENTRIES);
-            if (!mayBeOmitted && key.term > firstTerms.getOrDefault(key.from, Long.MAX_VALUE)) {
-                return handled.getValue().says("no event of " + key.from + " has sent this " + key.kind.label());
-            }
-        }
-        return first;
+        return first != null
+                ? first
+                : unsent.entrySet().stream()
+                        .filter(handled -> !vague.contains(new Sender(handled.getKey().from, handled.getKey().kind)))
+                        .filter(handled -> handled.getKey().followsBeginning(firstTerms))
+                        .findFirst()
+                        .map(handled -> handled.getValue()
+                                .says("no event of " + handled.getKey().from + " has sent this "
+                                        + handled.getKey().kind.label()))
+                        .orElse(null);
     }
 }

@@ -83,8 +83,13 @@ public final class TraceRules {
             boolean isChecked = end == null || (where.file().equals(end.file()) && where.line() <= end.line());
             reads.count(Subject.READS, 1, isChecked ? Checked.FULLY : "they follow the divergence");
             uncheckedRead = isChecked ? uncheckedRead : where;
-        } else if (!event.action().isRead()) {
-            add(TraceStep.of(event, header.late()), new Source(where, ++lines, ""));
+        }
+        TraceStep step = TraceStep.of(event, header.late());
+        Source source = new Source(where, ++lines, "");
+        if (event.action().isRead()) {
+            gaps.add(step, whole.server(event.node()), source);
+        } else {
+            add(step, source);
         }
     }
 
@@ -142,6 +147,11 @@ public final class TraceRules {
 
     private void cannotCheck(String what) {
         unclear = unclear == null ? what : unclear;
+    }
+
+    /** Whether the events so far show that lines are missing or repeated. */
+    public boolean hasGap() {
+        return gaps.first(firstTerms) != null;
     }
 
     /** The verdict on the events so far. */

@@ -26,7 +26,9 @@ final class TracedServer implements ServerFacts {
 
     private long term = UNKNOWN;
     private long highestTerm = UNKNOWN;
-    private boolean leads;
+    /** Empty if it is unknown. */
+    private String role = "";
+
     private long commitIndex = UNKNOWN;
 
     private @Nullable Position last;
@@ -58,13 +60,13 @@ final class TracedServer implements ServerFacts {
         long shown = Math.max(step.sentTerm(), reported == null ? UNKNOWN : reported.term());
         long newest = Math.max(shown, step.receivedTerm());
         if (state.currentTerm() != UNKNOWN) {
-            leads &= state.currentTerm() == term;
+            role = state.currentTerm() == term ? role : "";
             term = state.currentTerm();
         } else if (newest > term || !keeps(step, "currentTerm")) {
-            leads = false;
+            role = "";
             term = UNKNOWN;
         }
-        leads = state.role().isEmpty() ? leads && keeps(step, "role") : state.leads();
+        role = state.role().isEmpty() && keeps(step, "role") ? role : state.role();
         commitIndex = state.commitIndex() == UNKNOWN && keeps(step, "commitIndex") ? commitIndex : state.commitIndex();
         highestTerm = Math.max(highestTerm, Math.max(term, newest));
     }
@@ -155,7 +157,11 @@ final class TracedServer implements ServerFacts {
 
     @Override
     public boolean leads() {
-        return leads;
+        return role.equals("Leader");
+    }
+
+    boolean isCandidate() {
+        return role.equals("Candidate");
     }
 
     @Override

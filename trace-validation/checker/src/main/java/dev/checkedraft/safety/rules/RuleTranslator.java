@@ -117,7 +117,7 @@ public final class RuleTranslator {
             promises.contradict(server.name() + " asks for votes with " + told.asLog() + ", but is reported to have "
                     + own.asLog());
         }
-        if (own != null && own.isKnown() && server.isLastCertain() && !own.equals(told)) {
+        if (own != null && own.isKnown() && (told != null || server.isLastCertain()) && !own.equals(told)) {
             promises.ask(server.name(), term, own);
         }
     }

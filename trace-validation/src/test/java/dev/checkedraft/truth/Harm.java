@@ -1,0 +1,167 @@
+package dev.checkedraft.truth;
+
+import dev.checkedraft.truth.LabRaft.Applied;
+import dev.checkedraft.truth.LabRaft.Wire;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Decides what harm an input shows. It is naive on purpose, and shares no code with the checks that it judges. */
+final class Harm {
+    enum Kind {
+        TWO_VOTES,
+        TWO_LEADERS,
+        TWO_VALUES,
+        SKIPPED_VALUE
+    }
+
+    final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
+    private final Map<List<Object>, Object> firsts = new HashMap<>();
+
+    private void once(Kind kind, Object key, Object value) {
+        if (!firsts.computeIfAbsent(List.of(kind, key), first -> value).equals(value)) {
+            kinds.add(kind);
+        }
+    }
+
+    // What servers do -------------------------------------------------------------------------------------------------
+
+    private final Map<String, Integer> reached = new HashMap<>();
+
+    /** Adds the effects of a server's last input. */
+    void add(LabRaft node) {
+        for (Wire sent : node.sent) {
+            if (sent.type().equals("RequestVoteResponse") && sent.flag()) {
+                once(Kind.TWO_VOTES, List.of(node.id, sent.term()), sent.to());
+            } else if (sent.type().equals("AppendEntries")) {
+                once(Kind.TWO_LEADERS, sent.term(), node.id);
+            }
+        }
+        reached.merge(node.id, node.hasInstalled ? node.snapshot : 0, Math::max);
+        for (Applied applied : node.values) {
+            for (int skipped = reached.get(node.id) + 1; skipped < applied.index(); skipped++) {
+                if (!firsts.getOrDefault(List.of(Kind.TWO_VALUES, skipped), "").equals("")) {
+                    kinds.add(Kind.SKIPPED_VALUE);
+                }
+            }
+            once(Kind.TWO_VALUES, applied.index(), applied.value());
+            reached.merge(node.id, applied.index(), Math::max);
+        }
+    }
+
+    // What files say --------------------------------------------------------------------------------------------------
+
+    private static Map<?, ?> part(Map<?, ?> object, String key) {
+        return object.get(key) instanceof Map<?, ?> part ? part : Map.of();
+    }
+
+    private static int number(Map<?, ?> object, String key) {
+        return object.get(key) instanceof Number number ? number.intValue() : 0;
+    }
+
+    /** Writes entries into a log, at an index counted from 0. */
+    private static void put(Map<Integer, Object> log, int after, Object entries) {
+        List<?> list = entries instanceof List<?> all ? all : List.of();
+        for (int k = 0; k < list.size(); k++) {
+            log.put(after + k + 1, list.get(k));
+        }
+    }
+
+    private void commits(Map<Integer, Object> log, int commit) {
+        log.forEach((index, entry) -> {
+            if (index <= commit) {
+                once(Kind.TWO_VALUES, index, entry);
+            }
+        });
+    }
+
+    static Set<Kind> inMessages(List<Map<String, Object>> lines) {
+        Harm harm = new Harm();
+        Map<Object, Map<Integer, Object>> logs = new HashMap<>();
+        for (Map<String, Object> line : lines) {
+            if (Boolean.TRUE.equals(line.get("voteGranted"))) {
+                harm.once(Kind.TWO_VOTES, List.of(line.get("from"), line.get("term")), line.get("to"));
+            } else if (line.containsKey("entries")) {
+                if (!line.get("entries").equals(List.of())) {
+                    harm.once(Kind.TWO_LEADERS, line.get("term"), line.get("from"));
+                }
+                Map<Integer, Object> log =
+                        logs.computeIfAbsent(List.of(line.get("from"), line.get("term")), first -> new HashMap<>());
+                put(log, number(line, "prevLogIndex"), line.get("entries"));
+                harm.commits(log, number(line, "leaderCommit"));
+            }
+        }
+        return harm.kinds;
+    }
+
+    static Set<Kind> inTrace(List<Map<String, Object>> lines) {
+        Harm harm = new Harm();
+        Map<Object, Map<Integer, Object>> logs = new HashMap<>();
+        for (Map<String, Object> line : lines) {
+            Map<?, ?> state = part(line, "state");
+            Map<?, ?> change = part(state, "log");
+            Map<Integer, Object> log = logs.computeIfAbsent(line.get("node"), first -> new HashMap<>());
+            if (change.containsKey("length")) {
+                log.clear();
+            } else if (!change.isEmpty()) {
+                boolean isAfterGap = number(change, "from") > 1 && !log.containsKey(number(change, "from") - 1);
+                log.keySet().removeIf(index -> isAfterGap || index >= number(change, "from"));
+                put(log, number(change, "from") - 1, change.get("entries"));
+            }
+            harm.commits(log, number(state, "commitIndex"));
+            if (number(change, "length") > 0 && number(change, "length") <= number(state, "commitIndex")) {
+                harm.once(Kind.TWO_VALUES, List.of("term at", number(change, "length")), number(change, "lastTerm"));
+            }
+            if ("Leader".equals(state.get("role")) && state.containsKey("currentTerm")) {
+                harm.once(Kind.TWO_LEADERS, state.get("currentTerm"), line.get("node"));
+            }
+            if (Boolean.TRUE.equals(part(line, "sent").get("voteGranted"))) {
+                harm.once(
+                        Kind.TWO_VOTES,
+                        List.of(line.get("node"), number(part(line, "sent"), "term")),
+                        part(line, "msg").get("from"));
+            }
+        }
+        return harm.kinds;
+    }
+
+    /** Whether a trace handles a message of a kind and term of which it has no sending. */
+    static boolean hasGapInTrace(List<Map<String, Object>> lines) {
+        List<Object> sent = new ArrayList<>();
+        List<Object> handled = new ArrayList<>();
+        for (Map<String, Object> line : lines) {
+            Map<?, ?> msg = part(line, "msg");
+            Map<?, ?> out = line.get("event").equals("SendAppendEntries") ? msg : part(line, "sent");
+            if (!out.isEmpty()) {
+                sent.add(List.of(
+                        line.get("node"),
+                        out.get("type"),
+                        out.get("term"),
+                        number(out, "leaderCommit"),
+                        Boolean.TRUE.equals(out.get("success")) ? number(out, "matchIndex") : 0));
+            }
+            if (!msg.isEmpty()) {
+                handled.add(List.of(
+                        msg.get("from"),
+                        msg.get("type"),
+                        msg.get("term"),
+                        number(msg, "leaderCommit"),
+                        Boolean.TRUE.equals(msg.get("success")) ? number(msg, "matchIndex") : 0));
+            }
+        }
+        return !sent.containsAll(handled);
+    }
+
+    /** Whether a log has a vote for a candidate, but not its request. */
+    static boolean hasGapInMessages(List<Map<String, Object>> lines) {
+        return lines.stream()
+                .filter(vote -> Boolean.TRUE.equals(vote.get("voteGranted")))
+                .anyMatch(vote -> lines.stream()
+                        .noneMatch(request -> request.containsKey("lastLogIndex")
+                                && request.get("from").equals(vote.get("to"))
+                                && request.get("term").equals(vote.get("term"))));
+    }
+}
