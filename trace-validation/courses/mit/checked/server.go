@@ -129,7 +129,7 @@ func (s *server) apply(index int, value string) {
 	s.reportSave()
 	// Only the service knows which snapshots it has loaded, and so which commands it has missed.
 	for skipped := max(before+1, index-mostSkipped); known.Snapshots && skipped < index; skipped++ {
-		s.node.Did(fields{"apply": fields{"index": skipped, "value": ""}})
+		s.node.Did(fields{"skip": skipped})
 	}
 	s.node.Did(fields{"apply": fields{"index": index, "value": value}})
 	s.placed = append(s.placed, command{value: value, index: index})

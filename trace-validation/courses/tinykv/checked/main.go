@@ -22,7 +22,7 @@ var features = map[string][]string{"2A": {}, "2B": {}, "2C": {"snapshots"}, "3A"
 var notes = object{
 	"basics": "Finish 2A first, including RawNode. Until then, add --level replication.",
 	"repeat": "The course's own tests never repeat a message, so they may pass. The paper's network does.",
-	"delay":  "The course's own tests keep the order of messages between two peers, so they may pass. The paper's network does not.",
+	"delay":  "The course's own tests never delay a message, so they may pass. The paper's network does.",
 }
 
 // usesStore tells whether peers start as in the raftstore, or as in the tests of 2A: with Config.peers and an empty log.

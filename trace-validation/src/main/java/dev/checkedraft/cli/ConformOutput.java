@@ -5,6 +5,7 @@ import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.ConformReport.Finding;
 import dev.checkedraft.drive.Conversation;
 import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.StepRecord;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortJson;
@@ -28,8 +29,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -55,9 +54,6 @@ record ConformOutput(
 
     /** The number of lines on a terminal. */
     private static final int TERMINAL_LINES = 24;
-
-    private static final Pattern OWN_MESSAGE =
-            Pattern.compile("\\S+ gets (a message outside the spec, .*?) from n[0-9]");
 
     /** Creates missing directories, and checks that all files can be written, before the test begins. */
     void prepare() throws IOException {
@@ -109,24 +105,18 @@ record ConformOutput(
         return exit(report);
     }
 
-    /** Names a message that the spec does not have, which a schedule calls a RequestVote or a response to one. */
-    private static String note(String step) {
-        Matcher message = OWN_MESSAGE.matcher(step);
-        return message.lookingAt() ? String.valueOf(message.group(1)) : "";
-    }
-
     /** Saves the schedule of the verdict, and beside it that of each other finding. */
     private void saveSchedules(ConformReport report, @Nullable Schedule failing) {
         Path file =
                 save != null ? save : Path.of("conform-seed" + options.seed() + "-run" + report.run() + ".schedule");
         if (failing != null) {
-            printSchedule(failing, file, save(failing, file, report.text(), report.schedule()));
+            printSchedule(failing, file, save(failing, file, report.text(), report.listing()));
         }
         int number = 1;
         for (Finding other : report.otherFindings()) {
             Schedule schedule = other.replayable();
             Path beside = Path.of(file.toString().replaceFirst("(\\.schedule)?$", "-" + ++number + ".schedule"));
-            if (schedule != null && save(schedule, beside, other.text(), other.steps()) && !json) {
+            if (schedule != null && save(schedule, beside, other.text(), other.listing()) && !json) {
                 System.out.println(
                         "Also saved: " + beside + " (" + other.grade().label() + ": " + other.name() + ")");
             }
@@ -134,10 +124,13 @@ record ConformOutput(
     }
 
     /** Returns whether the schedule was saved. If not, only warns, so that the verdict is not lost. */
-    private static boolean save(Schedule schedule, Path file, String headline, List<String> steps) {
+    private static boolean save(Schedule schedule, Path file, String headline, List<StepRecord.Line> steps) {
         try {
+            // A schedule only guesses the kind of a message that nothing describes.
             schedule.save(
-                    file, headline, steps.stream().map(ConformOutput::note).toList());
+                    file,
+                    headline,
+                    steps.stream().map(StepRecord.Line::ownMessage).toList());
             return true;
         } catch (IOException e) {
             System.err.println("raft: the schedule could not be saved: " + e.getMessage());

@@ -2,6 +2,7 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.core.Action;
 import dev.checkedraft.drive.Conversation;
+import dev.checkedraft.drive.StepRecord;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
@@ -28,6 +29,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param header the header for a trace of these events; null if the schedule's setup determines it
  * @param kind the kind of failure; null if none failed
  * @param findings the findings that are not known, the worst first, whether or not they fail the test
+ * @param listing the steps of {@code schedule}, with what is needed to print and save them
  */
 public record ConformReport(
         Verdict verdict,
@@ -42,7 +44,18 @@ public record ConformReport(
         Totals totals,
         @Nullable TraceHeader header,
         Failure.@Nullable Kind kind,
-        List<Finding> findings) {
+        List<Finding> findings,
+        List<StepRecord.Line> listing) {
+    /** Where a report shows a finding. */
+    public enum Place {
+        /** It is the reason for the verdict. */
+        FIRST,
+        /** It is shown among the details of that reason. */
+        WITHIN_FIRST,
+        /** It is shown after that, with its own schedule. */
+        APART
+    }
+
     /**
      * Something that is wrong with the implementation, with a schedule that shows it.
      *
@@ -52,6 +65,7 @@ public record ConformReport(
      * @param details further lines: the evidence, and the likely cause
      * @param steps a description of each step of the schedule
      * @param replayable null if it was found before the first step
+     * @param listing the {@code steps}, with what is needed to print and save them
      */
     public record Finding(
             Grade grade,
@@ -60,11 +74,73 @@ public record ConformReport(
             String text,
             List<String> details,
             List<String> steps,
-            @Nullable Schedule replayable) {
+            @Nullable Schedule replayable,
+            List<StepRecord.Line> listing,
+            Place place) {
         public Finding {
             details = List.copyOf(details);
             steps = List.copyOf(steps);
+            listing = List.copyOf(listing);
         }
+
+        /** Creates a finding that is shown apart. */
+        public Finding(
+                Grade grade,
+                String name,
+                int run,
+                String text,
+                List<String> details,
+                List<String> steps,
+                @Nullable Schedule replayable) {
+            this(grade, name, run, text, details, steps, replayable, plain(steps), Place.APART);
+        }
+    }
+
+    private static List<StepRecord.Line> plain(List<String> steps) {
+        return steps.stream().map(step -> new StepRecord.Line(step, false, "")).toList();
+    }
+
+    /** Creates a report from texts alone. A finding with whose text that of the report ends is the reason for the verdict. */
+    public ConformReport(
+            Verdict verdict,
+            int run,
+            String text,
+            List<String> details,
+            List<String> schedule,
+            List<TraceEvent> events,
+            @Nullable Schedule replayable,
+            List<Conversation> conversations,
+            String asked,
+            Totals totals,
+            @Nullable TraceHeader header,
+            Failure.@Nullable Kind kind,
+            List<Finding> findings) {
+        this(
+                verdict,
+                run,
+                text,
+                details,
+                schedule,
+                events,
+                replayable,
+                conversations,
+                asked,
+                totals,
+                header,
+                kind,
+                findings.stream()
+                        .map(found -> new Finding(
+                                found.grade,
+                                found.name,
+                                found.run,
+                                found.text,
+                                found.details,
+                                found.steps,
+                                found.replayable,
+                                found.listing,
+                                text.endsWith(found.text) ? Place.FIRST : found.place))
+                        .toList(),
+                plain(schedule));
     }
 
     /** Creates a report without findings. */
@@ -147,6 +223,7 @@ public record ConformReport(
         schedule = List.copyOf(schedule);
         conversations = List.copyOf(conversations);
         findings = List.copyOf(findings);
+        listing = List.copyOf(listing);
     }
 
     /** The grade of the worst finding; null if there is none, or if the test has failed for a reason without a grade. */
@@ -155,45 +232,30 @@ public record ConformReport(
             return Grade.DEVIATES; // wrong timeouts may only show in all runs together
         }
         boolean hasGrade = !findings.isEmpty()
-                && (verdict == Verdict.CONFORMS || text.endsWith(findings.get(0).text()));
+                && (verdict == Verdict.CONFORMS || findings.get(0).place() == Place.FIRST);
         return hasGrade ? findings.get(0).grade() : null;
     }
 
     /** The findings other than the one in {@link #text}. */
     public List<Finding> otherFindings() {
         return findings.stream()
-                .filter(finding -> !text.endsWith(finding.text()))
+                .filter(finding -> finding.place() != Place.FIRST)
                 .toList();
-    }
-
-    ConformReport withFindings(List<Finding> all) {
-        boolean accepts = verdict == Verdict.CONFORMS && !all.isEmpty();
-        String line = accepts ? text.replaceFirst("^conforms", "conforms apart from accepted findings") : text;
-        return new ConformReport(
-                verdict,
-                run,
-                line,
-                details,
-                schedule,
-                events,
-                replayable,
-                conversations,
-                asked,
-                totals,
-                header,
-                kind,
-                all);
     }
 
     /** This report with additional details. */
     ConformReport withDetails(List<String> more) {
         List<String> all = new ArrayList<>(details);
         all.addAll(more);
+        return with(all, findings, listing);
+    }
+
+    ConformReport with(List<String> newDetails, List<Finding> newFindings, List<StepRecord.Line> newListing) {
         return new ConformReport(
                 verdict,
                 run,
                 text,
-                all,
+                newDetails,
                 schedule,
                 events,
                 replayable,
@@ -202,7 +264,8 @@ public record ConformReport(
                 totals,
                 header,
                 kind,
-                findings);
+                newFindings,
+                newListing);
     }
 
     /** The full report, line by line: verdict, reason and schedule, then the same for the other findings. */
@@ -213,17 +276,14 @@ public record ConformReport(
             lines.add("");
             lines.add("The schedule:");
         }
-        addSteps(lines, schedule);
-        for (Finding other : otherFindings()) {
-            boolean isInSchedule = other.steps().equals(schedule);
-            String withoutGrade = other.text().substring(other.grade().label().length() + 2);
-            if (isInSchedule && details.stream().anyMatch(line -> line.endsWith(withoutGrade))) {
-                continue; // it is shown as a cause
+        addSteps(lines, listing);
+        for (Finding other : findings) {
+            if (other.place() == Place.APART) {
+                lines.add("");
+                lines.add("also found: " + other.text());
+                other.details().forEach(line -> lines.add("  " + line));
+                addSteps(lines, other.steps().equals(schedule) ? List.of() : other.listing());
             }
-            lines.add("");
-            lines.add("also found: " + other.text());
-            other.details().forEach(line -> lines.add("  " + line));
-            addSteps(lines, isInSchedule ? List.of() : other.steps());
         }
         return lines;
     }
@@ -231,14 +291,16 @@ public record ConformReport(
     /** The most ticks in a row that are listed although nothing happens. */
     private static final int MAX_IDLE_TICKS = 3;
 
-    private static void addSteps(List<String> lines, List<String> steps) {
+    private static void addSteps(List<String> lines, List<StepRecord.Line> steps) {
         for (int k = 0; k < steps.size(); k++) {
             int end = k;
-            while (end < steps.size() && steps.get(end).endsWith("'s clock ticks")) {
+            while (end < steps.size() && steps.get(end).isIdle()) {
                 end++;
             }
             boolean folds = end - k > MAX_IDLE_TICKS;
-            String step = folds ? "clocks tick without effect, up to step " + end : steps.get(k);
+            String step = folds
+                    ? "clocks tick without effect, up to step " + end
+                    : steps.get(k).text();
             lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, step));
             k = folds ? end - 1 : k;
         }

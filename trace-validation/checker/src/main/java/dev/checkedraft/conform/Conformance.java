@@ -368,6 +368,6 @@ public final class Conformance {
         if (!findings.isEmpty()) {
             findings = new Investigation(cluster, options, eventListener).of(findings);
         }
-        return reports.of(findings, passed).withDetails(failures.lines());
+        return reports.afterCheck(findings, cluster, passed).withDetails(failures.lines());
     }
 }

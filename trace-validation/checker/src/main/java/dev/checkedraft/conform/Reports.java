@@ -1,10 +1,13 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.conform.AdapterCheck.Doubt;
 import dev.checkedraft.conform.ConformReport.Finding;
+import dev.checkedraft.conform.ConformReport.Place;
 import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.AdapterNotes;
+import dev.checkedraft.port.AdapterNotes.Occasion;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.safety.rules.Grade;
@@ -19,10 +22,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Puts the findings of a test into words: first what is lost, then which rule is broken, then where to look. */
+/** Puts the findings of a test into words: what is lost, which step has caused that, and which rule is broken. */
 record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
-    /** A finding is shown with at most this many deviations of its run. */
-    private static final int MOST_CAUSES = 3;
+    private static final String CHECK_ADAPTER = "check the adapter: ";
 
     /**
      * The report of a test.
@@ -31,17 +33,46 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
      * @param passed the report if none of them fails the test
      */
     ConformReport of(List<FailedRun> findings, Supplier<ConformReport> passed) {
-        List<Finding> described = findings.stream()
-                .filter(failed -> failed.failure().grade() != null)
-                .map(this::describe)
-                .toList();
+        FailedRun first = failing(findings);
+        return of(findings, first == null ? null : AdapterCheck.inRun(first), passed);
+    }
+
+    /** Like {@link #of(List, Supplier)}, but first checks the adapter with a run of its own, if the test fails. */
+    ConformReport afterCheck(List<FailedRun> findings, TestCluster cluster, Supplier<ConformReport> passed)
+            throws InterruptedException {
+        FailedRun first = failing(findings);
+        return of(findings, first == null ? null : AdapterCheck.of(first, cluster, options), passed);
+    }
+
+    private @Nullable FailedRun failing(List<FailedRun> findings) {
         return findings.stream()
                 .filter(failed -> options.failsAt(failed.failure().grade()))
                 .findFirst()
-                .map(this::failed)
-                .orElseGet(passed)
-                .withFindings(described)
-                .withDetails(notes.on(AdapterNotes.Occasion.ALWAYS));
+                .orElse(null);
+    }
+
+    private ConformReport of(List<FailedRun> findings, @Nullable Doubt doubt, Supplier<ConformReport> passed) {
+        FailedRun first = failing(findings);
+        Account account = first == null ? null : new Account(first);
+        List<Finding> described = new ArrayList<>();
+        for (FailedRun failed : findings) {
+            Grade grade = failed.failure().grade();
+            if (grade != null) {
+                Place place = account == null ? Place.APART : account.placeOf(failed);
+                described.add(describe(
+                        account != null && place == Place.FIRST ? account : new Account(failed), grade, place));
+            }
+        }
+        if (!described.isEmpty()) {
+            totals.hasFindings();
+        }
+        if (!notes.on(Occasion.ALWAYS).isEmpty()) {
+            totals.omitAdvice();
+        }
+        ConformReport report = account == null ? passed.get() : failed(account, doubt);
+        List<String> details = new ArrayList<>(report.details());
+        details.addAll(notes.on(Occasion.ALWAYS));
+        return report.with(details, described, report.listing());
     }
 
     /** The report of a test that could not be carried out. */
@@ -50,14 +81,15 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 Verdict.UNDECIDED,
                 0,
                 "undecided: " + why,
-                notes.on(AdapterNotes.Occasion.ALWAYS),
+                notes.on(Occasion.ALWAYS),
                 List.of(),
                 List.of(),
                 null,
                 totals.totals());
     }
 
-    private ConformReport failed(FailedRun failed) {
+    private ConformReport failed(Account account, @Nullable Doubt doubt) {
+        FailedRun failed = account.failed;
         Failure failure = failed.failure();
         RunResult result = failed.result();
         Verdict verdict = switch (failure.kind()) {
@@ -70,28 +102,55 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
             case NOT_STARTED -> "the port did not start: ";
             default -> "does not conform: ";
         };
-        return new ConformReport(
-                verdict,
-                failed.run(),
-                prefix + headline(failed),
-                Stream.concat(details(failed).stream(), totals.unchecked().stream())
-                        .toList(),
-                result.stepTexts(),
-                result.checker().events(),
-                schedule(result),
-                result.conversations(),
-                result.checker().activeNode(),
-                totals.totals(),
-                header(result),
-                failure.kind());
+        String headline = headline(failed);
+        List<String> details = new ArrayList<>();
+        List<String> ownAdvice = notes.on(Occasion.BASICS);
+        if (doubt != null && failure.grade() == null) {
+            headline = (ownAdvice.isEmpty() ? CHECK_ADAPTER : "") + headline;
+            details.addAll(
+                    doubt.advice().isEmpty() ? List.of() : List.of("likely: " + doubt.fact() + ". " + doubt.advice()));
+        } else if (doubt != null && ownAdvice.isEmpty()) {
+            details.add(doubt.advice());
+            details.add("If the adapter is right, this is a finding: " + headline);
+            headline = CHECK_ADAPTER + doubt.fact();
+        }
+        details.addAll(details(account));
+        if (doubt != null && failure.grade() != null) {
+            ownAdvice.forEach(advice -> details.add("basics: " + doubt.fact() + ". " + advice));
+        } else if (failure.grade() == Grade.UNSAFE && ownAdvice.isEmpty() && header(result) != null) {
+            details.add("This grade relies on the adapter's descriptions of messages and writes.");
+        }
+        if (failure.grade() != null && header(result) != null) {
+            details.addAll(result.counts().checked.lines());
+        }
+        details.addAll(totals.unchecked());
+        return withSteps(
+                new ConformReport(
+                        verdict,
+                        failed.run(),
+                        prefix + headline,
+                        details,
+                        result.stepTexts(),
+                        result.checker().events(),
+                        schedule(result),
+                        result.conversations(),
+                        result.checker().activeNode(),
+                        totals.totals(),
+                        header(result),
+                        failure.kind()),
+                result);
+    }
+
+    private static ConformReport withSteps(ConformReport report, RunResult result) {
+        return report.with(report.details(), report.findings(), result.lines());
     }
 
     /** The report of a replay in which nothing fails the test. */
     ConformReport replayed(Schedule schedule, RunResult result, List<String> remarks) {
-        return new ConformReport(
+        ConformReport report = new ConformReport(
                 Verdict.CONFORMS,
                 0,
-                "conforms in this schedule of " + result.steps().size() + " steps",
+                totals.conforms() + " in this schedule of " + result.steps().size() + " steps",
                 Stream.of(remarks, result.counts().checked.lines(), totals.unchecked())
                         .flatMap(List::stream)
                         .toList(),
@@ -102,18 +161,21 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 result.checker().activeNode(),
                 totals.totals(),
                 header(result));
+        return withSteps(report, result);
     }
 
-    private Finding describe(FailedRun failed) {
-        Grade grade = failed.failure().grade();
+    private Finding describe(Account account, Grade grade, Place place) {
+        FailedRun failed = account.failed;
         return new Finding(
-                grade == null ? Grade.DEVIATES : grade,
+                grade,
                 failed.failure().name(),
                 failed.run(),
                 headline(failed),
-                details(failed),
+                details(account),
                 failed.result().stepTexts(),
-                schedule(failed.result()));
+                schedule(failed.result()),
+                failed.result().lines(),
+                place);
     }
 
     private String headline(FailedRun failed) {
@@ -122,18 +184,15 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         String nodes = Plurals.of(failed.result().setup().nodes(), "nodes");
         String run =
                 failed.run() == 0 ? "" : "seed " + options.seed() + ", run " + failed.run() + ", with " + nodes + ", ";
-        return (grade == null ? "" : grade.label() + ": ") + run + at(failure) + ": " + failure.text();
+        return (grade == null ? "" : grade.label() + ": ") + run + Account.at(failure.step()) + ": " + failure.text();
     }
 
-    private static String at(Failure failure) {
-        return failure.step() == 0 ? "before the first step" : "step " + failure.step();
-    }
-
-    private static List<String> details(FailedRun failed) {
+    private List<String> details(Account account) {
+        FailedRun failed = account.failed;
         Failure failure = failed.failure();
-        List<String> details = new ArrayList<>(failure.details());
-        if (failure.grade() != Grade.DEVIATES) {
-            details.addAll(causes(failure, failed.result()));
+        List<String> details = new ArrayList<>(account.lines());
+        if (failure.grade() != null) {
+            details.addAll(UnusualFaults.of(failed.result(), failure.step(), notes));
         }
         details.addAll(failed.notes());
         if (failure.kind() == Failure.Kind.SLOW) {
@@ -141,30 +200,6 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         }
         details.addAll(names(failed.result().setup()));
         return details;
-    }
-
-    /** The lesser findings that come before one in its run: a broken rule, and the first deviations. */
-    private static List<String> causes(Failure failure, RunResult result) {
-        List<String> lines = new ArrayList<>();
-        int deviations = 0;
-        for (Failure cause :
-                result.findings().all().stream().sorted(Failure.WORST_FIRST).toList()) {
-            boolean isBefore = cause.step() <= failure.step() && !cause.isSameFinding(failure);
-            String title;
-            if (isBefore && cause.grade() == Grade.UNSAFE) {
-                title = "unsafe";
-            } else if (isBefore && cause.grade() == Grade.DEVIATES && deviations < MOST_CAUSES) {
-                title = deviations++ == 0 ? "first deviation" : "later deviation";
-            } else {
-                continue;
-            }
-            lines.add(title + ", " + at(cause) + ": " + cause.text());
-            // The states of the servers follow from the schedule.
-            cause.details().stream()
-                    .filter(line -> !line.startsWith("before, "))
-                    .forEach(line -> lines.add("  " + line));
-        }
-        return lines;
     }
 
     private static @Nullable Schedule schedule(RunResult result) {

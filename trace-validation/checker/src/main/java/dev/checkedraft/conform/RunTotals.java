@@ -39,6 +39,8 @@ final class RunTotals {
     /** For each option of an existing Raft, the number of runs that enabled it. */
     private final Map<String, Integer> optionRuns = new TreeMap<>();
 
+    private boolean hasFindings = false;
+    private boolean advises = true;
     private long runs = 0;
     private long steps = 0;
     private long repeated = 0;
@@ -97,6 +99,21 @@ final class RunTotals {
         return (System.nanoTime() - start) / 1e9;
     }
 
+    /** Notes that the test has findings, which it may accept. */
+    synchronized void hasFindings() {
+        hasFindings = true;
+    }
+
+    /** The adapter has its own words for what it does not describe. */
+    synchronized void omitAdvice() {
+        advises = false;
+    }
+
+    /** The verdict of a test that has passed. */
+    synchronized String conforms() {
+        return hasFindings ? "conforms apart from accepted findings" : "conforms";
+    }
+
     /** The report of a test that was stopped early. */
     synchronized ConformReport stopped() {
         return report(
@@ -121,7 +138,7 @@ final class RunTotals {
                     ConformReport.Verdict.DOES_NOT_CONFORM, "does not conform: deviates: " + wrong + "; in " + tried);
         }
         return never.isEmpty()
-                ? report(ConformReport.Verdict.CONFORMS, "conforms: " + tried)
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": " + tried)
                 : report(
                         ConformReport.Verdict.UNDECIDED,
                         "undecided: no failure in " + tried + ", but there was no " + never);
@@ -134,7 +151,7 @@ final class RunTotals {
                         + " in total, in %.1f s",
                 cover.edges(), cover.states(), runs, steps, seconds());
         return missing == 0
-                ? report(ConformReport.Verdict.CONFORMS, "conforms: takes " + paths)
+                ? report(ConformReport.Verdict.CONFORMS, conforms() + ": takes " + paths)
                 : report(
                         ConformReport.Verdict.UNDECIDED,
                         "undecided: the port never sent " + missing + " messages that were needed to test " + paths);
@@ -264,7 +281,7 @@ final class RunTotals {
 
     /** What could not be checked because the servers report no states, and what more descriptions would add. */
     synchronized List<String> unchecked() {
-        if (!counts.lacksStates) {
+        if (!counts.lacksStates || !advises) {
             return List.of();
         }
         List<String> lines = new ArrayList<>();

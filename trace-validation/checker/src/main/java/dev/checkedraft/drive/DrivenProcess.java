@@ -154,6 +154,12 @@ public final class DrivenProcess implements AutoCloseable {
         return pipe instanceof PortProcess;
     }
 
+    /** Whether there is no process, or {@link Pipe#isExhausted} holds. */
+    boolean isExhausted() {
+        Pipe current = pipe;
+        return current == null || current.isExhausted();
+    }
+
     /** Kills the process; another thread may be using it. */
     public void kill() {
         Pipe current = pipe;

@@ -28,25 +28,21 @@ public final class PortMistakes {
     private final TraceEvent event;
     private final Explanation explanation;
 
-    private PortMistakes(SpecChecker checker, Divergence divergence) {
+    private PortMistakes(SpecChecker checker, Divergence divergence, Explanation explanation) {
         this.checker = checker;
-        event = divergence.event();
-        explanation = Explanation.ofCompleteTrace(divergence);
+        this.event = divergence.event();
+        this.explanation = explanation;
     }
 
-    /** Returns the headline and the details of the checker's last event, with the hints that fit it. */
-    public static List<String> explain(SpecChecker checker, Divergence divergence, List<String> lines) {
-        PortMistakes mistakes = new PortMistakes(checker, divergence);
-        List<String> all = new ArrayList<>(lines);
-        if (mistakes.changesLogAtStart()) {
-            String node = divergence.event().node();
-            all.add(
-                    1,
-                    "likely: " + node + " changes the log on its disk while it starts, before any message has arrived");
-        } else {
-            all.addAll(mistakes.hints());
+    /** The hints that fit the checker's last event. */
+    public static Advice advise(SpecChecker checker, Divergence divergence, Explanation explanation) {
+        PortMistakes mistakes = new PortMistakes(checker, divergence, explanation);
+        if (!mistakes.changesLogAtStart()) {
+            return new Advice(null, List.of(), mistakes.hints());
         }
-        return all;
+        String likely = "likely: " + divergence.event().node()
+                + " changes the log on its disk while it starts, before any message has arrived";
+        return new Advice(null, List.of(likely), List.of());
     }
 
     private boolean differsIn(String field) {

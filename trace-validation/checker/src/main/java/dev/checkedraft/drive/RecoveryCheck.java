@@ -38,6 +38,8 @@ final class RecoveryCheck {
     /** The further messages, each caused by the one before, that arrive within a tick: enough for two calls. */
     private static final int QUICK_HOPS = 3;
 
+    private static final int QUICK_TIMEOUTS = 10;
+
     private final ClusterRun run;
     private final boolean isExact;
     private final StallDiagnosis steps;
@@ -148,7 +150,7 @@ final class RecoveryCheck {
         int patience = isExact ? 1 : run.setup().maxElectionTimeout();
         int next = 0;
         String missing = "no server leads";
-        for (int tick = 0; tick < ticks; tick++) {
+        for (int tick = 0; goesOn(tick, ticks); tick++) {
             int leader = leader();
             if (leader > 0 && tick >= next && acceptedIndex(run.node(leader)) == 0) {
                 proposals++;
@@ -173,10 +175,18 @@ final class RecoveryCheck {
         return missing + ", " + ticks + " ticks after the last fault";
     }
 
-    /** A message takes a tick at first. Later it takes no time, since an existing Raft may wait less for a response. */
+    /**
+     * A message takes a tick, but an existing Raft may wait less for a response. So before it is said to stall, it gets some
+     * more election timeouts, in which messages take no time. A transcript may end before these.
+     */
+    private boolean goesOn(int tick, int ticks) {
+        int more = QUICK_TIMEOUTS * run.setup().maxElectionTimeout();
+        return tick < ticks || (!isExact && ticks >= more && tick < ticks + more && !run.isExhausted());
+    }
+
     private void round(ProgressCheck progress, int tick, int ticks) {
         progress.round();
-        for (int hop = 0; !isExact && tick > ticks / 2 && hop < QUICK_HOPS; hop++) {
+        for (int hop = 0; tick >= ticks && hop < QUICK_HOPS; hop++) {
             progress.deliverAll();
         }
     }
@@ -197,7 +207,7 @@ final class RecoveryCheck {
         long before = machines.lastValueIndex();
         long index = 0;
         String missing = "";
-        for (int tick = 0; tick < ticks; tick++) {
+        for (int tick = 0; goesOn(tick, ticks); tick++) {
             for (int node = 1;
                     tick % run.setup().minElectionTimeout() == 0
                             && node <= run.setup().nodes();

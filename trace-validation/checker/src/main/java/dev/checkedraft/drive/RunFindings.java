@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The findings of one run, in order: the first of each name and grade. A run goes on after most of them. */
@@ -66,9 +67,9 @@ public final class RunFindings {
         worstPossible = grade;
     }
 
-    /** Makes a step and all later ones a single step. */
-    void mergeSteps(int number) {
-        all.replaceAll(failure -> failure.at(Math.min(failure.step(), number)));
+    /** Makes a step and all later ones a single step, and has their findings put into words again. */
+    void mergeSteps(int number, UnaryOperator<Failure> reword) {
+        all.replaceAll(failure -> failure.step() > number ? reword.apply(failure.at(number)) : failure);
     }
 
     /** Whether the run ends early. */

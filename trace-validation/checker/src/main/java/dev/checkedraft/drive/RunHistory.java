@@ -2,7 +2,10 @@ package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -11,8 +14,18 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** What each node of a run got and did, as its own answers say. It decides no verdict: reports explain findings with it. */
 public final class RunHistory {
-    /** A value that a state machine has applied; empty for a no-op. */
-    public record Applied(long index, String value) {}
+    /**
+     * A value that a state machine has applied.
+     *
+     * @param value empty for a no-op
+     * @param isSkipped whether the state machine has gone past the index without getting anything
+     */
+    public record Applied(long index, String value, boolean isSkipped) {
+        /** For example, {@code v1 at index 2}. */
+        public String text() {
+            return (value.isEmpty() ? "a no-op" : JsonFields.shorten(value)) + " at index " + index;
+        }
+    }
 
     /**
      * What a node says of itself.
@@ -28,7 +41,10 @@ public final class RunHistory {
             boolean leads,
             long commitIndex,
             @Nullable String vote,
-            long snapshotEnd) {}
+            long snapshotEnd,
+            Voters voters) {}
+
+    private static final State UNKNOWN = new State(false, 0, false, -1, null, 0, Voters.of(NodeIds.names(1)));
 
     /** One input, crash or start of a node. A step that is a recovery has many. */
     public static final class Moment {
@@ -41,8 +57,12 @@ public final class RunHistory {
         public final List<Applied> applied = new ArrayList<>(0);
 
         private int step;
-        private State state = new State(false, 0, false, -1, null, 0);
+        private State state = UNKNOWN;
         private @Nullable LogChange log = null;
+        private boolean writes = false;
+        private boolean syncs = false;
+        private boolean endsUnsynced = false;
+        private boolean handlesEarlier = false;
 
         private Moment(int step, int node, @Nullable Decision decision, @Nullable NetworkMessage received) {
             this.step = step;
@@ -53,6 +73,31 @@ public final class RunHistory {
 
         public int step() {
             return step;
+        }
+
+        public boolean crashes() {
+            return decision instanceof Decision.Crash
+                    || decision instanceof Decision.CrashWithin
+                    || decision instanceof Decision.CrashDuring;
+        }
+
+        /** Whether a server of an existing Raft writes a record. */
+        public boolean writes() {
+            return writes;
+        }
+
+        public boolean syncs() {
+            return syncs;
+        }
+
+        /** Whether one of its records is not durable after this moment's last write or sync. */
+        public boolean endsUnsynced() {
+            return endsUnsynced;
+        }
+
+        /** Whether the node handles messages that have arrived before. */
+        public boolean handlesEarlier() {
+            return handlesEarlier;
         }
 
         /** The node's state afterwards. */
@@ -74,9 +119,6 @@ public final class RunHistory {
     /** The node of the current moment; null if that has ended. */
     private @Nullable DrivenNode acting = null;
 
-    private long writes = 0;
-    private long syncs = 0;
-
     /** Begins a moment, and ends the one before. */
     void begin(int step, DrivenNode node, @Nullable Decision decision, @Nullable NetworkMessage received) {
         end();
@@ -89,15 +131,26 @@ public final class RunHistory {
     }
 
     public void applied(long index, String value) {
-        current.applied.add(new Applied(index, value));
+        current.applied.add(new Applied(index, value, false));
+    }
+
+    public void skipped(long index) {
+        current.applied.add(new Applied(index, "", true));
     }
 
     public void wrote() {
-        writes++;
+        current.writes = true;
+        current.endsUnsynced = true;
     }
 
-    public void synced() {
-        syncs++;
+    /** @param all whether all records are durable now */
+    public void synced(boolean all) {
+        current.syncs = true;
+        current.endsUnsynced = !all;
+    }
+
+    public void handledEarlier() {
+        current.handlesEarlier = true;
     }
 
     void end() {
@@ -130,17 +183,24 @@ public final class RunHistory {
         }
     }
 
-    public List<Moment> moments() {
-        return moments;
+    /** The moments up to the end of a step. */
+    public List<Moment> upTo(int step) {
+        return moments.stream().takeWhile(moment -> moment.step <= step).toList();
     }
 
-    /** The records that all servers of an existing Raft have written. */
-    public long writes() {
-        return writes;
+    /** The message of the current moment; null if there is none. */
+    @Nullable
+    NetworkMessage arriving() {
+        return acting == null || current.handlesEarlier ? null : current.received;
     }
 
-    public long syncs() {
-        return syncs;
+    /** The step in which a message was sent. */
+    int stepOf(NetworkMessage message) {
+        return moments.stream()
+                .filter(moment -> moment.sent.contains(message))
+                .findFirst()
+                .orElse(current)
+                .step;
     }
 
     /**

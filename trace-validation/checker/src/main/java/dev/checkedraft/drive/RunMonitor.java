@@ -140,6 +140,14 @@ public final class RunMonitor {
         return null;
     }
 
+    /** A node's state machine says that it has gone past an index. */
+    public void skips(DrivenNode node, long index) {
+        String lost = machines.skips(node.number, index, counts.inputs);
+        if (lost != null) {
+            found(Failure.Kind.APPLIED, Grade.LOSES_DATA, StateMachineCheck.SKIPPED_VALUE, node.name + " " + lost);
+        }
+    }
+
     /**
      * A node answers a read.
      *

@@ -41,10 +41,14 @@ public record RunResult(
 
     /** Describes each step in one line. */
     public List<String> stepTexts() {
+        return lines().stream().map(StepRecord.Line::text).toList();
+    }
+
+    public List<StepRecord.Line> lines() {
         Map<Integer, Integer> firstArrivals = new HashMap<>();
         history.repeats().forEach((moment, first) -> firstArrivals.put(moment.step(), first));
         return IntStream.range(0, records.size())
-                .mapToObj(k -> records.get(k).text(firstArrivals.getOrDefault(k + 1, 0)))
+                .mapToObj(k -> records.get(k).line(firstArrivals.getOrDefault(k + 1, 0)))
                 .toList();
     }
 

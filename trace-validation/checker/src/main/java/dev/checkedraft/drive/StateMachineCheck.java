@@ -229,6 +229,17 @@ public final class StateMachineCheck {
                 : fault;
     }
 
+    /** Checks an index at which a node has applied nothing. Returns what it has lost; null if nothing. */
+    @Nullable
+    String skips(int node, long index, long input) {
+        last[node] = index;
+        highest[node] = Math.max(highest[node], index);
+        FirstApplied first = applied.putIfAbsent(index, new FirstApplied(null, node, input));
+        return first == null || first.isNoOp()
+                ? null
+                : "skipped index " + index + ", where " + NodeIds.name(first.node) + " applied " + text(first.value);
+    }
+
     private static Fault fault(long index, String value, String why, @Nullable String loss) {
         return new Fault("applied " + text(value) + " at index " + index + ", " + why, loss);
     }

@@ -54,16 +54,27 @@ public final class StepRecord {
     }
 
     /**
+     * A step in words.
+     *
+     * @param isIdle whether a clock ticks without any effect
+     * @param ownMessage the message that it is about, if nothing describes that; otherwise empty
+     */
+    public record Line(String text, boolean isIdle, String ownMessage) {}
+
+    /**
      * Describes the step in one line.
      *
      * @param firstArrival the step in which its message has arrived before, if the network repeats it; otherwise 0
      */
-    String text(int firstArrival) {
+    Line line(int firstArrival) {
         boolean repeats = message != null && firstArrival > 0;
         String what = DecisionText.of(decision, repeats ? message + " again, as in step " + firstArrival : message);
         List<String> done =
                 effects.stream().flatMap(effect -> effect.get().stream()).toList();
-        return done.isEmpty() ? what : what + ": " + String.join("; ", done);
+        return new Line(
+                done.isEmpty() ? what : what + ": " + String.join("; ", done),
+                done.isEmpty() && decision instanceof Decision.Tick,
+                message != null && message.message().isEmpty() ? String.valueOf(message.payload) : "");
     }
 
     /** The step as part of a schedule. */

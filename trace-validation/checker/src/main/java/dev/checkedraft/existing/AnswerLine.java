@@ -231,6 +231,8 @@ final class AnswerLine {
         } else if (deed.has("apply")) {
             JsonFields apply = deed.only(List.of("apply")).object("apply").only(List.of("index", "value"));
             actions.applied(apply.number("index", 1), apply.string("value"));
+        } else if (deed.has("skip")) {
+            actions.add(new Deeds.Skipped(deed.only(List.of("skip")).number("skip", 1)));
         } else if (deed.has("read")) {
             JsonFields read = deed.only(List.of("read")).object("read").only(List.of("event", "value", "index"));
             TraceAction event = READS.get(READ_LABELS.indexOf(read.oneOf("event", READ_LABELS)));

@@ -69,6 +69,8 @@ final class DeedText {
         } else if (deed instanceof Applied applied) {
             String value = applied.value().isEmpty() ? "a no-op" : JsonFields.shorten(applied.value());
             return "applies " + value + " at index " + applied.index();
+        } else if (deed instanceof Deeds.Skipped skipped) {
+            return "skips index " + skipped.index();
         } else if (deed instanceof Told read) {
             String index = read.index() == null ? "" : " with index " + read.index();
             return read.event().label() + " " + JsonFields.shorten(read.read()) + index;

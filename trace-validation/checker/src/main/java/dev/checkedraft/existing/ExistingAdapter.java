@@ -104,7 +104,7 @@ public final class ExistingAdapter implements Adapter {
             processes.forEach(DrivenProcess::kill);
         }
         run.counts.protocol = PortCapabilities.PROTOCOL;
-        run.checker.rewordWith((divergence, lines) -> PortMistakes.explain(run.checker, divergence, lines));
+        run.checker.adviseWith((divergence, why) -> PortMistakes.advise(run.checker, divergence, why));
         run.checker.goOnAfterDivergences();
         AtomicInteger reads = new AtomicInteger();
         List<ExistingNode> nodes = new ArrayList<>();

@@ -34,6 +34,7 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
@@ -151,6 +152,8 @@ final class ExistingNode extends DrivenNode {
 
     private void loseUnsynced() {
         stop();
+        int lost = disk.unsynced();
+        run.record().add(() -> lost == 0 ? List.of() : List.of("loses " + Plurals.of(lost, "unsynced writes")));
         received.clear();
         if (guessed != null) {
             guessed.crashed();
@@ -332,6 +335,9 @@ final class ExistingNode extends DrivenNode {
     private void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields is, @Nullable CrashWithin crash) {
         Map<Deed, Sent> earlier = received.handledIn(deeds);
         handlesEarlier = !earlier.isEmpty();
+        if (handlesEarlier) {
+            run.history.handledEarlier();
+        }
         run.record().add(() -> DeedText.of(deeds, earlier, crash == null ? deeds.size() : crash.deeds()));
         trace(its -> its.handled(deeds, after, is, crash));
         List<Deed> completed = crash == null ? deeds : deeds.subList(0, Math.min(crash.deeds(), deeds.size()));
@@ -376,7 +382,7 @@ final class ExistingNode extends DrivenNode {
             if (deed instanceof Written) {
                 run.history.wrote();
             } else if (deed instanceof Deeds.Synced) {
-                run.history.synced();
+                run.history.synced(disk.isSynced());
             }
         }
     }
@@ -389,6 +395,9 @@ final class ExistingNode extends DrivenNode {
             if (arriving != null || handlesEarlier) {
                 run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
             }
+        } else if (deed instanceof Deeds.Skipped skipped) {
+            run.history.skipped(skipped.index());
+            run.monitor.skips(this, skipped.index());
         } else if (deed instanceof Applied applied && !isWitness) {
             run.counts.applied++;
             run.history.applied(applied.index(), applied.value());
@@ -516,7 +525,8 @@ final class ExistingNode extends DrivenNode {
                 state.get("votedFor") instanceof Optional<?> vote
                         ? vote.map(String::valueOf).orElse("")
                         : null,
-                disk.snapshotEnd());
+                disk.snapshotEnd(),
+                run.hasOption(Extra.MEMBERS) ? voters() : run.firstVoters);
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -32,6 +33,9 @@ import tlc2.value.impl.Value;
 public final class Explanation {
     /** The maximum number of lines of {@link #text}, unless verbose. */
     public static final int LINES = 20;
+
+    /** The most reasons that are shown besides the most likely one, unless verbose. */
+    public static final int ALTERNATIVES = 4;
 
     private static final String NOT_ALLOWED = "the spec does not allow this event in this state";
 
@@ -96,7 +100,13 @@ public final class Explanation {
                 && attempts.stream().allMatch(attempt -> attempt.handled() == null);
         // The rule of an Ignore is about newer terms.
         boolean staysInTerm = event.action() == TraceAction.IGNORE && !best.differsIn("currentTerm");
-        rule = neverSent || staysInTerm ? "" : ruleText;
+        // A wrong vote in another action is not what that action's rule is about.
+        boolean isOnlyVote = !event.action().label().contains("RequestVote")
+                && !event.action().is(Action.START_ELECTION)
+                && !event.action().is(Action.RESTART)
+                && best.differences().size() == 1
+                && best.differsIn("votedFor");
+        rule = neverSent || staysInTerm || isOnlyVote ? "" : ruleText;
         hints = Hints.of(new Hints.Case(divergence, diagnosis.values, likeliest, best));
     }
 
@@ -270,60 +280,84 @@ public final class Explanation {
 
     /** The explanation in at most {@link #LINES} lines or, if verbose, in full. */
     public String text(boolean verbose) {
+        Function<SentMessage, String> place = this::line;
+        List<String> details = new ArrayList<>(details(place, SentMessage::text));
+        details.addAll(states(verbose));
+        details.addAll(
+                alternatives(place, verbose ? Integer.MAX_VALUE : Math.min(ALTERNATIVES, LINES - 2 - details.size())));
+        if (verbose) {
+            details.add("event: " + PrintableText.of(event.toString()));
+        }
+        return Stream.concat(Stream.of(headline()), details.stream().map(line -> "  " + line))
+                .limit(verbose ? Integer.MAX_VALUE : LINES)
+                .collect(Collectors.joining("\n"));
+    }
+
+    /**
+     * The lines on the most likely reason, after the headline.
+     *
+     * @param place tells where the handled message was sent, such as {@code line 12}
+     * @param message describes that message
+     */
+    public List<String> details(Function<SentMessage, String> place, Function<SentMessage, String> message) {
         List<String> lines = new ArrayList<>();
-        lines.add(headline());
         if (divergence.any() && event.action().raft() != null) {
-            lines.add(
-                    "  AnyRaft.tla, which allows more design choices than Raft.tla, does not allow this event either");
+            lines.add("AnyRaft.tla, which allows more design choices than Raft.tla, does not allow this event either");
         }
         String why = why();
         for (String cause : causes()) {
             // The headline may have the fact, which leaves the advice.
             String rest = cause.startsWith(why) ? cause.substring(why.length()).replaceFirst("^\\. ", "") : cause;
             if (!rest.isEmpty()) {
-                lines.add("  likely: " + rest);
+                lines.add("likely: " + rest);
             }
         }
         SentMessage handled = best.handled();
         if (handled != null) {
             int term = Variables.term(likeliest.before(), diagnosis.values.node);
             boolean isOtherTerm = handled.fields().get("term") instanceof Long its && its != term;
-            lines.add("  message (sent in " + line(handled) + "): " + ValueText.of(handled.fields())
+            lines.add("message (sent in " + place.apply(handled) + "): " + message.apply(handled)
                     + (isOtherTerm ? "; " + event.node() + " is in term " + term : ""));
         }
         if (!rule.isEmpty()) {
-            lines.add("  rule: " + rule);
+            lines.add("rule: " + rule);
         }
         FalseGuard guard = best.falseGuard();
         if (guard != null && !neverSent) {
-            lines.add("  condition at " + guard.location() + ": " + condition(guard));
+            lines.add("condition at " + guard.location() + ": " + condition(guard));
         }
         if (!best.definitions().isEmpty() && !neverSent) {
-            lines.add("  in the spec: " + values(best.definitions()));
+            lines.add("in the spec: " + values(best.definitions()));
         }
-        state(verbose).forEach((server, state) -> lines.add("  before, " + server + ": " + state));
-        List<String> others = reasons.stream()
-                .map(this::alternative)
-                .distinct()
-                .filter(text -> !text.equals(alternative(best)))
-                .toList();
-        for (int k = 0; k < others.size(); k++) {
-            if (!verbose && (k == 4 || lines.size() >= LINES - 1)) {
-                lines.add("  and " + (others.size() - k) + " more attempts to explain the event"
-                        + (isComplete ? "" : " (shown with --verbose)"));
-                break;
-            }
-            lines.add("  or" + others.get(k));
-        }
-        if (verbose) {
-            lines.add("  event: " + PrintableText.of(event.toString()));
-        }
-        return String.join("\n", verbose ? lines : lines.subList(0, Math.min(LINES, lines.size())));
+        return lines;
     }
 
-    private String alternative(Reason reason) {
+    /** The states before the event, one a line. */
+    public List<String> states(boolean verbose) {
+        List<String> lines = new ArrayList<>();
+        state(verbose).forEach((server, state) -> lines.add("before, " + server + ": " + state));
+        return lines;
+    }
+
+    /** The less likely reasons, one a line. After the most that are shown, a line counts the rest. */
+    public List<String> alternatives(Function<SentMessage, String> place, int most) {
+        List<String> others = reasons.stream()
+                .map(reason -> alternative(reason, place))
+                .distinct()
+                .filter(text -> !text.equals(alternative(best, place)))
+                .toList();
+        List<String> lines = new ArrayList<>(others.subList(0, Math.max(0, Math.min(most, others.size()))));
+        if (lines.size() < others.size()) {
+            lines.add("and " + (others.size() - lines.size()) + " more attempts to explain the event"
+                    + (isComplete ? "" : " (shown with --verbose)"));
+        }
+        return lines;
+    }
+
+    private String alternative(Reason reason, Function<SentMessage, String> place) {
         SentMessage handled = reason.handled();
-        return (handled == null ? "" : ", if it handled the message sent in " + line(handled)) + ": " + reason(reason);
+        return "or" + (handled == null ? "" : ", if it handled the message sent in " + place.apply(handled)) + ": "
+                + reason(reason);
     }
 
     /**

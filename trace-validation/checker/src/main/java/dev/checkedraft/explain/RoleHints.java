@@ -34,6 +34,8 @@ final class RoleHints extends Hints {
         // Only AnyRaft.tla models disks.
         if (divergence.any() && event.action().is(Action.RESTART)) {
             lostTermOrVote();
+        } else if (!event.action().is(Action.RESTART)) {
+            forgetsVote();
         }
     }
 
@@ -198,6 +200,18 @@ final class RoleHints extends Hints {
     }
 
     /** A crash that loses a term or vote on which others may already depend, or leaves a vote that was never given. */
+    private void forgetsVote() {
+        Difference vote = difference("votedFor");
+        boolean staysInTerm = !(event.state().get("currentTerm") instanceof Long reported) || reported == term();
+        if (vote != null
+                && vote.trace().equals("null")
+                && staysInTerm
+                && vote.spec().equals(ValueText.of(at("votedFor")))) {
+            fact(node + " forgets its vote for " + vote.spec() + ", and could vote again in term " + term()
+                    + ": votedFor is only reset when the term rises, not when the role changes (5.2)");
+        }
+    }
+
     private void lostTermOrVote() {
         long term = event.state().get("currentTerm") instanceof Long reported ? reported : term();
         Difference vote = difference("votedFor");

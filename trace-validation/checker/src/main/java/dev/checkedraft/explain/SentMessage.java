@@ -9,4 +9,9 @@ import java.util.Map;
  * @param fields its fields by name, with values as in {@code TraceEvent}
  * @param sentAt the location of the event that first sent it
  */
-public record SentMessage(Map<String, Object> fields, TraceLocation sentAt) {}
+public record SentMessage(Map<String, Object> fields, TraceLocation sentAt) {
+    /** Its fields, for people to read. */
+    public String text() {
+        return ValueText.of(fields);
+    }
+}

@@ -20,7 +20,7 @@ public record AdapterNotes(Map<Occasion, String> texts) {
         BASICS,
         /** A message arrives more often than it was sent. */
         REPEAT,
-        /** A request arrives after one that its sender has sent at a later time. */
+        /** A request arrives after a timer has made its sender send again. */
         DELAY,
         /** The cluster has an even number of servers. */
         EVEN;

@@ -18,6 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param name the name by which known failures are recognized, such as {@code HandleAppendEntries: commitIndex}
  * @param text a one-line description that begins with the node's name
  * @param details further lines; may be empty
+ * @param states the states of the servers before the step, one a line; may be empty
  */
 public record Failure(
         Kind kind,
@@ -26,7 +27,8 @@ public record Failure(
         @Nullable TraceAction action,
         String name,
         String text,
-        List<String> details) {
+        List<String> details,
+        List<String> states) {
     /** Orders failures by grade. A port that breaks the protocol comes after "unsafe", and undecided runs come last. */
     public static final Comparator<Failure> WORST_FIRST = Comparator.comparing(
                     (Failure failure) -> failure.kind.isUndecided())
@@ -39,6 +41,18 @@ public record Failure(
 
     public Failure {
         details = List.copyOf(details);
+        states = List.copyOf(states);
+    }
+
+    public Failure(
+            Kind kind,
+            @Nullable Grade grade,
+            int step,
+            @Nullable TraceAction action,
+            String name,
+            String text,
+            List<String> details) {
+        this(kind, grade, step, action, name, text, details, List.of());
     }
 
     /** A failure that is not a divergence from the spec. It is named after its kind. */
@@ -125,19 +139,19 @@ public record Failure(
     public Failure with(List<String> more) {
         List<String> all = new ArrayList<>(details);
         all.addAll(more);
-        return new Failure(kind, grade, step, action, name, text, all);
+        return new Failure(kind, grade, step, action, name, text, all, states);
     }
 
     public Failure graded(Grade other) {
-        return new Failure(kind, other, step, action, name, text, details);
+        return new Failure(kind, other, step, action, name, text, details, states);
     }
 
     public Failure named(String other) {
-        return new Failure(kind, grade, step, action, other, text, details);
+        return new Failure(kind, grade, step, action, other, text, details, states);
     }
 
     public Failure at(int otherStep) {
-        return new Failure(kind, grade, otherStep, action, name, text, details);
+        return new Failure(kind, grade, otherStep, action, name, text, details, states);
     }
 
     /** Whether it has this grade, or a worse one. */

@@ -39,6 +39,11 @@ public interface Pipe extends AutoCloseable {
         return answers;
     }
 
+    /** Whether it only repeats recorded answers, and has no more of them. */
+    default boolean isExhausted() {
+        return false;
+    }
+
     /** Fails if the node has written a line that answers no input. */
     void checkQuiet() throws PortException;
 

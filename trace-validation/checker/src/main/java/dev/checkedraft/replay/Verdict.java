@@ -28,11 +28,16 @@ public sealed interface Verdict {
             implements Verdict {
         /** The verdict on one line. */
         public String headline() {
+            return where + ": " + text();
+        }
+
+        /** The verdict without its location. */
+        public String text() {
             if (evidence.events() == 0 && !event.action().isRead()) {
-                return where + ": in the state before it, given by \"initial\" in the header, " + property
-                        + " does not hold: " + what;
+                return "in the state before it, given by \"initial\" in the header, " + property + " does not hold: "
+                        + what;
             }
-            return where + ": " + event.node() + " " + event.action().label() + ": "
+            return event.node() + " " + event.action().label() + ": "
                     + (event.action().isRead() ? "" : "a step of Raft.tla after which ") + property
                     + " does not hold: " + what;
         }

@@ -108,7 +108,7 @@ public final class PortingKit {
      * The Python interpreter itself, not a wrapper script, which may take longer than the program that it runs; empty
      * if there is none.
      */
-    private static final String PYTHON = interpreter("python3", "-c", "import sys; print(sys.executable)");
+    static final String PYTHON = interpreter("python3", "-c", "import sys; print(sys.executable)");
 
     private static final String NODE = interpreter("node", "-e", "console.log(process.execPath)");
 

@@ -37,7 +37,7 @@ class PortMistakesTest {
         byte[] bytes = trace.replace('\'', '"').getBytes(UTF_8);
         try (TraceReader reader = TraceReader.open(new ByteArrayInputStream(bytes), "t", TraceLimits.DEFAULT)) {
             checker.start(reader.header());
-            checker.rewordWith((divergence, lines) -> PortMistakes.explain(checker, divergence, lines));
+            checker.adviseWith((divergence, why) -> PortMistakes.advise(checker, divergence, why));
             for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
                 checker.accept(event);
             }

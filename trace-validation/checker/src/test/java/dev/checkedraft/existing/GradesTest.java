@@ -106,11 +106,13 @@ class GradesTest {
     }
 
     @Test
-    void lossIsReportedFirstWithItsRuleAndItsDeviation() {
+    void lossIsReportedFirstWithItsCauseItsRuleAndItsDeviation() {
         List<String> details =
                 assertLosesData(FEW.withRuns(20, 200), Habit.COUNTS_OLD_VOTES).details();
-        assertTrue(details.get(0).matches("unsafe, step \\d+: n. acts as leader of term .*"), details::toString);
-        assertTrue(details.stream().anyMatch(line -> line.startsWith("first deviation, step ")), details::toString);
+        assertTrue(details.get(0).startsWith("cause, step "), details::toString);
+        for (String title : List.of("lost", "unsafe", "deviation")) {
+            assertTrue(details.stream().anyMatch(line -> line.startsWith(title + ", step ")), details::toString);
+        }
     }
 
     /** The schedule must show the loss again, and nothing of that kind without the harmful habit. */

@@ -521,7 +521,8 @@ final class PortNode extends DrivenNode {
                 isUp && state.likelyLeads(),
                 state.likelyCommitIndex(),
                 state.likelyVote(),
-                0);
+                0,
+                run.hasOption(Extra.MEMBERS) ? PortState.voters(log(), run.firstVoters) : run.firstVoters);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.checkedraft.drive.port;
 
+import dev.checkedraft.drive.Advice;
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.explain.Difference;
 import dev.checkedraft.explain.Explanation;
@@ -10,7 +11,6 @@ import dev.checkedraft.schedule.RebasedTrace;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.validate.ServerView;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -39,7 +39,7 @@ final class PortTrace {
 
     void start() {
         checker.start(setup.traceHeader(Map.of(), Set.of()));
-        checker.rewordWith(this::explain);
+        checker.adviseWith(this::advise);
     }
 
     /** A node's current state in the spec; null if there are several possibilities. */
@@ -55,49 +55,30 @@ final class PortTrace {
         checker.accept(RebasedTrace.rebased(setup, reported));
     }
 
-    private List<String> explain(Divergence divergence, List<String> general) {
+    private Advice advise(Divergence divergence, Explanation explanation) {
         TraceEvent event = reportedEvent == null ? divergence.event() : reportedEvent;
-        List<String> lines =
-                new ArrayList<>(general.stream().map(PortTrace::forPort).toList());
-        if (setup.baseTerm() > 0) {
-            usePortNumbers(lines, Explanation.ofCompleteTrace(divergence), event);
-        }
         ServerView view = checker.validator().server(event.node());
         int cut = view == null ? -1 : OmittedLogChange.cut(checker.events(), view.lastIndex());
-        if (cut >= 0) {
-            lines.add(
-                    1,
-                    "likely: " + event.node() + " truncated its log in step " + checker.stepOf(cut)
-                            + ", after the last entry of that AppendEntries. It must keep later entries unless one"
-                            + " conflicts. If the port reports \"persist\", conform finds this in the step itself");
+        List<String> likely = cut < 0
+                ? List.of()
+                : List.of("likely: " + event.node() + " truncated its log in step " + checker.stepOf(cut)
+                        + ", after the last entry of that AppendEntries. It must keep later entries unless one"
+                        + " conflicts. If the port reports \"persist\", conform finds this in the step itself");
+        if (setup.baseTerm() == 0) {
+            return new Advice(null, likely, List.of());
         }
-        return lines;
-    }
-
-    /** Removes advice from a line that only applies to traces of existing implementations. */
-    private static String forPort(String line) {
-        return line.replace(
-                "; if yours does not, validate without --strict", "; if yours does not, use version 3 of the protocol");
-    }
-
-    /** Rewrites an explanation, whose terms and indexes are relative to those with which the cluster started. */
-    private void usePortNumbers(List<String> lines, Explanation explanation, TraceEvent reported) {
+        // The explanation counts terms and indexes from those with which the cluster started.
         String start =
                 "This cluster started in term " + setup.baseTerm() + " with a log of " + setup.baseLog() + " entries.";
         List<Difference> differences = explanation.reasons().get(0).differences();
         if (differences.isEmpty()) {
-            lines.add(start + " The lines above count from there.");
-            return;
+            return new Advice(null, likely, List.of(start + " The other lines count from there."));
         }
-        lines.clear();
-        lines.add(differences.stream()
-                .map(difference -> inPortNumbers(difference, reported))
-                .collect(Collectors.joining(
-                        "; ", reported.node() + " " + reported.action().label() + ": ", "")));
-        if (!explanation.rule().isEmpty()) {
-            lines.add("rule: " + explanation.rule());
-        }
-        lines.add(start);
+        String reason = differences.stream()
+                .map(difference -> inPortNumbers(difference, event))
+                .collect(Collectors.joining("; "));
+        String rule = explanation.rule();
+        return new Advice(reason, likely, rule.isEmpty() ? List.of(start) : List.of("rule: " + rule, start));
     }
 
     private String inPortNumbers(Difference difference, TraceEvent reportedEvent) {

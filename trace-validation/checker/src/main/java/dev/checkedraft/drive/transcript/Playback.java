@@ -134,6 +134,12 @@ public final class Playback implements Pipe.Launcher {
         }
 
         @Override
+        public boolean isExhausted() {
+            return next >= transcript.exchanges().size()
+                    || transcript.exchanges().get(next).isStart();
+        }
+
+        @Override
         public void checkQuiet() {}
 
         @Override

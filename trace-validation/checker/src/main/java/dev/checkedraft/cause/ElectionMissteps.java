@@ -1,0 +1,266 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Finds the missteps in terms, votes and elections. */
+final class ElectionMissteps {
+    private static final String ONE_VOTE = "A server votes for one candidate in a term (5.2).";
+
+    private record InTerm(String server, long term) {}
+
+    private record Vote(Event event, String candidate) {}
+
+    private final Past past;
+    private final Consumer<Misstep> found;
+    private final Map<InTerm, Vote> votes = new HashMap<>();
+    private final Set<InTerm> leaders = new HashSet<>();
+    /** For each server, the event in which it has sent a message of its highest term, and that term. */
+    private final Map<Integer, Map.Entry<Event, Long>> highestSent = new HashMap<>();
+
+    ElectionMissteps(Past past, Consumer<Misstep> found) {
+        this.past = past;
+        this.found = found;
+    }
+
+    void examine(Event event) {
+        for (ReportedMessage message : event.sent) {
+            if (message.kind() == TraceMessage.REQUEST_VOTE) {
+                asks(event, message);
+            } else if (message.isOfElection() && message.accepts()) {
+                grants(event, message);
+            }
+        }
+        long led = event.ledTerm();
+        if (led > 0 && leaders.add(new InTerm(event.name, led))) {
+            leads(event, led);
+        }
+        ReportedMessage request = event.got;
+        if (request != null && !request.isResponse()) {
+            obeys(event, request);
+        }
+        for (ReportedMessage message : event.sent) {
+            Map.Entry<Event, Long> highest = highestSent.get(event.node);
+            if (highest == null || message.term() > highest.getValue()) {
+                highestSent.put(event.node, Map.entry(event, message.term()));
+            }
+        }
+    }
+
+    /** An election only matters if the candidate wins it. */
+    private LongPredicate ifLeads(String candidate, long term) {
+        return index -> leaders.contains(new InTerm(candidate, term));
+    }
+
+    private void asks(Event event, ReportedMessage request) {
+        votes(event, request.term(), event.name);
+        Position own = end(event.log);
+        if (past.knowsLogs && !event.crashes() && !own.isAtLeast(new Position(request.logTerm(), request.logIndex()))) {
+            found.accept(new Misstep(
+                    event,
+                    "asks for votes with lastLogIndex " + request.logIndex() + " and lastLogTerm " + request.logTerm()
+                            + ", but its log ends with " + text(own) + past.background(event),
+                    "A RequestVote has the index and the term of the candidate's last entry, also if a snapshot has"
+                            + " replaced that entry (5.4.1, 7).",
+                    ifLeads(event.name, request.term())));
+        }
+    }
+
+    private void grants(Event event, ReportedMessage response) {
+        ReportedMessage request = event.requestOf(response);
+        long term = request == null ? response.term() : request.term();
+        votes(event, term, response.to());
+        Position own = end(event.logBefore);
+        if (request != null && past.knowsLogs) {
+            Position theirs = new Position(request.logTerm(), request.logIndex());
+            if (!theirs.isAtLeast(own)) {
+                found.accept(new Misstep(
+                        event,
+                        "votes for " + request.from() + ", whose log ends with " + text(theirs)
+                                + ", although its own ends with " + text(own) + past.background(event),
+                        "A server only votes for a log that is at least as up to date as its own: the later last term"
+                                + " wins, and only with equal terms the longer log (5.4.1).",
+                        ifLeads(request.from(), term)));
+            }
+        }
+    }
+
+    private static Position end(Log log) {
+        return new Position(log.termAt(log.last()), log.last());
+    }
+
+    private static String text(Position position) {
+        return "index " + position.index() + " of term " + position.term();
+    }
+
+    private void votes(Event event, long term, String candidate) {
+        Vote first = votes.putIfAbsent(new InTerm(event.name, term), new Vote(event, candidate));
+        if (first == null || first.candidate.equals(candidate)) {
+            return;
+        }
+        String vote = "vote for " + first.candidate + " in term " + term;
+        String again = ". In step " + event.step() + ", it votes for " + candidate + " in that term";
+        Event fall = fallOfTerm(first.event, term);
+        Event lapse = since(first.event, event).stream()
+                .filter(later -> later.after.term() == term && later.after.vote() != null)
+                .filter(later -> !first.candidate.equals(later.after.vote()))
+                .findFirst()
+                .orElse(null);
+        if (fall != null && (lapse == null || fall.step() <= lapse.step())) {
+            found.accept(termFalls(fall, first.event, term, again));
+        } else if (lapse == null) {
+            String since = since(first.event, event).stream().anyMatch(Event::restarts) && event.after.vote() == null
+                    ? ", and has restarted since"
+                    : "";
+            found.accept(new Misstep(
+                    event,
+                    "votes for " + candidate + ", although it gave its " + vote + " in step " + first.event.step()
+                            + since,
+                    ONE_VOTE));
+        } else if (lapse.equals(first.event)) {
+            found.accept(new Misstep(
+                    lapse, "does not record its " + vote + again, ONE_VOTE + " So it must note each vote."));
+        } else if (lapse.restarts()) {
+            found.accept(new Misstep(
+                    lapse,
+                    "restarts without its " + vote + ", which it gave in step " + first.event.step() + again,
+                    "A server saves its vote before it sends it, and reads it at its start (figure 2)."));
+        } else {
+            found.accept(new Misstep(
+                    lapse,
+                    "forgets its " + vote + occasion(lapse) + again,
+                    ONE_VOTE + " So votedFor is only reset when the term rises, not when the role changes."));
+        }
+    }
+
+    /** The events of a server from one on, and before another. */
+    private List<Event> since(Event first, Event end) {
+        List<Event> own = past.of(first.node);
+        return own.subList(own.indexOf(first), own.lastIndexOf(end));
+    }
+
+    /** The first event from one on after which its server is in a lower term than this; null if there is none. */
+    private @Nullable Event fallOfTerm(Event from, long term) {
+        List<Event> own = past.of(from.node);
+        return own.subList(own.indexOf(from), own.size()).stream()
+                .filter(event -> event.after.isReported() && event.after.term() < term)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Misstep termFalls(Event fall, Event shown, long term, String then) {
+        if (fall.restarts()) {
+            return new Misstep(
+                    fall,
+                    "restarts in term " + fall.after.term() + ", although it sent a message of term " + term
+                            + " in step " + shown.step() + then,
+                    "A server saves its term and its vote before it sends a message, and reads them at its start (figure 2).");
+        }
+        String what = fall.equals(shown)
+                ? "answers in term " + term + ", but stays in"
+                : "goes back from term " + fall.before.term() + " to";
+        return new Misstep(
+                fall,
+                what + " term " + fall.after.term() + occasion(fall) + then,
+                "A server adopts every higher term that it sees, and its term never falls (5.1).");
+    }
+
+    private static String occasion(Event event) {
+        ReportedMessage got = event.got;
+        if (!event.before.leads() && event.after.leads()) {
+            return " when it becomes leader";
+        } else if (got == null) {
+            return "";
+        }
+        String message = got.isFromLeader()
+                ? Event.nameOf(got)
+                : got.from() + "'s " + got.kind().label();
+        return " when it handles " + message + " of term " + got.term();
+    }
+
+    /** A server must not act on a request of a term that it has left. */
+    private void obeys(Event event, ReportedMessage request) {
+        Map.Entry<Event, Long> highest = highestSent.get(event.node);
+        long known =
+                Math.max(event.before.isReported() ? event.before.term() : 0, highest == null ? 0 : highest.getValue());
+        boolean acts = request.isFromLeader() ? event.changesLog() && !event.crashes() : event.accepts();
+        if (request.term() >= known || !acts) {
+            return;
+        }
+        String what = request.isFromLeader()
+                ? "accepts " + Event.nameOf(request)
+                : "grants " + request.from() + "'s RequestVote";
+        Event fall = highest == null ? null : fallOfTerm(highest.getKey(), highest.getValue());
+        if (highest != null && fall != null && event.before.term() < known) {
+            String then = ". In step " + event.step() + ", it " + what + " of term " + request.term();
+            found.accept(termFalls(fall, highest.getKey(), highest.getValue(), then));
+        } else {
+            found.accept(new Misstep(
+                    event,
+                    what + " of term " + request.term() + ", although it has been in term " + known,
+                    "A server refuses every request of a lower term than its own (5.1)."));
+        }
+    }
+
+    private void leads(Event event, long term) {
+        Set<String> voters = new TreeSet<>(Set.of(event.name));
+        List<String> others = new ArrayList<>();
+        Vote own = votes.get(new InTerm(event.name, term));
+        for (Event earlier : past.of(event.node)) {
+            NetworkMessage received = earlier.moment.received;
+            ReportedMessage response = received == null ? null : received.is;
+            if (received != null && response == null && own != null && earlier.step() > own.event.step()) {
+                return; // a message without a description may be a vote
+            } else if (response == null || response.kind() != TraceMessage.REQUEST_VOTE_RESPONSE) {
+                continue;
+            }
+            Event voter = past.senderFor(earlier);
+            ReportedMessage request = voter == null ? null : voter.requestOf(response);
+            long its = request == null ? response.term() : request.term();
+            boolean counts = response.accepts() && its == term && voters.add(response.from());
+            if (!counts && (earlier.equals(event) || (response.accepts() && its == term))) {
+                String what = response.accepts() ? "vote" : "refusal";
+                others.add(response.from() + "'s " + what
+                        + (its == term ? response.accepts() ? " again" : "" : " of term " + its) + " in step "
+                        + earlier.step());
+            } else if (!counts && response.accepts() && own != null && earlier.step() > own.event.step()) {
+                others.add(response.from() + "'s vote of term " + its + " in step " + earlier.step());
+            }
+        }
+        if (Past.isQuorum(event, voters)) {
+            return;
+        }
+        if (own == null
+                || !own.candidate.equals(event.name)
+                || (event.after.isReported() && !event.after.leads() && !event.crashes())) {
+            found.accept(new Misstep(
+                    event,
+                    "acts as leader of term " + term + occasion(event) + ", although it has not won that term",
+                    "Only the winner of a term's election leads in it. A leader that adopts a higher term is a follower,"
+                            + " and sends no more entries (5.1, 5.2)."));
+            return;
+        }
+        String besides = others.isEmpty()
+                ? ""
+                : ". It has also got "
+                        + String.join(", ", others.subList(Math.max(0, others.size() - 3), others.size()));
+        found.accept(new Misstep(
+                event,
+                "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
+                        + past.outOf(event) + besides,
+                "A candidate needs more than half of the voters. It counts each once, and only votes that were granted in"
+                        + " its current term (5.2)."));
+    }
+}

@@ -1,0 +1,67 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.port.PortText;
+import java.util.ArrayList;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A server's log at one moment.
+ *
+ * @param snapshotEnd before this index, the entries are unknown; of the one at it, only the term is known
+ */
+record Log(List<Entry> entries, long snapshotEnd) {
+    static final Log EMPTY = new Log(List.of(), 0);
+
+    Log after(@Nullable LogChange change, long newSnapshotEnd) {
+        if (change == null) {
+            return new Log(entries, newSnapshotEnd);
+        }
+        List<Entry> changed = new ArrayList<>(entries.subList(0, (int) change.from() - 1));
+        changed.addAll(change.entries());
+        return new Log(changed, newSnapshotEnd);
+    }
+
+    long last() {
+        return entries.size();
+    }
+
+    /** Whether the log has an entry at an index, whose term is known. */
+    boolean knows(long index) {
+        return index >= Math.max(1, snapshotEnd) && index <= last();
+    }
+
+    /** 0 outside of the log. */
+    long termAt(long index) {
+        return index < 1 || index > last() ? 0 : entries.get((int) index - 1).term();
+    }
+
+    /** Whether it has another entry at an index than one of this term. */
+    boolean conflicts(long index, long term) {
+        return knows(index) && termAt(index) != term;
+    }
+
+    boolean lacks(long index, long term) {
+        return index > last() || conflicts(index, term);
+    }
+
+    /** Whether it has a client's value at an index. */
+    boolean hasValue(long index) {
+        return knows(index) && !entries.get((int) index - 1).value().isEmpty();
+    }
+
+    /** For example, {@code v1@2 at index 3}. */
+    String describe(long index) {
+        String entry = index > snapshotEnd
+                ? PortText.value(entries.get((int) index - 1))
+                : "a snapshot that ends with term " + termAt(index);
+        return entry + " at index " + index;
+    }
+
+    /** Completes "its log". */
+    String describeAt(long index) {
+        return knows(index) ? "has " + describe(index) : "ends at index " + last();
+    }
+}

@@ -1,0 +1,187 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.port.PortText;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** Finds the missteps in sending, storing and keeping entries. It needs the descriptions of the logs. */
+final class LogMissteps {
+    private static final String STORES =
+            "A follower stores each entry at its index. It removes one that conflicts, and all after it (5.3).";
+    private static final String KEEPS =
+            "A follower removes entries only from the first that conflicts with the leader's (5.3).";
+
+    /** How far others rely on a server's log, since an event. */
+    private record Relied(long index, Event since, String how) {}
+
+    private final Past past;
+    private final Consumer<Misstep> found;
+    private final Map<Integer, Relied> relied = new HashMap<>();
+
+    LogMissteps(Past past, Consumer<Misstep> found) {
+        this.past = past;
+        this.found = found;
+    }
+
+    void examine(Event event) {
+        ReportedMessage request = event.fromLeader();
+        if (request != null && request.kind() == TraceMessage.APPEND_ENTRIES && !event.crashes()) {
+            if (request.isSnapshot()) {
+                installs(event, request);
+            } else if (event.changesLog() || event.accepts()) {
+                appends(event, request);
+            }
+        }
+        if (event.changesLog()) {
+            removes(event);
+        }
+        for (ReportedMessage message : event.sent) {
+            if (message.kind() == TraceMessage.APPEND_ENTRIES && !event.crashes()) {
+                sends(event, message);
+            } else if (message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && message.accepts()) {
+                rely(event, Math.min(message.matchIndex(), event.log.last()), "acknowledged");
+            }
+        }
+        rely(event, Math.min(event.commit, event.log.last()), "committed");
+    }
+
+    private void rely(Event event, long index, String how) {
+        Relied before = relied.get(event.node);
+        if (index > (before == null ? 0 : before.index)) {
+            relied.put(event.node, new Relied(index, event, how));
+        }
+    }
+
+    private void sends(Event event, ReportedMessage request) {
+        long index = request.isSnapshot() ? request.lastIndex() : request.logIndex();
+        long term = request.isSnapshot() ? request.lastTerm() : request.logTerm();
+        String what = request.isSnapshot()
+                ? "a snapshot that ends with index " + index + " of term " + term
+                : "prevLogIndex " + index + " with prevLogTerm " + term;
+        boolean isWrong = event.log.conflicts(index, term) && event.logBefore.lacks(index, term);
+        for (int k = 0; k < request.entries().size() && !isWrong; k++) {
+            Entry entry = request.entries().get(k);
+            index = request.logIndex() + k + 1;
+            what = PortText.value(entry) + " for index " + index;
+            isWrong = index > event.log.snapshotEnd() && event.log.knows(index) && !isSame(event.log, index, entry);
+        }
+        if (isWrong) {
+            found.accept(new Misstep(
+                    event,
+                    "sends " + request.to() + " " + what + ", but its own log " + event.log.describeAt(index)
+                            + past.background(event),
+                    "A leader sends its entries with their own indexes and terms (5.3)."));
+        }
+    }
+
+    /** An entry for or at a witness has no value. */
+    private static boolean isSame(Log log, long index, Entry entry) {
+        Entry own = log.entries().get((int) index - 1);
+        return own.term() == entry.term() && (own.isNoOp() || entry.isNoOp() || own.equals(entry));
+    }
+
+    private void appends(Event event, ReportedMessage request) {
+        long prev = request.logIndex();
+        boolean hasEffect = event.log.last() > prev && (event.changesLog() || event.commit > event.commitBefore);
+        if (prev > 0 && event.logBefore.lacks(prev, request.logTerm()) && event.accepts() && hasEffect) {
+            found.accept(new Misstep(
+                    event,
+                    "accepts " + Event.nameOf(request) + " with prevLogIndex " + prev + " and prevLogTerm "
+                            + request.logTerm() + ", although its log " + event.logBefore.describeAt(prev)
+                            + past.background(event),
+                    "A follower refuses unless it has an entry at prevLogIndex, and that has prevLogTerm (5.3)."));
+            return;
+        }
+        for (int k = 0; k < request.entries().size() && event.accepts(); k++) {
+            long index = prev + k + 1;
+            Entry entry = request.entries().get(k);
+            if (index > event.log.snapshotEnd() && event.log.knows(index) && !isSame(event.log, index, entry)) {
+                boolean keeps = !event.logBefore.lacks(index, event.log.termAt(index));
+                found.accept(new Misstep(
+                        event,
+                        "accepts " + Event.nameOf(request) + " with " + PortText.value(entry) + " for index " + index
+                                + ", but " + (keeps ? "keeps " : "stores ") + event.log.describe(index)
+                                + past.background(event),
+                        STORES));
+                return;
+            } else if (event.logBefore.conflicts(index, entry.term()) && keepsAfter(event, request.lastIndex())) {
+                found.accept(new Misstep(
+                        event,
+                        "replaces " + event.logBefore.describe(index) + " when it accepts " + Event.nameOf(request)
+                                + ", but keeps " + event.log.describe(request.lastIndex() + 1),
+                        STORES));
+                return;
+            }
+        }
+    }
+
+    private static boolean keepsAfter(Event event, long index) {
+        return event.log.last() > index && !event.logBefore.lacks(index + 1, event.log.termAt(index + 1));
+    }
+
+    private void installs(Event event, ReportedMessage snapshot) {
+        long end = snapshot.lastIndex();
+        if (event.logBefore.conflicts(end, snapshot.lastTerm()) && keepsAfter(event, end) && event.changesLog()) {
+            found.accept(
+                    new Misstep(
+                            event,
+                            "installs " + Event.nameOf(snapshot) + ", which ends with index " + end + " of term "
+                                    + snapshot.lastTerm() + ", and keeps " + event.log.describe(end + 1)
+                                    + ", although its log had " + event.logBefore.describe(end),
+                            "A follower keeps the entries after a snapshot only if it has the snapshot's last entry (figure 13)."));
+        }
+    }
+
+    /** Entries that others rely on may only go if the current leader lacks them. */
+    private void removes(Event event) {
+        Log before = event.logBefore;
+        long first = Math.max(1, before.snapshotEnd());
+        while (first <= before.last() && !event.log.lacks(first, before.termAt(first))) {
+            first++;
+        }
+        Relied promised = relied.get(event.node);
+        if (promised == null || first > Math.min(promised.index, before.last())) {
+            return;
+        }
+        relied.put(event.node, new Relied(first - 1, promised.since, promised.how));
+        String lost = before.describe(first)
+                + (first < promised.index ? " and the entries up to index " + promised.index : "");
+        String although = ", which it " + promised.how + " in step " + promised.since.step();
+        ReportedMessage request = event.fromLeader();
+        Event leader = past.leaderOf(request == null ? event.after.term() : request.term());
+        String text;
+        String rule;
+        if (event.crashes() || event.restarts()) {
+            text = "loses " + lost + although + ", in " + (event.crashes() ? "a crash" : "its restart");
+            rule =
+                    "A server saves and syncs an entry before it acknowledges or counts it, and reads it at its start (figure 2).";
+        } else if (leader != null
+                && leader.node != event.node
+                && leader.log.lacks(first, before.termAt(first))
+                && !(event.log.knows(first) && leader.log.conflicts(first, event.log.termAt(first)))) {
+            return;
+        } else if (request == null) {
+            text = "removes " + lost + (event.compacts() ? " when it compacts its log" : "") + although
+                    + past.background(event);
+            rule =
+                    "Only a conflict with a leader's entry removes an entry (5.3). A compaction keeps all after the snapshot (7).";
+        } else if (request.isSnapshot()) {
+            text = "removes " + lost + although + ", when it gets " + Event.nameOf(request) + " up to index "
+                    + request.lastIndex();
+            rule =
+                    "A follower that has a snapshot's last entry keeps the entries after it, and ignores a snapshot of what it"
+                            + " has committed (figure 13).";
+        } else {
+            text = "removes " + lost + although + ", when it " + (event.accepts() ? "accepts " : "gets ")
+                    + Event.nameOf(request)
+                    + (request.lastIndex() > 0 ? ", which ends at index " + request.lastIndex() : "")
+                    + ". Nothing in that message conflicts with them";
+            rule = KEEPS + " A late or short request removes nothing.";
+        }
+        found.accept(new Misstep(event, text, rule, first, promised.index));
+    }
+}

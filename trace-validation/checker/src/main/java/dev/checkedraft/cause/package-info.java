@@ -1,0 +1,5 @@
+/**
+ * Explains a loss or a broken rule: finds in the history of its run the step at which a server first failed the lost value.
+ * Nothing here decides a verdict.
+ */
+package dev.checkedraft.cause;

@@ -1,0 +1,96 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.cause.Cause;
+import dev.checkedraft.cause.Loss;
+import dev.checkedraft.conform.ConformReport.Place;
+import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.drive.RunMonitor;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** How a finding has come about: the lost value, the step that has caused it, and the milder findings of its run that matter. */
+final class Account {
+    private static final int MOST_DEVIATIONS = 3;
+
+    final FailedRun failed;
+    private final @Nullable Loss loss;
+    private final @Nullable Cause cause;
+    private final List<Failure> milder = new ArrayList<>();
+
+    Account(FailedRun failed) {
+        this.failed = failed;
+        Failure failure = failed.failure();
+        RunResult run = failed.result();
+        boolean losesValue =
+                failure.grade() == Grade.LOSES_DATA && !failure.name().equals(RunMonitor.STALE_READ);
+        Loss lost = losesValue ? Loss.find(run.history(), failure.step()) : null;
+        Cause found = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure.step(), lost) : null;
+        loss = lost;
+        cause = found;
+        if (failure.grade() == Grade.DEVIATES) {
+            return;
+        }
+        List<Failure> earlier = run.findings().all().stream()
+                .filter(other -> other.step() <= failure.step() && !other.isSameFinding(failure))
+                .sorted(Comparator.comparingInt(Failure::step))
+                .toList();
+        earlier.stream().filter(other -> other.grade() == Grade.UNSAFE).forEach(milder::add);
+        // What other servers do, and what comes later, may only follow from the cause. A wrong change of
+        // voters, however, may be made by one server and do its harm at another.
+        List<Failure> deviations = earlier.stream()
+                .filter(other -> other.grade() == Grade.DEVIATES)
+                .filter(other -> found == null
+                        || run.setup().voters() > 0
+                        || (other.step() <= found.step() && isAt(run, other, found.node())))
+                .toList();
+        milder.addAll(deviations.subList(Math.max(0, deviations.size() - MOST_DEVIATIONS), deviations.size()));
+    }
+
+    private static boolean isAt(RunResult run, Failure failure, int node) {
+        return run.history().upTo(failure.step()).stream()
+                .anyMatch(moment -> moment.step() == failure.step() && moment.node == node);
+    }
+
+    /** Where a report with this finding first shows another. */
+    Place placeOf(FailedRun other) {
+        if (other.equals(failed)) {
+            return Place.FIRST;
+        }
+        boolean isShown = milder.contains(other.failure())
+                && other.result().steps().equals(failed.result().steps());
+        return isShown ? Place.WITHIN_FIRST : Place.APART;
+    }
+
+    List<String> lines() {
+        Failure failure = failed.failure();
+        List<String> lines = new ArrayList<>(failure.details());
+        lines.addAll(failure.states());
+        Cause found = cause;
+        if (found != null) {
+            lines.add("cause, " + at(found.step()) + ": " + found.text());
+            lines.add("  rule: " + found.rule());
+        }
+        Loss lost = loss;
+        if (lost != null) {
+            lines.add("lost, " + at(lost.step()) + ": " + NodeIds.name(lost.node()) + " applied "
+                    + lost.value().text());
+        }
+        for (Failure other : milder) {
+            // The states of the servers follow from the schedule.
+            lines.add((other.grade() == Grade.UNSAFE ? "unsafe, " : "deviation, ") + at(other.step()) + ": "
+                    + other.text());
+            other.details().forEach(line -> lines.add("  " + line));
+        }
+        return lines;
+    }
+
+    static String at(int step) {
+        return step == 0 ? "before the first step" : "step " + step;
+    }
+}

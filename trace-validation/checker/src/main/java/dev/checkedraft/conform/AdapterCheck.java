@@ -1,0 +1,245 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Conversation;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.ReportedFields;
+import dev.checkedraft.drive.RunHistory.Applied;
+import dev.checkedraft.drive.RunHistory.Moment;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Checks the adapter of an existing Raft before a finding is blamed on the Raft. Any Raft elects a leader, applies proposals
+ * and comes back with what it has synced, if there is no other fault. A test without a finding needs no such check.
+ */
+final class AdapterCheck {
+    /**
+     * A reason to doubt the adapter.
+     *
+     * @param fact what was seen
+     * @param advice the likely mistake; empty if the fact says it
+     */
+    record Doubt(String fact, String advice) {}
+
+    private static final String WITHOUT_FAULTS = "even without faults, ";
+
+    /** The fixed run, and the step of its first crash. */
+    private final RunResult run;
+
+    private final int firstCrash;
+
+    private AdapterCheck(RunResult run) {
+        this.run = run;
+        this.firstCrash = moments(run)
+                .filter(moment -> moment.decision instanceof Decision.Crash)
+                .mapToInt(Moment::step)
+                .min()
+                .orElse(Integer.MAX_VALUE);
+    }
+
+    /** Makes the fixed run. Returns null if neither that nor the finding's own run casts doubt on the adapter. */
+    static @Nullable Doubt of(FailedRun failed, TestCluster cluster, ConformOptions options)
+            throws InterruptedException {
+        Failure failure = failed.failure();
+        if (!isExisting(failed) || failure.grade() == null || failure.kind() == Failure.Kind.LATE) {
+            return inRun(failed);
+        }
+        Setup setup = Setup.of(options.nodes() == 0 ? 3 : options.nodes(), options.seed());
+        RunResult run = cluster.executeWithoutSteps(setup, servers -> basics(servers, options.level()));
+        Failure basic = run.failure();
+        if (basic != null && basic.isAtLeast(Grade.STALLS) && options.failsAt(basic.grade())) {
+            return new AdapterCheck(run).diagnose(basic);
+        }
+        // The finding's run may be too short to show that the adapter does report syncs.
+        return inRun(
+                failed, Stream.concat(moments(run), moments(failed.result())).toList());
+    }
+
+    /** Looks only at the run of a finding. Returns null if that casts no doubt on the adapter. */
+    static @Nullable Doubt inRun(FailedRun failed) {
+        return inRun(failed, moments(failed.result()).toList());
+    }
+
+    private static @Nullable Doubt inRun(FailedRun failed, List<Moment> seen) {
+        Failure failure = failed.failure();
+        if (!isExisting(failed)) {
+            return null;
+        } else if (failure.kind() == Failure.Kind.MALFORMED || failure.kind() == Failure.Kind.UNASKED) {
+            return printsToStdout(failed.result())
+                    ? new Doubt("stdout has a line that is no answer", "Send the Raft's prints and logs to stderr.")
+                    : new Doubt("an answer is invalid", "");
+        } else if (!failure.isAtLeast(Grade.UNSAFE)) {
+            return null;
+        }
+        Doubt doubt = moments(failed.result()).anyMatch(Moment::crashes) ? aboutDisk(seen) : null;
+        return doubt != null ? doubt : aboutPreVotes(failed.result());
+    }
+
+    private static boolean isExisting(FailedRun failed) {
+        return failed.result().counts().protocol == PortCapabilities.PROTOCOL;
+    }
+
+    private static Stream<Moment> moments(RunResult run) {
+        return run.history().upTo(run.steps().size()).stream();
+    }
+
+    private static void basics(ClusterRun run, Level level) {
+        if (level == Level.ELECTION) {
+            return;
+        }
+        run.recover();
+        proposeEverywhere(run, "first");
+        proposeEverywhere(run, "second");
+        run.recover();
+        if (level == Level.ALL) {
+            IntStream.rangeClosed(1, run.setup().nodes()).forEach(node -> run.step(new Decision.Crash(node)));
+            run.recover();
+            proposeEverywhere(run, "third");
+            run.recover();
+        }
+    }
+
+    /** Without a state, it is only a guess which server leads. */
+    private static void proposeEverywhere(ClusterRun run, String value) {
+        IntStream.rangeClosed(1, run.setup().nodes()).forEach(node -> run.step(new Decision.Propose(node, value)));
+    }
+
+    private Doubt diagnose(Failure failure) {
+        List<Moment> all = moments(run).toList();
+        if (failure.step() >= firstCrash) {
+            Doubt disk = aboutDisk(all);
+            return disk != null
+                    ? disk
+                    : new Doubt(
+                            "after all servers have restarted once, without any other fault, " + failure.text(),
+                            "Does start restore the Raft from all records in \"disk\", in their order, and forget everything"
+                                    + " else? Is each write reported, and a sync after it?");
+        }
+        Doubt indexes = aboutIndexes(all);
+        return indexes != null ? indexes : new Doubt(WITHOUT_FAULTS + failure.text(), likelyMistake(failure, all));
+    }
+
+    private String likelyMistake(Failure failure, List<Moment> all) {
+        List<Applied> applied =
+                all.stream().flatMap(moment -> moment.applied.stream()).toList();
+        if (failure.isAtLeast(Grade.LOSES_DATA)) {
+            return "Each \"apply\" must have the entry's index in the Raft's log, and its value as it was proposed.";
+        } else if (failure.isAtLeast(Grade.UNSAFE)) {
+            return "Compare each \"is\" with the message or the record that it describes. Omit it for a PreVote.";
+        } else if (failure.kind() != Failure.Kind.STUCK) {
+            return "Does the Raft get its own messages back unchanged, and a configuration that it accepts?";
+        } else if (run.setup().nodes() > 1 && all.stream().allMatch(moment -> moment.sent.isEmpty())) {
+            return "No server has reported a \"send\". Does each tick reach the Raft, and does it know the other servers?";
+        } else if (run.setup().nodes() > 1
+                && all.stream().allMatch(moment -> moment.received == null || moment.sent.isEmpty())) {
+            return "No server has answered a message. Does each message reach the Raft, and is \"to\" its receiver?";
+        } else if (actInLockstep(all)) {
+            return "All servers time out at the same ticks. They get the same \"seed\": derive randomness from it and \"id\".";
+        } else if (applied.isEmpty()) {
+            return "No server has reported an \"apply\". Does each proposal reach the Raft, and is each committed entry reported?";
+        } else if (applied.stream().allMatch(value -> value.value().isEmpty())) {
+            return "No \"apply\" has a value. Does each proposal reach the Raft, and does \"apply\" have its value?";
+        }
+        return "Each server must report \"apply\" for each entry, with the value as it was proposed, not encoded.";
+    }
+
+    /** Whether all servers first send at the same of their ticks, several times. */
+    private boolean actInLockstep(List<Moment> all) {
+        Set<List<Integer>> patterns = new HashSet<>();
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            int own = node;
+            List<Moment> ticks = all.stream()
+                    .filter(moment -> moment.node == own && moment.decision instanceof Decision.Tick)
+                    .toList();
+            patterns.add(IntStream.range(0, ticks.size())
+                    .filter(k -> !ticks.get(k).sent.isEmpty())
+                    .limit(3)
+                    .boxed()
+                    .toList());
+        }
+        return run.setup().nodes() > 1 && patterns.size() == 1;
+    }
+
+    private static @Nullable Doubt aboutIndexes(List<Moment> all) {
+        Map<List<Long>, String> values = new HashMap<>();
+        for (Moment moment : all) {
+            for (Applied value : moment.applied) {
+                String other = values.put(List.of((long) moment.node, value.index()), value.value());
+                if (other != null && !other.equals(value.value())) {
+                    return new Doubt(
+                            WITHOUT_FAULTS + NodeIds.name(moment.node) + " applies two values at index "
+                                    + value.index(),
+                            "The index of an \"apply\" is that of the entry in the Raft's log, not a count of the adapter.");
+                }
+            }
+        }
+        return null;
+    }
+
+    private static @Nullable Doubt aboutDisk(List<Moment> seen) {
+        if (seen.stream().noneMatch(Moment::writes)) {
+            return new Doubt(
+                    "no server has reported a write, so each crash loses everything",
+                    "Report {\"write\":R} and {\"sync\":true}. For a Raft without a disk, use --level replication.");
+        } else if (seen.stream().noneMatch(Moment::syncs)) {
+            return new Doubt(
+                    "no server has reported a sync, so each crash loses all writes",
+                    "Report {\"sync\":true} where the Raft waits for its disk.");
+        } else if (seen.stream().filter(Moment::syncs).allMatch(moment -> moment.writes() && moment.endsUnsynced())) {
+            return new Doubt(
+                    "each answer with a sync has a write after it, which a crash loses",
+                    "Report each sync after the writes that it makes durable, and with the name of their file.");
+        }
+        return null;
+    }
+
+    /** A server that asks for votes in a term that it has not entered only asks for PreVotes. */
+    private static @Nullable Doubt aboutPreVotes(RunResult run) {
+        Set<List<Long>> asked = new HashSet<>();
+        for (Moment moment : moments(run).toList()) {
+            for (NetworkMessage message : moment.sent) {
+                long term = ReportedFields.number(message.message(), "term");
+                boolean isFirst = message.kind() == MessageKind.REQUEST_VOTE
+                        && term > 0
+                        && asked.add(List.of((long) moment.node, term));
+                boolean staysBehind = moment.state().isReported()
+                        ? moment.state().term() < term
+                        : !moment.writes() && moments(run).anyMatch(Moment::writes);
+                if (isFirst && staysBehind && !moment.crashes()) {
+                    return new Doubt(
+                            "in step " + moment.step() + ", " + NodeIds.name(moment.node)
+                                    + " sends a RequestVote of term " + term + " without storing that term",
+                            "If that is a PreVote, omit \"is\" for it and for its response.");
+                }
+            }
+        }
+        return null;
+    }
+
+    private static boolean printsToStdout(RunResult run) {
+        Failure failure = run.failure();
+        return (failure != null && failure.kind() == Failure.Kind.UNASKED)
+                || run.conversations().stream()
+                        .map(Conversation::answers)
+                        .flatMap(List::stream)
+                        .anyMatch(answer ->
+                                Stream.of("{}", "\"did\"", "\"state\"").noneMatch(answer::contains));
+    }
+}
