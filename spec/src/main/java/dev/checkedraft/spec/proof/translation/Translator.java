@@ -172,6 +172,12 @@ public class Translator {
         if (bound instanceof Translation meaning) {
             return meaning;
         }
+        if (bound instanceof Parameter parameter) {
+            if (parameter.moment != env.moment()) {
+                throw new PrimedParameter();
+            }
+            return parameter.value;
+        }
         if (bound instanceof Lazy lazy) {
             return lazy.parameters.length == 0
                     ? force(lazy, env.moment())
@@ -269,7 +275,12 @@ public class Translator {
         Operator operator = use == null ? null : operators.get(use);
         if (operator == null) {
             Set<String> earlier = takeRead();
-            operator = operator(name, definition, kinds, env);
+            try {
+                operator = operator(name, definition, kinds, env);
+            } catch (PrimedParameter e) {
+                read = earlier;
+                return eval(definition.getBody(), env);
+            }
             read = earlier;
             if (use != null) {
                 operators.put(use, operator);
@@ -277,6 +288,14 @@ public class Translator {
         }
         read.addAll(operator.read);
         return operator.applied.apply(arguments);
+    }
+
+    /** A parameter of a named operator. It stands for the argument's value in one state, and says nothing of the other. */
+    private record Parameter(Translation value, Moment moment) {}
+
+    /** Ends the translation of a named operator that primes a parameter. Such an operator is expanded where it is used. */
+    private static final class PrimedParameter extends RuntimeException {
+        private static final long serialVersionUID = 1L;
     }
 
     /** Everything on which the symbol for a named operator depends. */
@@ -297,7 +316,7 @@ public class Translator {
             Kind kind = kinds.get(parameters.size());
             Variable variable = symbols.variable(parameter.getName().toString(), kind);
             parameters.add(variable);
-            inner = inner.with(parameter, new Scalar(variable, kind));
+            inner = inner.with(parameter, new Parameter(new Scalar(variable, kind), env.moment()));
         }
         Translation body = eval(definition.getBody(), inner);
         if (body instanceof Scalar scalar) {
