@@ -37,9 +37,9 @@ public final class Compaction {
     public static @Nullable InstallSnapshot snapshotFor(RaftNode node, String peer, long applied) {
         Raft raft = node.raft;
         long first = node.snapshot().index();
-        if (applied < first || applied > node.lastIndex()) {
+        if (applied < first || applied > node.handedOut) {
             throw new InvalidInputException(node.id() + " cannot have applied the entries up to " + applied
-                    + ": expected an index from " + first + " to " + node.lastIndex());
+                    + ": expected an index from " + first + " to " + node.handedOut);
         }
         return raft.role() instanceof Leader leader && leader.of(peer).nextIndex() <= first
                 ? new InstallSnapshot(

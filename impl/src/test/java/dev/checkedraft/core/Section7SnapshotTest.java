@@ -65,7 +65,8 @@ class Section7SnapshotTest {
     @Test
     void snapshotMustBeOfAppliedEntries() {
         RaftNode node = leader();
-        for (long applied : new long[] {0, 2, 6}) {
+        node.propose("6, which is not committed");
+        for (long applied : new long[] {0, 2, 6, 7}) {
             InvalidInputException e =
                     assertThrows(InvalidInputException.class, () -> Compaction.snapshotFor(node, "c", applied));
             assertEquals(
