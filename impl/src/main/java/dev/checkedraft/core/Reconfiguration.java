@@ -33,7 +33,7 @@ public final class Reconfiguration {
             throw new InvalidInputException(id + " cannot change voters before it has committed "
                     + (isPending ? log.voters() : "an entry of term " + raft.currentTerm()));
         }
-        boolean areKnown = next.sets().stream().allMatch(raft.config().servers()::containsAll);
+        boolean areKnown = next.areAmong(raft.config().servers());
         if (!areKnown || !log.voters().overlap(next)) {
             throw new InvalidInputException("no step leads from " + log.voters() + " to " + next);
         }

@@ -5,8 +5,9 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
-import java.util.stream.Stream;
 
 /**
  * A configuration of the cluster: the servers whose votes and acknowledgements count. It is one set of voters or, in
@@ -91,17 +92,35 @@ public record Voters(List<List<String>> sets) {
         return false;
     }
 
+    /** Whether each voter is one of these servers. */
+    boolean areAmong(List<String> servers) {
+        for (List<String> set : sets) {
+            if (!servers.containsAll(set)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /**
      * Whether any quorum of this configuration has a server in common with any quorum of the other. True if the
      * majorities of two of their sets do.
      */
     public boolean overlap(Voters other) {
-        return sets.stream().anyMatch(a -> other.sets.stream().anyMatch(b -> majoritiesOverlap(a, b)));
+        for (List<String> a : sets) {
+            for (List<String> b : other.sets) {
+                if (majoritiesOverlap(a, b)) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     private static boolean majoritiesOverlap(List<String> a, List<String> b) {
-        long all = Stream.concat(a.stream(), b.stream()).distinct().count();
-        return leastMajority(a) + leastMajority(b) > all;
+        Set<String> all = new TreeSet<>(a);
+        all.addAll(b);
+        return leastMajority(a) + leastMajority(b) > all.size();
     }
 
     private static int leastMajority(List<String> voters) {
