@@ -21,6 +21,8 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.code.CodeProof;
+import dev.checkedraft.spec.proof.code.Refusal;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
@@ -55,6 +57,9 @@ import picocli.CommandLine.Option;
 final class VerifyCommand implements Callable<Integer> {
     /** Two servers with a third term and a restart, and three servers without. */
     private static final List<Bounds> BOUNDS = List.of(new Bounds(2, 3, 2, 1), new Bounds(3, 2, 2, 0));
+
+    /** What precedes the report on a failed run. */
+    static final String FIRST_FAILURE = "; the first of them:\n";
 
     @Option(names = "--seed", paramLabel = "S", description = "the seed of the first run; default: ${DEFAULT-VALUE}")
     private long seed = 1;
@@ -132,9 +137,8 @@ final class VerifyCommand implements Callable<Integer> {
         ExecutorService writer = Executors.newSingleThreadExecutor();
         try {
             Queue<Future<List<Obligation>>> written = new ArrayDeque<>();
-            for (String name : missing == null ? ProveCommand.SPECS : List.<String>of()) {
-                written.add(writer.submit(() ->
-                        ProveCommand.proof(SpecFiles.extract().root(), name, 0).obligations()));
+            for (String name : missing == null ? ProveCommand.modules() : List.<String>of()) {
+                written.add(writer.submit(() -> obligations(name)));
             }
             boolean holds = checkSpec();
             if (missing != null) {
@@ -142,14 +146,26 @@ final class VerifyCommand implements Callable<Integer> {
                 System.out.println("proof    not tried: " + missing);
             }
             for (int k = 0; !written.isEmpty(); k++) {
-                holds &= prove(ProveCommand.SPECS.get(k), written.remove().get());
+                holds &= prove(ProveCommand.modules().get(k), written.remove().get());
             }
             return holds;
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof Refusal || e.getCause() instanceof IOException) {
+                summary.notProved(String.valueOf(e.getCause().getMessage()));
+                System.out.println("proof    not proved: " + e.getCause().getMessage());
+                return false;
+            }
             throw new IllegalStateException(e.getCause());
         } finally {
             writer.shutdownNow();
         }
+    }
+
+    private static List<Obligation> obligations(String name) throws IOException {
+        Path spec = SpecFiles.extract().root();
+        return name.equals(CodeProof.MODULE)
+                ? CodeProof.read(spec, ProveCommand.builtInCore(), 0).obligations(call -> true)
+                : ProveCommand.proof(spec, name, 0).obligations();
     }
 
     private boolean prove(String name, List<Obligation> obligations) throws InterruptedException {
@@ -258,7 +274,7 @@ final class VerifyCommand implements Callable<Integer> {
                         + (of == RunPart.FAULTS && steps > 0 ? " --steps " + steps : "");
                 FailingRun run = FailingRun.of(first.getValue(), failure, Path.of(""), foundBy);
                 String seeds = "runs of " + of.label() + " with these seeds failed: " + failed.keySet();
-                System.out.println(seeds + "; the first of them:\n" + run.text());
+                System.out.println(seeds + FIRST_FAILURE + run.text());
                 summary.failed(seeds, run);
                 return;
             }

@@ -103,7 +103,7 @@ public record Prover(int threads, int limit, int seed) {
                     List<ProofVerdict> verdicts = new ArrayList<>();
                     try (Context context = new Context()) {
                         for (List<Obligation> group : batch) {
-                            List<ProofVerdict> some = prove(group, context);
+                            List<ProofVerdict> some = prove(group, context, false);
                             verdicts.addAll(some);
                             synchronized (lock) {
                                 some.forEach(seen);
@@ -123,6 +123,24 @@ public record Prover(int threads, int limit, int seed) {
         } finally {
             pool.shutdownNow();
         }
+    }
+
+    /**
+     * Discharges obligations in one thread, and stops at the first that reaches the limit: those that follow from the same
+     * mistake would each take as long.
+     */
+    public List<ProofVerdict> proveUntilLimit(List<Obligation> obligations) {
+        List<ProofVerdict> verdicts = new ArrayList<>();
+        try (Context context = new Context()) {
+            for (List<Obligation> group :
+                    batches(obligations).stream().flatMap(List::stream).toList()) {
+                verdicts.addAll(prove(group, context, true));
+                if (verdicts.get(verdicts.size() - 1).result() == Result.LIMIT) {
+                    break;
+                }
+            }
+        }
+        return verdicts;
     }
 
     /** Divides obligations into groups of one claim and step, and the groups into batches that share a context. */
@@ -145,7 +163,7 @@ public record Prover(int threads, int limit, int seed) {
     }
 
     /** Discharges a group. An obligation that the group's solver leaves open gets solvers of its own. */
-    private List<ProofVerdict> prove(List<Obligation> group, Context context) {
+    private List<ProofVerdict> prove(List<Obligation> group, Context context, boolean untilLimit) {
         Map<Integer, ProofVerdict> proved = group.size() > 1 ? proveTogether(group, context) : Map.of();
         List<ProofVerdict> verdicts = new ArrayList<>();
         for (Obligation obligation : group) {
@@ -154,6 +172,9 @@ public record Prover(int threads, int limit, int seed) {
                 verdict = prove(obligation, context);
             }
             verdicts.add(verdict.isProved() ? verdict : again(obligation, verdict));
+            if (untilLimit && verdicts.get(verdicts.size() - 1).result() == Result.LIMIT) {
+                break;
+            }
         }
         return verdicts;
     }

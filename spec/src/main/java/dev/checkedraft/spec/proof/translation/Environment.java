@@ -1,11 +1,15 @@
 package dev.checkedraft.spec.proof.translation;
 
+import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -77,14 +81,23 @@ public record Environment(
         return null;
     }
 
-    /** Whether some constant or variable is replaced, as in an instance of a module. */
-    boolean isInInstance() {
+    /**
+     * The constants and variables that instances of modules replace, and by which expressions, as the numbers of SANY's
+     * nodes; null if such an expression has a parameter, so that its node does not tell its meaning.
+     */
+    @Nullable
+    List<Integer> substitutions() {
+        List<Integer> all = new ArrayList<>();
         for (Environment env = this; env != null; env = env.outer) {
-            if (env.name instanceof OpDeclNode) {
-                return true;
+            if (env.name instanceof OpDeclNode replaced) {
+                if (!(env.value instanceof Lazy lazy && lazy.node instanceof LevelNode expression)
+                        || expression.getAllParams().stream().anyMatch(FormalParamNode.class::isInstance)) {
+                    return null;
+                }
+                all.addAll(List.of(replaced.getUid(), expression.getUid()));
             }
         }
-        return false;
+        return all;
     }
 
     /** The environment inside a LET. */

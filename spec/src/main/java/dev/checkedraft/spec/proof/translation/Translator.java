@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -96,6 +97,11 @@ public class Translator {
         return value;
     }
 
+    /** The value of a variable before the step. */
+    public Translation before(String name) {
+        return Objects.requireNonNull(before.get(name), name);
+    }
+
     private Map<String, Translation> of(Moment moment) {
         return moment == Moment.BEFORE ? before : after;
     }
@@ -154,6 +160,11 @@ public class Translator {
         throw Nodes.unknown(
                 node,
                 "an expression of the kind " + node.getClass().getSimpleName().replace("Node", ""));
+    }
+
+    /** Whether an operator gets a symbol of its own. */
+    boolean isNamed(String operator) {
+        return named.contains(operator);
     }
 
     /** Whether an expression is a constant of the spec, possibly under the name of an argument. */
@@ -271,7 +282,10 @@ public class Translator {
             arguments.add(scalar.term());
         }
         // Within an instance of a module, the meaning of an operator also depends on the substitutions.
-        Use use = env.isInInstance() ? null : new Use(definition.getUid(), kinds, env.moment(), isAssumption);
+        List<Integer> substitutions = env.substitutions();
+        Use use = substitutions == null
+                ? null
+                : new Use(definition.getUid(), substitutions, kinds, env.moment(), isAssumption);
         Operator operator = use == null ? null : operators.get(use);
         if (operator == null) {
             Set<String> earlier = takeRead();
@@ -299,7 +313,8 @@ public class Translator {
     }
 
     /** Everything on which the symbol for a named operator depends. */
-    private record Use(int definition, List<Kind> parameters, Moment moment, boolean isAssumption) {}
+    private record Use(
+            int definition, List<Integer> substitutions, List<Kind> parameters, Moment moment, boolean isAssumption) {}
 
     /**
      * A named operator that has been translated.

@@ -356,6 +356,10 @@ public final class TypedValues {
                     .map(name -> equal(field(x, name), field(y, name)))
                     .toList());
         }
+        if (a instanceof Translation.Rec && b instanceof Translation.Rec) {
+            // Records with different fields are functions with different domains.
+            return Term.FALSE;
+        }
         if (a instanceof Translation.Tuple x
                 && b instanceof Translation.Tuple y
                 && x.parts().size() == y.parts().size()) {

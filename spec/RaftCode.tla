@@ -1,0 +1,465 @@
+------------------------------- MODULE RaftCode -------------------------------
+(***************************************************************************)
+(* What is proved of the Java core. Take any server, `self`, in any        *)
+(* reachable state of RaftSnapshotsInduction, and the Java objects that    *)
+(* Node describes. proof/RaftCode.json says which method each call X is.   *)
+(* If Assumed and XGiven hold, the call with XArguments ends, and:         *)
+(*                                                                         *)
+(* - Either it throws InvalidInputException or IllegalArgumentException,   *)
+(*   and has changed nothing. Then XAccepted is false.                     *)
+(* - Or it returns what XResult describes, or of which XReturns holds. If  *)
+(*   there is an XStep, the spec has a next state of which XStep holds,    *)
+(*   and, if XGenuine, Node and Kept. Otherwise it has changed nothing.    *)
+(*                                                                         *)
+(* XGiven, XAccepted and XGenuine are TRUE where they are not defined.     *)
+(*                                                                         *)
+(* An object is written as a record, and null as Nil or with the field     *)
+(* isNull. A field that is not written may hold anything. A list that      *)
+(* cannot be modified is a sequence. What comes back from Java has the     *)
+(* fields isNull and class too, and a list is [size, at].                  *)
+(***************************************************************************)
+EXTENDS RaftSnapshotsInduction
+
+VARIABLES
+    \* The server's Config, and what follows from it.
+    self, servers, minTimeout, maxTimeout, heartbeatInterval, maxEntries, place, peers,
+    \* For each configuration, the lists in its Voters. If it is not joint, the second is the first again.
+    \* For each list, the position of each server in it.
+    isJoint, firstVoters, secondVoters, rank,
+    \* The server's state beyond that of the spec.
+    nextIndex, leader, elapsed,
+    \* The arguments of a call.
+    msg, proposed, upTo, peer
+
+AnyMessage == Any!Ind!RequestVotes \cup Any!Ind!RequestVoteResponses
+              \cup Any!Ind!AppendEntriesMessages \cup Any!Ind!AppendEntriesResponses
+              \cup Any!Heartbeats \cup Any!CommitIndexMessages
+
+\* Not assumed: it only tells the prover of which sort each variable is. A number may be negative.
+Sorts ==
+    /\ self \in Server /\ servers \in Seq(Server) /\ place \in [Server -> Nat] /\ peers \in Seq(Server)
+    /\ minTimeout \in Nat /\ maxTimeout \in Nat /\ heartbeatInterval \in Nat /\ maxEntries \in Nat
+    /\ isJoint \in [Configs -> BOOLEAN] /\ rank \in [Seq(Server) -> [Server -> Nat]]
+    /\ firstVoters \in [Configs -> Seq(Server)] /\ secondVoters \in [Configs -> Seq(Server)]
+    /\ nextIndex \in [Server -> Nat] /\ leader \in Server \cup {Nil} /\ elapsed \in Nat
+    /\ msg \in AnyMessage /\ proposed \in Value /\ upTo \in Nat /\ peer \in Server
+
+----------------------------------------------------------------------------
+\* What is assumed.
+
+MaxInt == 2147483647
+Half   == 1073741823
+Large  == Half * Half
+
+\* The servers of the Config. The spec may have more, and they stand for the names that the server does not know.
+Cluster == {j \in Server : place[j] > 0}
+Peers   == Cluster \ {self}
+
+PeerPlace(j) == IF place[j] < place[self] THEN place[j] ELSE place[j] - 1
+
+\* What the constructor of Config ensures. The servers may have any order.
+IsConfigured ==
+    /\ self \in Cluster
+    /\ \A j \in Cluster : place[j] \in DOMAIN servers /\ servers[place[j]] = j
+    /\ \A k \in DOMAIN servers : place[servers[k]] = k
+    /\ Len(peers) = Len(servers) - 1
+    /\ \A k \in DOMAIN peers : peers[k] = servers[IF k < place[self] THEN k ELSE k + 1]
+    /\ \A j \in Peers : peers[PeerPlace(j)] = j
+    /\ 1 <= heartbeatInterval /\ heartbeatInterval < minTimeout /\ minTimeout <= maxTimeout /\ maxTimeout <= MaxInt
+    /\ maxEntries \in 1..MaxInt
+
+Lists(list, set) ==
+    /\ Len(list) = Cardinality(set) /\ Len(list) \in 1..Half
+    /\ \A k \in DOMAIN list : list[k] \in set /\ rank[list][list[k]] = k
+    /\ \A j \in set : rank[list][j] \in DOMAIN list /\ list[rank[list][j]] = j
+
+\* What the constructor of Voters ensures.
+IsVoters(config) ==
+    /\ ~isJoint[config] => secondVoters[config] = firstVoters[config]
+    /\ \E first, second \in config :
+           /\ Lists(firstVoters[config], first) /\ Lists(secondVoters[config], second)
+           /\ ~isJoint[config] => second = first
+           /\ \A set \in config : set = first \/ set = second
+
+IsInCluster(config) ==
+    /\ \A k \in DOMAIN firstVoters[config] : firstVoters[config][k] \in Cluster
+    /\ \A k \in DOMAIN secondVoters[config] : secondVoters[config][k] \in Cluster
+
+\* The configurations of the spec are Voters of the cluster. Every server has the same Config.servers and Config.voters.
+ConfigsAreVoters == \A config \in Configs : IsVoters(config) /\ IsInCluster(config)
+
+\* There are fewer than 2^30 servers. Before a call, there are fewer than 2^30 entries in memory, terms and indexes are
+\* below about 2^60, and the timer was reset within 2^31 ticks.
+FewServers == Cardinality(Server) < Half
+
+Bounds ==
+    /\ Len(servers) < Half /\ Len(log[self]) - compacted[self] < Half
+    /\ Len(log[self]) < Large /\ currentTerm[self] < Large /\ elapsed < MaxInt
+
+\* The invariant of the server's objects. It holds initially, and no step of another server affects it.
+Kept ==
+    /\ elapsed >= 0
+    \* Log.termAt knows no term before the snapshot's last. None of these entries could be committed by counting.
+    /\ role[self] # Raft!Follower /\ compacted[self] > commitIndex[self] =>
+           log[self][compacted[self]].term < currentTerm[self]
+    \* So only one arm of the CASE in HandleRequestVoteResponse applies.
+    /\ role[self] = Raft!Candidate =>
+           ~IsQuorum(Config(log[self]), votesGranted[self]) /\ ~IsQuorum(Config(log[self]), votesRefused[self])
+    /\ \A j \in Server \ Peers : matchIndex[self][j] = 0
+    /\ role[self] = Raft!Leader =>
+           \A j \in Peers : matchIndex[self][j] < nextIndex[j] /\ nextIndex[j] <= Len(log[self]) + 1
+
+Assumed == IsConfigured /\ ConfigsAreVoters /\ FewServers /\ Bounds /\ Kept
+
+----------------------------------------------------------------------------
+\* The Java objects of the server, between two calls.
+
+Mutable(collection) == [mutable |-> collection]
+List(sequence)      == [k \in DOMAIN sequence |-> sequence[k]]
+
+\* A Voters is known by its configuration, and has these fields.
+JavaVoters(config)   == [key |-> config]
+VotersFields(config) == [when |-> isJoint[config],
+                         then |-> [sets |-> <<List(firstVoters[config]), List(secondVoters[config])>>],
+                         else |-> [sets |-> <<List(firstVoters[config])>>]]
+
+JavaEntry(e) == [term   |-> e.term,
+                 value  |-> IF e.value \in Configurations THEN NoOp ELSE e.value,
+                 voters |-> [isNull |-> e.value \notin Configurations, key |-> e.value]]
+
+JavaEntries(entries, after) == [k \in 1..(Len(entries) - after) |-> JavaEntry(entries[after + k])]
+
+\* LastConfig and Config of a log up to an index.
+LastConfigAt(entries, index) ==
+    LET indexes == {0} \cup {k \in DOMAIN entries : k <= index /\ entries[k].value \in Configurations}
+    IN CHOOSE k \in indexes : \A other \in indexes : k >= other
+
+ConfigUpTo(entries, index) ==
+    LET last == LastConfigAt(entries, index) IN IF last = 0 THEN Initial ELSE entries[last].value
+
+JavaSnapshot(entries, index) ==
+    [index |-> index, term |-> Raft!TermAt(entries, index), voters |-> JavaVoters(ConfigUpTo(entries, index))]
+
+JavaConfig == [id |-> self, servers |-> List(servers), voters |-> JavaVoters(Initial), maxEntries |-> maxEntries,
+               minElectionTimeout |-> minTimeout, maxElectionTimeout |-> maxTimeout,
+               heartbeatInterval |-> heartbeatInterval]
+
+VotersIndex == Raft!Max(LastConfig(log[self]), compacted[self])
+
+Node ==
+    [config    |-> JavaConfig,
+     elapsed   |-> elapsed,
+     handedOut |-> SurelyCommitted(self),
+     raft      |->
+        [config         |-> JavaConfig,
+         peers          |-> List(peers),
+         currentTerm    |-> currentTerm[self],
+         votedFor       |-> votedFor[self],
+         commitIndex    |-> commitIndex[self],
+         heardInTime    |-> FALSE,
+         outbox         |-> Mutable(<< >>),
+         logChangedFrom |-> 0,
+         log  |-> [entries       |-> Mutable(JavaEntries(log[self], compacted[self])),
+                   snapshot      |-> JavaSnapshot(log[self], compacted[self]),
+                   configuration |-> [index |-> VotersIndex, voters |-> JavaVoters(Config(log[self]))]],
+         role |-> [class        |-> role[self],
+                   leader       |-> leader,
+                   votesGranted |-> Mutable(votesGranted[self]),
+                   votesRefused |-> Mutable(votesRefused[self]),
+                   progress     |-> Mutable([j \in Peers |-> [matchIndex |-> matchIndex[self][j],
+                                                              nextIndex  |-> nextIndex[j]]])]]]
+
+\* What the server has saved.
+Disk ==
+    [hardState |-> [currentTerm |-> currentTerm[self], votedFor |-> votedFor[self]],
+     snapshot  |-> [when |-> compacted[self] = 0, then |-> Nil, else |-> JavaSnapshot(log[self], compacted[self])],
+     log       |-> JavaEntries(log[self], compacted[self])]
+
+\* The next state, as far as it is read from the objects after a call. The step's equations give the log and the
+\* messages. All is then compared with the step and with Node, so a wrong reading proves nothing.
+After(node) ==
+    LET raft == node.raft
+        r    == raft.role
+        Put(variable, value) == [variable EXCEPT ![self] = value]
+    IN [currentTerm  |-> Put(currentTerm, raft.currentTerm),
+        votedFor     |-> Put(votedFor, raft.votedFor),
+        role         |-> Put(role, r.class),
+        commitIndex  |-> Put(commitIndex, raft.commitIndex),
+        votesGranted |-> Put(votesGranted, {j \in r.votesGranted : r.class = Raft!Candidate}),
+        votesRefused |-> Put(votesRefused, {j \in r.votesRefused : r.class = Raft!Candidate}),
+        matchIndex   |-> Put(matchIndex, [j \in Server |-> IF r.class = Raft!Leader /\ j \in Peers
+                                                           THEN r.progress.at[j].matchIndex ELSE 0]),
+        compacted    |-> Put(compacted, raft.log.snapshot.index),
+        nextIndex    |-> [j \in Server |-> r.progress.at[j].nextIndex],
+        leader       |-> r.leader,
+        elapsed      |-> node.elapsed]
+
+----------------------------------------------------------------------------
+\* What a Ready says. This is all that the world sees of a server.
+
+IsEntry(java, e) ==
+    /\ java.term = e.term
+    /\ IF e.value \in Configurations
+       THEN java.value = NoOp /\ ~java.voters.isNull /\ java.voters.key = e.value
+       ELSE java.value = e.value /\ java.voters.isNull
+
+Holds(list, entries, after) == list.size >= 0 /\ \A k \in 1..list.size : IsEntry(list.at[k], entries[after + k])
+
+IsSnapshotAt(java, entries, index) ==
+    java.index = index /\ java.term = Raft!TermAt(entries, index) /\ java.voters.key = ConfigUpTo(entries, index)
+
+\* If the caller saves what it is told to, the disk is Disk again.
+Saves(ready) ==
+    /\ ready.mustPersist = ~(ready.hardState.isNull /\ ready.snapshot.isNull /\ ready.log.isNull)
+    /\ currentTerm'[self] = IF ready.hardState.isNull THEN currentTerm[self] ELSE ready.hardState.currentTerm
+    /\ votedFor'[self] = IF ready.hardState.isNull THEN votedFor[self] ELSE ready.hardState.votedFor
+    /\ IF ready.snapshot.isNull
+       THEN LET kept == IF ready.log.isNull THEN Len(log[self]) ELSE ready.log.from - 1
+            IN /\ compacted'[self] = compacted[self] /\ kept \in compacted[self]..Len(log[self])
+               /\ Len(log'[self]) = kept + (IF ready.log.isNull THEN 0 ELSE ready.log.entries.size)
+               /\ \A k \in 1..kept : log'[self][k] = log[self][k]
+               /\ ~ready.log.isNull => Holds(ready.log.entries, log'[self], kept)
+       ELSE /\ ready.log.isNull /\ compacted'[self] = Len(log'[self])
+            /\ IsSnapshotAt(ready.snapshot, log'[self], compacted'[self])
+
+\* Each committed entry is handed out once, in order.
+Applies(ready) ==
+    /\ ready.committedFrom = Raft!Max(SurelyCommitted(self), compacted'[self]) + 1
+    /\ ready.committedFrom + ready.committed.size = SurelyCommitted(self)' + 1
+    /\ Holds(ready.committed, log'[self], ready.committedFrom - 1)
+
+\* The guard and the message of SendAppendEntries.
+MaySend(j) ==
+    /\ role[self] = Raft!Leader /\ j.term = currentTerm[self]
+    /\ j.prevLogIndex >= 0 /\ j.prevLogIndex + j.entries.size <= Len(log[self])
+    /\ j.prevLogTerm = Raft!TermAt(log[self], j.prevLogIndex) /\ Holds(j.entries, log[self], j.prevLogIndex)
+    /\ j.leaderCommit \in 0..commitIndex[self]
+
+\* Each message is one that the action sends, or that a step of SendAppendEntries can send after it.
+IsSent(j) ==
+    /\ j.from = self /\ j.to \in Peers
+    /\ CASE j.class = "AppendEntries" -> MaySend(j)'
+         [] j.class = "RequestVote" ->
+                [type |-> j.class, term |-> j.term, from |-> j.from, to |-> j.to,
+                 lastLogIndex |-> j.lastLogIndex, lastLogTerm |-> j.lastLogTerm] \in messages'
+         [] j.class = "RequestVoteResponse" ->
+                [type |-> j.class, term |-> j.term, from |-> j.from, to |-> j.to,
+                 voteGranted |-> j.voteGranted] \in messages'
+         [] j.class = "AppendEntriesResponse" ->
+                [type |-> j.class, term |-> j.term, from |-> j.from, to |-> j.to,
+                 success |-> j.success, matchIndex |-> j.matchIndex] \in messages'
+         [] OTHER -> FALSE
+
+Reports(ready, action) ==
+    /\ ready.action = action
+    /\ Saves(ready)
+    /\ \A k \in 1..ready.messages.size : IsSent(ready.messages.at[k])
+    /\ Applies(ready)
+
+Tells(ready, action) == Reports(ready, action) /\ ready.snapshot.isNull
+
+\* The Ready has a message of this type for a server. By IsSent, it is the one of the action.
+HasMessage(ready, type, to) ==
+    \E k \in {1, PeerPlace(to)} :
+        k \in 1..ready.messages.size /\ ready.messages.at[k].class = type /\ ready.messages.at[k].to = to
+
+----------------------------------------------------------------------------
+\* Messages. The argument is any that the constructor accepts; it is genuine if a server of the spec has sent it.
+
+Arrives(type) == msg.type = type /\ msg \in AnyMessage /\ msg.term < Large
+IsGenuine     == msg \in messages
+IsAddressed   == msg.to = self /\ msg.from \in Peers
+
+VoteGiven     == Arrives("RequestVote")
+VoteArguments == <<[class |-> "RequestVote", term |-> msg.term, from |-> msg.from, to |-> msg.to,
+                    lastLogIndex |-> msg.lastLogIndex, lastLogTerm |-> msg.lastLogTerm]>>
+VoteAccepted  == IsAddressed
+VoteStep(ready) ==
+    /\ IsAddressed /\ Raft!HandleRequestVote(self, msg)
+    /\ Tells(ready, "Action.HANDLE_REQUEST_VOTE") /\ HasMessage(ready, "RequestVoteResponse", msg.from)
+
+VotedGiven     == Arrives("RequestVoteResponse")
+VotedArguments == <<[class |-> "RequestVoteResponse", term |-> msg.term, from |-> msg.from, to |-> msg.to,
+                     voteGranted |-> msg.voteGranted]>>
+VotedAccepted  == IsAddressed
+VotedStep(ready) ==
+    IsAddressed /\ HandleRequestVoteResponse(self, msg) /\ Tells(ready, "Action.HANDLE_REQUEST_VOTE_RESPONSE")
+
+\* What a server can tell of a false leader: it leads the term itself, or has committed another entry at an index.
+IsNoRival == msg.term = currentTerm[self] => role[self] # Raft!Leader
+KeepsCommitted(index, term) ==
+    msg.term >= currentTerm[self] /\ index \in compacted[self]..SurelyCommitted(self) => Raft!TermAt(log[self], index) = term
+
+AppendGiven     == Arrives("AppendEntries") /\ Len(msg.entries) < Half /\ msg.prevLogIndex < Large
+AppendArguments == <<[class |-> "AppendEntries", term |-> msg.term, from |-> msg.from, to |-> msg.to,
+                      prevLogIndex |-> msg.prevLogIndex, prevLogTerm |-> msg.prevLogTerm,
+                      entries |-> JavaEntries(msg.entries, 0), leaderCommit |-> msg.leaderCommit]>>
+AppendAccepted  == IsAddressed /\ IsGenuine
+AppendGenuine   == IsGenuine
+AppendStep(ready) ==
+    /\ IsAddressed /\ IsNoRival /\ KeepsCommitted(msg.prevLogIndex, msg.prevLogTerm)
+    /\ \A k \in DOMAIN msg.entries : KeepsCommitted(msg.prevLogIndex + k, msg.entries[k].term)
+    /\ IsGenuine => /\ Raft!HandleAppendEntries(self, msg)
+                    /\ Tells(ready, "Action.HANDLE_APPEND_ENTRIES")
+                    /\ HasMessage(ready, "AppendEntriesResponse", msg.from)
+
+IsAckInLog == msg.success /\ msg.term = currentTerm[self] => msg.matchIndex <= Len(log[self])
+
+AppendedGiven     == Arrives("AppendEntriesResponse") /\ msg.matchIndex < Large
+AppendedArguments == <<[class |-> "AppendEntriesResponse", term |-> msg.term, from |-> msg.from, to |-> msg.to,
+                        success |-> msg.success, matchIndex |-> msg.matchIndex]>>
+AppendedAccepted  == IsAddressed /\ IsGenuine
+AppendedStep(ready) ==
+    /\ IsAddressed /\ IsAckInLog /\ HandleAppendEntriesResponse(self, msg)
+    /\ Tells(ready, "Action.HANDLE_APPEND_ENTRIES_RESPONSE")
+
+\* HandleAppendEntries and then, if the snapshot is installed, Adopt.
+InstallGiven     == Arrives("AppendEntries") /\ Len(msg.entries) < Large
+InstallArguments == <<[term |-> msg.term, from |-> msg.from, to |-> msg.to, leaderCommit |-> msg.leaderCommit,
+                       snapshot |-> JavaSnapshot(msg.entries, Len(msg.entries))]>>
+InstallGenuine   == IsGenuine /\ IsSnapshot(msg)
+InstallAccepted  == IsAddressed /\ InstallGenuine
+InstallStep(ready) ==
+    /\ IsAddressed /\ IsNoRival /\ KeepsCommitted(Len(msg.entries), Raft!LastTerm(msg.entries))
+    /\ InstallGenuine => /\ Raft!HandleAppendEntries(self, msg)
+                         /\ Reports(ready, "Action.HANDLE_APPEND_ENTRIES")
+                         /\ HasMessage(ready, "AppendEntriesResponse", msg.from)
+                         /\ ~ready.snapshot.isNull => MayAdopt(self, msg)'
+
+----------------------------------------------------------------------------
+\* The other calls that are steps.
+
+ElectAccepted == role[self] # Raft!Leader
+ElectStep(ready) ==
+    /\ StartElection(self)
+    /\ Tells(ready, "Action.START_ELECTION")
+    /\ \A j \in Peers : HasMessage(ready, "RequestVote", j)
+
+HeartbeatStep(ready) == UNCHANGED <<serverVars, messages>> /\ Tells(ready, "null")
+
+TickStep(ready) == IF ready.action = "null" THEN HeartbeatStep(ready) ELSE ElectStep(ready)
+
+\* The empty string is NoOp, and any other is a value.
+ProposeGiven     == proposed \in Value \cup {NoOp}
+ProposeArguments == <<proposed>>
+ProposeAccepted  == role[self] = Raft!Leader /\ proposed # NoOp
+ProposeStep(ready) == proposed # NoOp /\ Propose(self, proposed) /\ Tells(ready, "Action.PROPOSE")
+
+\* Two configurations have a set of voters in common, as on entering and leaving joint consensus.
+SharesVoters(a, b) == \E set \in a : set \in b
+
+\* The argument is any Voters; those of the cluster are configurations.
+ChangeGiven     == IsVoters(proposed) /\ (IsInCluster(proposed) => proposed \in Configurations)
+ChangeArguments == <<JavaVoters(proposed)>>
+ChangeAccepted  ==
+    /\ role[self] = Raft!Leader /\ IsInCluster(proposed) /\ SharesVoters(Config(log[self]), proposed)
+    /\ VotersIndex <= commitIndex[self] /\ Raft!TermAt(log[self], commitIndex[self]) = currentTerm[self]
+ChangeStep(ready) ==
+    proposed \in Configurations /\ ChangeVoters(self, proposed) /\ Tells(ready, "Action.CHANGE_VOTERS")
+
+\* The result is the new node. With the disk of a server that has never run, the step changes nothing.
+RestartArguments == <<JavaConfig, Disk>>
+RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
+RestartStep(node) == Raft!Restart(self) /\ UNCHANGED compacted
+
+CompactArguments == <<upTo>>
+CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
+CompactStep(snapshot) == CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo)
+
+\* A result is the steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, result.leaderCommit).
+OfferArguments == <<peer, upTo>>
+OfferAccepted  == upTo \in compacted[self]..SurelyCommitted(self) /\ peer \in Peers
+OfferReturns(result) ==
+    /\ upTo \in compacted[self]..SurelyCommitted(self)
+    /\ ~result.isNull => /\ MayOffer(self, upTo) /\ IsSnapshotAt(result.snapshot, log[self], upTo)
+                         /\ result.term = currentTerm[self] /\ result.from = self
+                         /\ result.to = peer /\ peer \in Peers
+                         /\ result.leaderCommit \in 0..commitIndex[self]
+
+----------------------------------------------------------------------------
+\* The calls that change nothing.
+
+CopyResult         == Node
+DurableStateResult == Disk
+ConfigResult       == JavaConfig
+IdResult           == self
+CurrentTermResult  == currentTerm[self]
+VotedForResult     == votedFor[self]
+RoleResult         == role[self]
+IsLeaderResult     == role[self] = Raft!Leader
+LeaderResult       == IF role[self] = Raft!Follower THEN leader ELSE IF role[self] = Raft!Leader THEN self ELSE Nil
+CommitIndexResult  == commitIndex[self]
+LogResult          == JavaEntries(log[self], compacted[self])
+SnapshotResult     == JavaSnapshot(log[self], compacted[self])
+LastIndexResult    == Len(log[self])
+VotersResult       == JavaVoters(Config(log[self]))
+VotersIndexResult  == VotersIndex
+HasVoteResult      == IsVoter(self, log[self]) \/ LastConfig(log[self]) > SurelyCommitted(self)
+ElapsedResult      == elapsed
+
+ElectionDueReturns(due) == due => role[self] # Raft!Leader /\ HasVoteResult
+
+IsListOf(list, set) ==
+    /\ list.size = Cardinality(set)
+    /\ \A k \in 1..list.size : list.at[k] \in set
+    /\ \A j \in set : \E k \in 1..list.size : list.at[k] = j
+
+VotesGrantedReturns(list) == IF role[self] = Raft!Candidate THEN IsListOf(list, votesGranted[self]) ELSE list.size = 0
+VotesRefusedReturns(list) == IF role[self] = Raft!Candidate THEN IsListOf(list, votesRefused[self]) ELSE list.size = 0
+
+TermAtGiven     == upTo <= Len(log[self])
+TermAtArguments == <<upTo>>
+TermAtResult    == IF upTo < compacted[self] THEN 0 ELSE Raft!TermAt(log[self], upTo)
+
+MatchIndexArguments == <<peer>>
+MatchIndexAccepted  == peer \in Peers
+MatchIndexResult    == matchIndex[self][peer]
+
+NextIndexArguments == <<peer>>
+NextIndexAccepted  == peer \in Peers
+NextIndexResult    == IF role[self] = Raft!Leader THEN nextIndex[peer] ELSE 0
+
+\* The first argument is the object.
+IsNoOpArguments == <<JavaEntry([term |-> upTo, value |-> proposed])>>
+IsNoOpResult    == proposed \in Configurations \/ proposed = NoOp
+
+WholeLogGiven     == compacted[self] = 0
+WholeLogArguments == <<Disk.hardState, Disk.log>>
+WholeLogResult    == Disk
+
+----------------------------------------------------------------------------
+\* Help for the solver. XLemma is proved after the call, and then used in place of what its loops have found. XHints
+\* are terms that the solver would not think of.
+
+AppendLemma(node) ==
+    LET java == node.raft.log
+        last == java.configuration.index
+    IN /\ \A k \in DOMAIN msg.entries : KeepsCommitted(msg.prevLogIndex + k, msg.entries[k].term)
+       /\ IsGenuine =>
+              /\ Len(log'[self]) = compacted[self] + java.entries.size /\ last \in compacted[self]..Len(log'[self])
+              /\ \A k \in DOMAIN log'[self] :
+                     k > compacted[self] => IsEntry(java.entries.at[k - compacted[self]], log'[self][k])
+              /\ \A k \in DOMAIN log'[self] : k > last => log'[self][k].value \notin Configurations
+              /\ IF last > compacted[self]
+                 THEN log'[self][last].value \in Configurations /\ java.configuration.voters.key = log'[self][last].value
+                 ELSE java.configuration.voters.key = ConfigUpTo(log[self], compacted[self])
+
+AppendHints(node)  == <<log'[self][LastConfigAt(log[self], compacted[self])]>>
+InstallHints(node) == <<log'[self][LastConfigAt(msg.entries, Len(msg.entries))]>>
+
+----------------------------------------------------------------------------
+\* The methods of Voters that count. They change nothing, throw nothing, and return a result of which this holds. Each
+\* is proved once, for all configurations and arguments, and the calls above use only that.
+
+IsConfig(config) == config \in Configs
+
+QuorumContract(config, some, result) == result = IsQuorum(config, some)
+
+QuorumIndexContract(config, lastIndex, result) ==
+    /\ IsQuorum(config, {j \in Cluster : lastIndex[j] >= result})
+    /\ ~IsQuorum(config, {j \in Cluster : lastIndex[j] > result})
+
+IncludeContract(config, j, result) == result = \E set \in config : j \in set
+
+OverlapContract(a, b, result) == (result => Overlap(a, b)) /\ (SharesVoters(a, b) => result)
+=============================================================================

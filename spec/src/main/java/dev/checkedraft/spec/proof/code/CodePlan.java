@@ -1,0 +1,38 @@
+package dev.checkedraft.spec.proof.code;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The file proof/RaftCode.json: what is claimed of each public method of the core, and what helps the solver. Methods
+ * are named as by {@link Source#name}.
+ *
+ * @param named the operators that keep their own symbols in SMT-LIB
+ * @param closed those of them whose definitions only the proofs of contracts use
+ * @param uses the facts that the proof of every call uses
+ * @param contracts the methods that are proved once, and then replaced by what was proved
+ * @param observers methods without parameters whose results are further fields of what a call returns
+ * @param withinCalls the methods of which only their use by the calls is proved
+ * @param assumed the code of which RaftCode.tla assumes what it does, with the checksum of the source that does so
+ * @param notCovered the methods of which nothing is proved
+ */
+record CodePlan(
+        Set<String> named,
+        List<String> closed,
+        List<String> uses,
+        List<Call> contracts,
+        List<Call> calls,
+        List<String> observers,
+        List<String> withinCalls,
+        Map<String, String> assumed,
+        List<String> notCovered) {
+    /**
+     * A call of a method.
+     *
+     * @param name how the names of its operators in RaftCode.tla begin
+     * @param uses proved invariants of the spec, assumptions on its constants, and conjuncts of {@code Assumed}
+     * @param omits the solver gets no axiom that mentions one of these functions, and in a contract not their definitions
+     */
+    record Call(String name, String method, List<String> uses, List<String> omits) {}
+}

@@ -1,0 +1,199 @@
+package dev.checkedraft.spec.proof.code;
+
+import dev.checkedraft.spec.manifest.JsonFile;
+import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Proof;
+import dev.checkedraft.spec.proof.ProofVerdict;
+import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.code.CodePlan.Call;
+import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.NormalForm;
+import dev.checkedraft.spec.proof.smt.Query;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.smt.Theory;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.translation.TranslatedSpec;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+
+/** The proof that the Java core does what RaftCode.tla says: the obligations from which that follows. */
+public final class CodeProof {
+    public static final String MODULE = "RaftCode";
+
+    /** The plan whose invariants hold before each call. */
+    private static final String BASE = "RaftSnapshotsInduction";
+
+    final CodePlan plan;
+    final TranslatedSpec spec;
+    final Source source;
+    final Coverage coverage;
+
+    /** What a proof may use. */
+    private final Set<String> facts = new HashSet<>();
+
+    private final int servers;
+
+    private CodeProof(Path folder, Path core, int servers) throws IOException {
+        plan = JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
+        source = Source.read(core);
+        new Subset(source).checkDeclarations();
+        coverage = new Coverage(source, plan);
+        coverage.check();
+        SpecTree tree = SpecTree.read(folder, MODULE);
+        List<String> sorts = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
+        spec = new TranslatedSpec(tree, sorts, plan.named());
+        this.servers = servers;
+        facts.addAll(Proof.invariants(folder, BASE));
+        facts.addAll(tree.assumptions());
+        Nodes.conjuncts(tree.definition("Assumed").getBody()).forEach(part -> facts.add(Nodes.operator(part)));
+    }
+
+    /**
+     * Reads the specs in a folder, and the core's sources in another.
+     *
+     * @param servers the number of servers; 0 for any
+     * @throws Refusal if the core declares something that the proof does not understand or account for
+     */
+    public static CodeProof read(Path folder, Path core, int servers) throws IOException {
+        return new CodeProof(folder, core, servers);
+    }
+
+    /** What the proof shows of each public method of the core. */
+    public List<String> statement() {
+        Set<String> proved = new TreeSet<>(plan.observers());
+        Lists.join(plan.contracts(), plan.calls()).forEach(call -> proved.add(call.method()));
+        return List.of(
+                "builds on the proof of " + BASE.replace("Induction", ""),
+                "proved as RaftCode.tla says: " + String.join(", ", proved),
+                "proved only as far as these use them: " + String.join(", ", plan.withinCalls()),
+                "assumed, and unchanged: " + String.join(", ", plan.assumed().keySet()),
+                "not covered: " + String.join(", ", plan.notCovered()));
+    }
+
+    /**
+     * The obligations of the chosen calls and contracts, in a deterministic order.
+     *
+     * @throws Refusal if they run code that the executor does not understand
+     */
+    public List<Obligation> obligations(Predicate<String> chosen) {
+        List<Obligation> all = new ArrayList<>();
+        List<Call> calls = Lists.join(plan.contracts(), plan.calls());
+        for (int number = 0; number < calls.size(); number++) {
+            if (chosen.test(calls.get(number).name())) {
+                all.addAll(obligations(calls.get(number), number));
+            }
+        }
+        return all;
+    }
+
+    /** Discharges the obligations of each call in a thread, as far as {@link Prover#proveUntilLimit} does. */
+    public static List<ProofVerdict> prove(List<Obligation> obligations, Prover prover, IntConsumer done)
+            throws InterruptedException {
+        Map<Integer, List<Obligation>> calls = new TreeMap<>();
+        obligations.forEach(one ->
+                calls.computeIfAbsent(one.step(), number -> new ArrayList<>()).add(one));
+        ExecutorService pool = Executors.newFixedThreadPool(prover.threads());
+        try {
+            List<Future<List<ProofVerdict>>> futures = new ArrayList<>();
+            calls.values().forEach(call -> futures.add(pool.submit(() -> prover.proveUntilLimit(call))));
+            List<ProofVerdict> verdicts = new ArrayList<>();
+            for (Future<List<ProofVerdict>> future : futures) {
+                verdicts.addAll(future.get());
+                done.accept(verdicts.size());
+            }
+            return verdicts;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e.getCause());
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    /** Executes a call or a contract, which leaves its facts and checks in the machine. */
+    void execute(Call call, CodeSpec module, Machine machine, Consumer<CallProof.Run> seen) {
+        Executor executor = new Executor(source, machine);
+        Bridge bridge = new Bridge(source, machine, module);
+        Contracts contracts = new Contracts(executor, bridge, plan.contracts());
+        try {
+            machine.run(() -> {
+                if (plan.contracts().contains(call)) {
+                    contracts.prove(call, coverage.method(call.method()));
+                } else {
+                    executor.shortcut = contracts;
+                    seen.accept(new CallProof(executor, bridge, plan, coverage).run(call));
+                }
+            });
+        } catch (Refusal e) {
+            throw e.at(machine.place);
+        }
+    }
+
+    /** The clauses that hold before a call. */
+    private List<Term> given(Call call, List<String> uses, CodeSpec module) {
+        List<Term> given = new ArrayList<>(Query.prepared(module.optional(call.name() + "Given")));
+        for (String use : uses) {
+            if (!facts.contains(use)) {
+                throw new Refusal("proof/RaftCode.json: " + call.name() + " uses " + use + ", which is not proved");
+            }
+            boolean isOfConstants = spec.tree.assumptions().contains(use);
+            given.addAll(Query.prepared(
+                    isOfConstants ? spec.assumption(use, module.tla()) : module.formula(use, List.of())));
+        }
+        return given;
+    }
+
+    private List<Obligation> obligations(Call call, int number) {
+        CodeSpec module = new CodeSpec(spec.tree, spec.state());
+        Machine machine = new Machine(new Values(module.tla()));
+        execute(call, module, machine, run -> {});
+        boolean isContract = plan.contracts().contains(call);
+        List<String> uses = isContract ? call.uses() : Lists.join(plan.uses(), call.uses());
+        Premises premises = new Premises(given(call, uses, module), machine.facts);
+        Theory theory = spec.theory(servers);
+        for (String function : call.omits()) {
+            theory.axioms().removeIf(axiom -> Term.contains(axiom, part -> Term.applies(part, function)));
+        }
+
+        List<Obligation> all = new ArrayList<>();
+        Set<Term> done = new HashSet<>();
+        // If the call could not return, everything would be proved of its result.
+        Check returns = new Check(call.method(), "the call can return", Term.FALSE, machine.facts.size(), 0);
+        for (Check check : Lists.join(machine.checks, List.of(returns))) {
+            boolean isLast = check.equals(returns);
+            for (Term goal : NormalForm.clauses(check.goal())) {
+                if (done.add(goal) || isLast) {
+                    Query query = new Query(module.tla().symbols, theory);
+                    (isContract ? call.omits() : plan.closed()).forEach(query::hide);
+                    premises.addTo(query, check, isContract || isLast || Premises.hasLargeNumber(goal));
+                    query.addNegation(goal);
+                    all.add(new Obligation(
+                            isLast ? Obligation.CONSISTENT : call.name(),
+                            "Java",
+                            List.of(call.method(), check.place() + ": " + check.what()),
+                            number,
+                            all.size() + 1,
+                            uses,
+                            "",
+                            query.text(spec.kinds)));
+                }
+            }
+        }
+        return all;
+    }
+}

@@ -1,0 +1,169 @@
+package dev.checkedraft.spec.proof.code;
+
+import com.sun.source.tree.Tree;
+import dev.checkedraft.spec.proof.code.CodePlan.Call;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+import javax.lang.model.element.NestingKind;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.element.VariableElement;
+import javax.lang.model.util.ElementFilter;
+
+/** Checks that the plan accounts for all that can run: each public method, and each initializer of a class. */
+final class Coverage {
+    private static final String INITIALIZER = ".<clinit>";
+
+    private final Source source;
+    private final CodePlan plan;
+
+    /** The methods and constructors with a body that code outside of the core can call, by name. */
+    private final Map<String, ExecutableElement> methods = new TreeMap<>();
+
+    /** The declarations that run when a class is loaded, if they could throw. */
+    private final Map<String, List<Element>> initializers = new TreeMap<>();
+
+    Coverage(Source source, CodePlan plan) {
+        this.source = source;
+        this.plan = plan;
+        for (TypeElement type : source.classes) {
+            if (type.getNestingKind() == NestingKind.TOP_LEVEL) {
+                addPublic(type, new HashSet<>());
+            }
+            List<Element> running = new ArrayList<>(ElementFilter.fieldsIn(type.getEnclosedElements()));
+            running.removeIf(field -> !Source.isStatic(field) || isInert((VariableElement) field));
+            if (!running.isEmpty()) {
+                initializers.put(Source.name(type) + INITIALIZER, running);
+            }
+        }
+    }
+
+    /** Adds a method if it is public; or the public members of a public class, also those that it inherits. */
+    private void addPublic(Element element, Set<Element> seen) {
+        Set<Modifier> modifiers = element.getModifiers();
+        boolean isPublic = modifiers.contains(Modifier.PUBLIC) || modifiers.contains(Modifier.PROTECTED);
+        if (!isPublic || source.declaration(element) == null || !seen.add(element)) {
+            return;
+        }
+        if (element instanceof TypeElement type) {
+            source.elements.getAllMembers(type).forEach(member -> addPublic(member, seen));
+        } else if (element instanceof ExecutableElement method
+                && !modifiers.contains(Modifier.ABSTRACT)
+                && !methods.computeIfAbsent(Source.name(method), name -> method).equals(method)) {
+            throw refusal(method, "has the name of another method: rename it");
+        }
+    }
+
+    private boolean isInert(VariableElement field) {
+        return field.getConstantValue() != null
+                || new Subset(source).isLogger(field)
+                || (field.getKind() == ElementKind.ENUM_CONSTANT && isPlainEnum(field.getEnclosingElement()));
+    }
+
+    /** Whether no code of the source runs when the constants of an enum are created. */
+    private boolean isPlainEnum(Element type) {
+        return type.getEnclosedElements().stream()
+                .filter(member -> member.getKind() == ElementKind.CONSTRUCTOR || member.getKind() == ElementKind.FIELD)
+                .allMatch(member -> text(member).isEmpty());
+    }
+
+    ExecutableElement method(String name) {
+        ExecutableElement method = methods.get(name);
+        if (method == null) {
+            throw new Refusal("proof/RaftCode.json names " + name + ", which is no public method of the core");
+        }
+        return method;
+    }
+
+    void check() {
+        Set<String> proved = new TreeSet<>(plan.observers());
+        Stream.concat(plan.calls().stream(), plan.contracts().stream())
+                .map(Call::method)
+                .forEach(proved::add);
+        Set<String> others = new TreeSet<>(plan.withinCalls());
+        others.addAll(plan.notCovered());
+        plan.assumed().keySet().stream()
+                .filter(name -> !name.endsWith(INITIALIZER))
+                .forEach(others::add);
+        Stream.concat(proved.stream(), others.stream()).forEach(this::method);
+        methods.forEach((name, method) -> {
+            if (!proved.contains(name) && !others.contains(name)) {
+                throw refusal(method, "is new: say in RaftCode.tla what it does, and list it in proof/RaftCode.json");
+            } else if (!proved.contains(name) && takesNode(method)) {
+                throw refusal(method, "gets a node, so it must be one of the calls in proof/RaftCode.json");
+            } else if (plan.assumed().containsKey(name)) {
+                checkUnchanged(name, List.of(method));
+            }
+        });
+        initializers.forEach(this::checkUnchanged);
+    }
+
+    /** Whether a method gets an object of a class of the core. Only a class, unlike a record, can be or hold a node. */
+    private boolean takesNode(ExecutableElement method) {
+        return method.getParameters().stream()
+                        .anyMatch(one -> one.asType().toString().contains("RaftNode"))
+                || (!Source.isStatic(method) && method.getEnclosingElement().getKind() == ElementKind.CLASS);
+    }
+
+    private void checkUnchanged(String name, List<Element> code) {
+        Set<String> texts = new TreeSet<>();
+        code.forEach(element -> collect(element, texts));
+        String checksum = checksum(String.join("\n", texts));
+        if (!checksum.equals(plan.assumed().get(name))) {
+            throw refusal(
+                    code.get(0),
+                    "is new or changed, and the proof does not execute it. If it still does what RaftCode.tla assumes,"
+                            + " put \"" + name + "\": \"" + checksum + "\" into \"assumed\" in proof/RaftCode.json");
+        }
+    }
+
+    /** Adds the source of a declaration, what its names refer to, and the source of all that it calls or reads. */
+    private void collect(Element element, Set<String> texts) {
+        Tree tree = source.declaration(element);
+        if (tree == null || !texts.add(Source.name(element) + " " + text(element))) {
+            return;
+        }
+        for (Element used : source.used(tree)) {
+            if (used instanceof ExecutableElement || used.getKind().isField()) {
+                collect(used, texts);
+            } else if (used instanceof TypeElement) {
+                texts.add(Source.name(used));
+            }
+        }
+    }
+
+    /** The source of a declaration, without the comments that have lines of their own. */
+    private String text(Element element) {
+        Tree tree = source.declaration(element);
+        return tree == null
+                ? ""
+                : source.text(tree).replaceAll("(?m)^\\s*//[^\\\\\\r\\n]*$", "").replaceAll("\\s*\\R\\s*", "\n");
+    }
+
+    private static String checksum(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest, 0, 8);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError(e);
+        }
+    }
+
+    private Refusal refusal(Element element, String what) {
+        Tree tree = source.declaration(element);
+        return new Refusal((tree == null ? "" : source.place(tree) + ": ") + Source.name(element) + " " + what);
+    }
+}

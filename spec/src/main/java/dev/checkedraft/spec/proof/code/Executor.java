@@ -1,0 +1,202 @@
+package dev.checkedraft.spec.proof.code;
+
+import static dev.checkedraft.spec.proof.code.Value.NEVER;
+import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
+
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.ExpressionStatementTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.StatementTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Value.Lambda;
+import dev.checkedraft.spec.proof.code.Value.Prim;
+import dev.checkedraft.spec.proof.code.Value.Rec;
+import dev.checkedraft.spec.proof.code.Value.Ref;
+import dev.checkedraft.spec.proof.smt.Term;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.type.TypeKind;
+import javax.lang.model.type.TypeMirror;
+import javax.lang.model.util.ElementFilter;
+
+/** Calls methods and constructors on symbols. Those of the source are inlined, and those of the JDK looked up. */
+final class Executor {
+    /** Replaces calls by what has been proved of them. */
+    interface Shortcut {
+        /** The result of a call; empty if the method is to be executed. */
+        Optional<Value> call(Value object, ExecutableElement method, List<Value> arguments);
+    }
+
+    final Source source;
+    final Subset subset;
+    final Machine machine;
+    final Library library;
+    Shortcut shortcut = (object, method, arguments) -> Optional.empty();
+
+    /** The methods, constructors and lambdas that are running. */
+    private final Set<Tree> running = new HashSet<>();
+
+    Executor(Source source, Machine machine) {
+        this.source = source;
+        this.subset = new Subset(source);
+        this.machine = machine;
+        this.library = new Library(machine);
+    }
+
+    /** Calls a method or a constructor. The receiver is ignored unless it is an instance method. */
+    Value call(Value receiver, ExecutableElement method, List<Value> arguments) {
+        if (method.isVarArgs() || (!method.getTypeParameters().isEmpty() && source.declaration(method) != null)) {
+            throw new Refusal("a call of " + Source.name(method), "use fixed parameters of fixed types");
+        } else if (method.getKind() == ElementKind.CONSTRUCTOR || Source.isStatic(method)) {
+            return source.declaration(method) instanceof MethodTree tree
+                    ? run(UNKNOWN, tree, arguments)
+                    : library.call(method, arguments);
+        }
+        return machine.each(
+                receiver,
+                object -> shortcut.call(object, method, arguments)
+                        .orElseGet(() -> machine.opened(object, one -> dispatch(one, method, arguments))));
+    }
+
+    private Value dispatch(Value object, ExecutableElement called, List<Value> arguments) {
+        if (object instanceof Lambda lambda && isFunction(called)) {
+            return lambda.body().apply(arguments);
+        }
+        if (!(machine.content(object) instanceof Rec rec)) {
+            return library.call(object, called, arguments);
+        }
+        List<ExecutableElement> overriding = ElementFilter.methodsIn(source.elements.getAllMembers(rec.type())).stream()
+                .filter(other -> source.elements.overrides(other, called, rec.type()))
+                .filter(other -> !other.getModifiers().contains(Modifier.ABSTRACT))
+                .toList();
+        if (overriding.size() > 1) {
+            throw new Refusal("overriding " + Source.name(called) + " twice", "override it only in the class");
+        }
+        ExecutableElement method = overriding.isEmpty() ? called : overriding.get(0);
+        if (source.declaration(method) instanceof MethodTree tree) {
+            return run(object, tree, arguments);
+        }
+        String name = method.getSimpleName().toString();
+        boolean isAccessor =
+                object instanceof Rec && arguments.isEmpty() && rec.fields().containsKey(name);
+        return isAccessor ? rec.field(name) : library.call(object, method, arguments);
+    }
+
+    private static boolean isFunction(ExecutableElement method) {
+        return Source.name(method)
+                        .matches("Runnable\\.run\\(\\)|Consumer\\.accept\\(T\\)|ToLongFunction\\.applyAsLong\\(T\\)")
+                && method.getEnclosingElement().toString().startsWith("java.");
+    }
+
+    private Value run(Value self, MethodTree method, List<Value> arguments) {
+        Element element = source.element(method);
+        if (method.getBody() == null) {
+            throw new Refusal("a call of " + Source.name(element) + ", which has no body,", "give it one");
+        }
+        return enter(method, self, Map.of(), method.getParameters(), arguments, frame -> {
+            if (element.getKind() == ElementKind.CONSTRUCTOR) {
+                construct((TypeElement) Objects.requireNonNull(element.getEnclosingElement()), method, frame);
+            } else {
+                new Statements(frame).run(method.getBody());
+            }
+        });
+    }
+
+    /** Runs the body of a method, constructor or lambda in a frame of its own. */
+    Value enter(
+            Tree code,
+            Value self,
+            Map<Element, Value> captured,
+            List<? extends VariableTree> parameters,
+            List<Value> arguments,
+            Consumer<Frame> body) {
+        if (!running.add(code)) {
+            throw new Refusal("recursion", "write a loop");
+        }
+        String place = machine.place;
+        List<Cell> locals = new ArrayList<>();
+        try {
+            Value result = machine.scope(exit -> {
+                Frame frame = new Frame(this, self, exit, locals);
+                captured.forEach(frame::declare);
+                for (int k = 0; k < parameters.size(); k++) {
+                    frame.declare(source.element(parameters.get(k)), arguments.get(k));
+                }
+                body.accept(frame);
+            });
+            locals.forEach(machine.store::remove);
+            machine.place = place;
+            return result;
+        } finally {
+            running.remove(code);
+        }
+    }
+
+    private void construct(TypeElement type, MethodTree constructor, Frame frame) {
+        List<? extends StatementTree> body = constructor.getBody().getStatements();
+        // javac has made the call of this(...) or super() explicit.
+        var first = (MethodInvocationTree) ((ExpressionStatementTree) body.get(0)).getExpression();
+        boolean delegates = source.element(first).getEnclosingElement() == type;
+        boolean isCompact = !delegates && type.getKind() == ElementKind.RECORD;
+        Map<String, Value> fields = new LinkedHashMap<>();
+        if (delegates) {
+            frame.self = new Expressions(frame).value(first);
+        } else if (!type.getSuperclass().toString().matches("java\\.lang\\.(Object|Record)")) {
+            throw new Refusal("an exception that is not thrown at once", "write throw new");
+        } else if (!isCompact) {
+            Source.fields(type).forEach(field -> fields.put(field.toString(), initial(field.asType())));
+            frame.self = new Ref(machine.allocate(new Rec(type, fields)));
+            for (Tree member : ((ClassTree) Objects.requireNonNull(source.declaration(type))).getMembers()) {
+                if (member instanceof VariableTree field
+                        && field.getInitializer() != null
+                        && fields.containsKey(field.getName().toString())) {
+                    machine.place = source.place(field);
+                    setField(frame.self, source.element(field), new Expressions(frame).value(field.getInitializer()));
+                }
+            }
+        }
+        frame.isConstructor = true;
+        body.stream().skip(1).forEach(new Statements(frame)::run);
+        if (isCompact) {
+            // The fields are what the parameters are now. Until here, any use of "this" was refused.
+            constructor
+                    .getParameters()
+                    .forEach(one -> fields.put(one.getName().toString(), frame.read(source.element(one))));
+            frame.self = new Rec(type, fields);
+        }
+        machine.leave(frame.returns, frame.self);
+    }
+
+    private static Value initial(TypeMirror type) {
+        if (type.getKind() == TypeKind.BOOLEAN) {
+            return new Prim(Term.FALSE);
+        }
+        return type.getKind().isPrimitive() ? new Prim(Arithmetic.ZERO) : Value.NULL;
+    }
+
+    void setField(Value owner, Element field, Value value) {
+        machine.each(owner, object -> {
+            if (!(object instanceof Ref ref && machine.read(ref.cell()) instanceof Rec old)) {
+                throw new Refusal("an assignment to " + Source.name(field), "write a compact constructor");
+            }
+            machine.write(
+                    ref.cell(), old.map((name, was) -> field.getSimpleName().contentEquals(name) ? value : was));
+            return NEVER;
+        });
+    }
+}

@@ -1,0 +1,331 @@
+package dev.checkedraft.spec.proof.code;
+
+import static dev.checkedraft.spec.proof.code.Value.NEVER;
+import static dev.checkedraft.spec.proof.code.Value.NULL;
+import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
+
+import com.sun.source.tree.ArrayAccessTree;
+import com.sun.source.tree.AssignmentTree;
+import com.sun.source.tree.BinaryTree;
+import com.sun.source.tree.BindingPatternTree;
+import com.sun.source.tree.CompoundAssignmentTree;
+import com.sun.source.tree.ConditionalExpressionTree;
+import com.sun.source.tree.ExpressionTree;
+import com.sun.source.tree.IdentifierTree;
+import com.sun.source.tree.InstanceOfTree;
+import com.sun.source.tree.LambdaExpressionTree;
+import com.sun.source.tree.LiteralTree;
+import com.sun.source.tree.MemberReferenceTree;
+import com.sun.source.tree.MemberSelectTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.NewArrayTree;
+import com.sun.source.tree.NewClassTree;
+import com.sun.source.tree.ParenthesizedTree;
+import com.sun.source.tree.StatementTree;
+import com.sun.source.tree.SwitchExpressionTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.TypeCastTree;
+import com.sun.source.tree.UnaryTree;
+import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Value.Keyed;
+import dev.checkedraft.spec.proof.code.Value.Lambda;
+import dev.checkedraft.spec.proof.code.Value.Prim;
+import dev.checkedraft.spec.proof.code.Value.Rec;
+import dev.checkedraft.spec.proof.smt.Term;
+import java.math.BigInteger;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.TypeKind;
+import javax.lang.model.type.TypeMirror;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Evaluates expressions, from left to right as Java does. Any that is not listed here is refused. */
+final class Expressions {
+    private final Frame frame;
+    private final Executor executor;
+    private final Source source;
+    private final Machine machine;
+    private final Operators operators;
+
+    Expressions(Frame frame) {
+        this.frame = frame;
+        this.executor = frame.executor;
+        this.source = executor.source;
+        this.machine = executor.machine;
+        this.operators = new Operators(machine);
+    }
+
+    Term condition(ExpressionTree tree) {
+        return machine.term(value(tree), Term.BOOL);
+    }
+
+    Value value(ExpressionTree tree) {
+        TypeMirror type = source.type(tree);
+        executor.subset.checkType(type);
+        Value value = evaluate(tree);
+        machine.check(Term.bool(type.getKind() == TypeKind.VOID || !value.equals(NEVER)), "not reached");
+        return value;
+    }
+
+    private List<Value> values(List<? extends ExpressionTree> trees) {
+        return trees.stream().map(this::value).toList();
+    }
+
+    private Value evaluate(ExpressionTree tree) {
+        if (tree instanceof LiteralTree literal) {
+            return constant(literal.getValue());
+        } else if (tree instanceof ParenthesizedTree inner) {
+            return value(inner.getExpression());
+        } else if (tree instanceof IdentifierTree name && name.getName().contentEquals("this")) {
+            return frame.self;
+        } else if (tree instanceof IdentifierTree
+                || tree instanceof MemberSelectTree
+                || tree instanceof ArrayAccessTree) {
+            return variable(tree).read.get();
+        } else if (tree instanceof AssignmentTree assignment) {
+            return variable(assignment.getVariable()).assign(value(assignment.getExpression()));
+        } else if (tree instanceof CompoundAssignmentTree update) {
+            Variable variable = variable(update.getVariable());
+            String operator = tree.getKind().name().replace("_ASSIGNMENT", "");
+            return variable.assign(
+                    operators.binary(operator, variable.read.get(), value(update.getExpression()), source.type(tree)));
+        } else if (tree instanceof UnaryTree unary) {
+            return unary(unary);
+        } else if (tree instanceof BinaryTree binary) {
+            return binary(binary);
+        } else if (tree instanceof ConditionalExpressionTree choice) {
+            return machine.choose(
+                    condition(choice.getCondition()),
+                    () -> value(choice.getTrueExpression()),
+                    () -> value(choice.getFalseExpression()));
+        } else if (tree instanceof SwitchExpressionTree choice) {
+            return new Statements(frame).cases(choice.getExpression(), choice.getCases(), frame.yields);
+        } else if (tree instanceof TypeCastTree cast && isPrimitive(cast)) {
+            return operators.fitting(value(cast.getExpression()), source.type(cast));
+        } else if (tree instanceof InstanceOfTree test) {
+            return instanceOf(test);
+        } else if (tree instanceof MethodInvocationTree call
+                && source.element(call) instanceof ExecutableElement method) {
+            return executor.call(owner(call.getMethodSelect(), method), method, values(call.getArguments()));
+        } else if (tree instanceof NewClassTree creation) {
+            return executor.call(
+                    UNKNOWN, (ExecutableElement) source.element(creation), values(creation.getArguments()));
+        } else if (tree instanceof NewArrayTree creation
+                && creation.getDimensions().size() == 1) {
+            return executor.library.newArray(
+                    machine.term(value(creation.getDimensions().get(0)), Term.INT));
+        } else if (tree instanceof LambdaExpressionTree lambda) {
+            return lambda(lambda);
+        } else if (tree instanceof MemberReferenceTree reference
+                && !(source.named(reference.getQualifierExpression()) instanceof TypeElement)
+                && source.element(reference) instanceof ExecutableElement method) {
+            Value receiver = machine.each(value(reference.getQualifierExpression()), object -> object);
+            return new Lambda(arguments -> executor.call(receiver, method, arguments));
+        }
+        throw new Refusal(
+                "this expression (" + tree.getKind() + ")",
+                "use instanceof with a variable for a cast, a lambda for Type::method, and new long[size] for an array");
+    }
+
+    private boolean isPrimitive(Tree tree) {
+        return source.type(tree).getKind().isPrimitive();
+    }
+
+    private Value constant(@Nullable Object value) {
+        if (value instanceof Integer || value instanceof Long) {
+            return new Prim(Arithmetic.number(BigInteger.valueOf(((Number) value).longValue())));
+        } else if (value instanceof Boolean truth) {
+            return new Prim(Term.bool(truth));
+        }
+        return value == null ? NULL : value instanceof String text ? executor.library.string(text) : UNKNOWN;
+    }
+
+    private Value lambda(LambdaExpressionTree tree) {
+        // A lambda can use only variables that no longer change.
+        Map<Element, Value> captured = new LinkedHashMap<>();
+        frame.locals.forEach((variable, cell) -> captured.put(variable, machine.read(cell)));
+        Value self = frame.self;
+        return new Lambda(arguments -> executor.enter(tree, self, captured, tree.getParameters(), arguments, callee -> {
+            if (tree.getBody() instanceof ExpressionTree body) {
+                machine.leave(callee.returns, new Expressions(callee).value(body));
+            } else {
+                new Statements(callee).run((StatementTree) tree.getBody());
+            }
+        }));
+    }
+
+    // ---------------------------------------------------------------------------------------------------- variables
+
+    /** A local variable, a field or an element of an array, once the object and the index have been evaluated. */
+    private record Variable(Supplier<Value> read, Consumer<Value> write) {
+        Value assign(Value value) {
+            write.accept(value);
+            return value;
+        }
+    }
+
+    private Variable variable(ExpressionTree tree) {
+        if (tree instanceof ArrayAccessTree access) {
+            Value array = value(access.getExpression());
+            Term index = machine.term(value(access.getIndex()), Term.INT);
+            return new Variable(
+                    () -> machine.each(array, one -> executor.library.get(one, index)),
+                    value -> machine.each(array, one -> executor.library.set(one, index, value)));
+        }
+        if (tree instanceof ParenthesizedTree || !(source.named(tree) instanceof VariableElement variable)) {
+            throw new Refusal("this variable", "name it directly");
+        }
+        executor.subset.checkType(variable.asType());
+        Cell local = frame.locals.get(variable);
+        if (local != null) {
+            return new Variable(() -> machine.read(local), value -> machine.write(local, value));
+        }
+        Value owner = owner(tree, variable);
+        return new Variable(() -> field(owner, variable), value -> executor.setField(owner, variable, value));
+    }
+
+    /** The object whose member an identifier or a selection names. */
+    private Value owner(ExpressionTree tree, Element member) {
+        if (!(tree instanceof MemberSelectTree select)) {
+            return frame.self;
+        } else if (!Source.isStatic(member)) {
+            return value(select.getExpression());
+        } else if (source.named(select.getExpression()) instanceof TypeElement) {
+            return UNKNOWN;
+        }
+        throw new Refusal("a static member of an object", "name its class");
+    }
+
+    private Value field(Value owner, VariableElement field) {
+        if (!Source.isStatic(field)) {
+            return machine.opened(
+                    owner,
+                    object -> machine.content(object) instanceof Rec rec
+                            ? rec.field(field.getSimpleName().toString())
+                            : length(object, field));
+        } else if (field.getKind() == ElementKind.ENUM_CONSTANT) {
+            return machine.values.word(Source.name(field));
+        } else if (field.getConstantValue() != null) {
+            return constant(field.getConstantValue());
+        } else if (executor.subset.isLogger(field)) {
+            return Value.Special.LOGGER;
+        }
+        throw new Refusal("reading the static field " + field, "create the object where it is used");
+    }
+
+    private Value length(Value array, VariableElement field) {
+        if (!(array instanceof Value.Ref) || !field.getSimpleName().contentEquals("length")) {
+            throw new Refusal("the field " + field + " of an enum or of the JDK", "use a switch, or a record");
+        }
+        return new Prim(executor.library.elements(array).size());
+    }
+
+    // ---------------------------------------------------------------------------------------------------- operators
+
+    private Value instanceOf(InstanceOfTree test) {
+        TypeElement type = source.ownClass(source.type(test.getType()));
+        Value value = value(test.getExpression());
+        Predicate<Value> fits = one -> {
+            TypeElement actual = machine.content(one) instanceof Rec rec
+                    ? rec.type()
+                    : one instanceof Keyed keyed ? keyed.type() : null;
+            if (type == null || (actual == null && !one.equals(NULL))) {
+                throw new Refusal("this instanceof", "test only records and classes of the core");
+            }
+            return actual != null && source.types.isSubtype(actual.asType(), type.asType());
+        };
+        if (test.getPattern() instanceof BindingPatternTree pattern) {
+            frame.declare(source.element(pattern.getVariable()), machine.values.narrowed(value, fits));
+        }
+        return new Prim(value.is(fits));
+    }
+
+    private Value unary(UnaryTree tree) {
+        String kind = tree.getKind().name();
+        if (!kind.endsWith("CREMENT")) {
+            return operators.unary(kind, value(tree.getExpression()), source.type(tree));
+        }
+        Variable variable = variable(tree.getExpression());
+        Value old = variable.read.get();
+        String operator = kind.endsWith("INCREMENT") ? "PLUS" : "MINUS";
+        Value changed = variable.assign(operators.binary(operator, old, new Prim(Arithmetic.ONE), source.type(tree)));
+        return kind.startsWith("PREFIX") ? changed : old;
+    }
+
+    private Value binary(BinaryTree tree) {
+        String kind = tree.getKind().name();
+        ExpressionTree left = tree.getLeftOperand();
+        ExpressionTree right = tree.getRightOperand();
+        if (kind.startsWith("CONDITIONAL_")) {
+            boolean isAnd = kind.endsWith("AND");
+            Term a = machine.values.named(condition(left));
+            Value second = machine.under(isAnd ? a : Term.not(a), () -> new Prim(condition(right)));
+            Term b = second.equals(NEVER) ? Term.bool(isAnd) : ((Prim) second).term();
+            return new Prim(isAnd ? Term.and(a, b) : Term.or(a, b));
+        } else if (!isPrimitive(tree)) {
+            return text(tree, false);
+        } else if (!isPrimitive(left) || !isPrimitive(right)) {
+            Term same = identical(left, right);
+            return new Prim(kind.equals("EQUAL_TO") ? same : Term.not(same));
+        }
+        boolean ofBooleans = source.type(left).getKind() == TypeKind.BOOLEAN;
+        return operators.binary(kind, value(left), value(right), source.type(ofBooleans ? left : widest(tree)));
+    }
+
+    /** A tree whose type is that of a numeric operator's result; for a comparison, any number. */
+    private Tree widest(BinaryTree tree) {
+        return source.type(tree).getKind() == TypeKind.BOOLEAN ? tree.getLeftOperand() : tree;
+    }
+
+    private Term identical(ExpressionTree left, ExpressionTree right) {
+        boolean isComparable = left.getKind() == Tree.Kind.NULL_LITERAL
+                || right.getKind() == Tree.Kind.NULL_LITERAL
+                || (isEnum(left) && isEnum(right));
+        if (!isComparable) {
+            throw new Refusal("== or != on objects", "use equals");
+        }
+        return executor.library.areEqual(value(left), value(right));
+    }
+
+    private boolean isEnum(ExpressionTree tree) {
+        TypeElement type = source.ownClass(source.type(tree));
+        return type != null && type.getKind() == ElementKind.ENUM;
+    }
+
+    /** Evaluates an argument of an exception that is thrown at once. */
+    void message(ExpressionTree tree) {
+        text(tree, true);
+    }
+
+    /**
+     * Evaluates the parts of a concatenation. No {@code toString} is executed, so none of the core may be called; except
+     * for an exception, on an object from which nothing that can change is reachable.
+     */
+    private Value text(ExpressionTree tree, boolean isOfException) {
+        if (tree instanceof ParenthesizedTree inner) {
+            return text(inner.getExpression(), isOfException);
+        } else if (tree instanceof BinaryTree sum && !isPrimitive(sum)) {
+            text(sum.getLeftOperand(), isOfException);
+            return text(sum.getRightOperand(), isOfException);
+        } else if (tree instanceof ConditionalExpressionTree choice && !isPrimitive(choice)) {
+            return machine.choose(
+                    condition(choice.getCondition()),
+                    () -> text(choice.getTrueExpression(), isOfException),
+                    () -> text(choice.getFalseExpression(), isOfException));
+        }
+        Value part = value(tree);
+        if (!executor.subset.isPrintable(source.type(tree)) && !(isOfException && Heap.isImmutable(part))) {
+            throw new Refusal("turning a " + source.type(tree) + " into text", "use numbers, names and lists of these");
+        }
+        return UNKNOWN;
+    }
+}

@@ -1,0 +1,61 @@
+package dev.checkedraft.spec.proof.code;
+
+import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Machine.Exit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import javax.lang.model.element.Element;
+
+/** One call of a method, constructor or lambda: its variables, and the targets of its jumps. */
+final class Frame {
+    final Executor executor;
+    final Map<Element, Cell> locals = new LinkedHashMap<>();
+    final Exit returns;
+
+    /** The targets of {@code break}, {@code continue} and {@code yield}, with the innermost on top. */
+    final Deque<Exit> breaks = new ArrayDeque<>();
+
+    final Deque<Exit> continues = new ArrayDeque<>();
+    final Deque<Exit> yields = new ArrayDeque<>();
+
+    Value self;
+    boolean isConstructor;
+
+    /** Receives the cells of all variables, which can be forgotten after the call. */
+    private final List<Cell> cells;
+
+    Frame(Executor executor, Value self, Exit returns, List<Cell> cells) {
+        this.executor = executor;
+        this.self = self;
+        this.returns = returns;
+        this.cells = cells;
+    }
+
+    void declare(Element variable, Value value) {
+        executor.subset.checkType(variable.asType());
+        Cell cell = executor.machine.allocate(value);
+        cells.add(cell);
+        locals.put(variable, cell);
+    }
+
+    Value read(Element local) {
+        return executor.machine.read(Objects.requireNonNull(locals.get(local)));
+    }
+
+    /** Runs code whose end is the innermost of these targets, and returns the value with which it jumps there. */
+    Value within(Deque<Exit> targets, Consumer<Exit> code) {
+        return executor.machine.scope(exit -> {
+            targets.push(exit);
+            try {
+                code.accept(exit);
+            } finally {
+                targets.pop();
+            }
+        });
+    }
+}

@@ -1,0 +1,49 @@
+package dev.checkedraft.spec.proof.code;
+
+import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Value.Either;
+import dev.checkedraft.spec.proof.code.Value.Lambda;
+import dev.checkedraft.spec.proof.code.Value.Owned;
+import dev.checkedraft.spec.proof.code.Value.ReadOnly;
+import dev.checkedraft.spec.proof.code.Value.Rec;
+import dev.checkedraft.spec.proof.code.Value.Ref;
+import dev.checkedraft.spec.proof.code.Value.SubList;
+import java.util.HashMap;
+import java.util.Map;
+
+/** The objects that outlive a call. They must be trees: nothing that can change is shared among them. */
+final class Heap {
+    private final Machine machine;
+
+    /** For each object so far, the fields that lead to it. */
+    private final Map<Cell, String> paths = new HashMap<>();
+
+    Heap(Machine machine) {
+        this.machine = machine;
+    }
+
+    /** A value as it is now, with the contents of cells in place of references. */
+    Value copy(Value value, String path) {
+        if (value instanceof Ref ref) {
+            String first = paths.computeIfAbsent(ref.cell(), cell -> path);
+            if (!first.equals(path)) {
+                throw new Refusal("sharing an object between " + first + " and " + path, "copy it");
+            }
+            return new Owned(copy(machine.read(ref.cell()), path));
+        } else if (value instanceof Rec rec) {
+            return rec.map((name, field) -> copy(field, path + "." + name));
+        } else if (value instanceof Either either) {
+            return new Either(either.condition(), copy(either.yes(), path), copy(either.no(), path));
+        } else if (!isImmutable(value)) {
+            throw new Refusal("keeping a lambda or a view of a list in " + path, "copy the list");
+        }
+        return value;
+    }
+
+    /** Whether nothing that can change is reachable from a value. This is demanded of all elements of collections. */
+    static boolean isImmutable(Value value) {
+        return !value.mayBe(one -> one instanceof Rec rec
+                ? !rec.fields().values().stream().allMatch(Heap::isImmutable)
+                : one instanceof Ref || one instanceof SubList || one instanceof ReadOnly || one instanceof Lambda);
+    }
+}

@@ -1,0 +1,386 @@
+package dev.checkedraft.spec.proof.code;
+
+import static dev.checkedraft.spec.proof.code.Arithmetic.ONE;
+import static dev.checkedraft.spec.proof.code.Arithmetic.ZERO;
+import static dev.checkedraft.spec.proof.code.Arithmetic.atMost;
+import static dev.checkedraft.spec.proof.code.Arithmetic.between;
+import static dev.checkedraft.spec.proof.code.Arithmetic.equal;
+import static dev.checkedraft.spec.proof.code.Arithmetic.fits;
+import static dev.checkedraft.spec.proof.code.Arithmetic.less;
+import static dev.checkedraft.spec.proof.code.Arithmetic.minus;
+import static dev.checkedraft.spec.proof.code.Arithmetic.plus;
+import static dev.checkedraft.spec.proof.code.Value.EMPTY;
+import static dev.checkedraft.spec.proof.code.Value.NULL;
+import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
+
+import dev.checkedraft.spec.proof.code.Value.ClassOf;
+import dev.checkedraft.spec.proof.code.Value.Either;
+import dev.checkedraft.spec.proof.code.Value.Lambda;
+import dev.checkedraft.spec.proof.code.Value.Members;
+import dev.checkedraft.spec.proof.code.Value.Prim;
+import dev.checkedraft.spec.proof.code.Value.ReadOnly;
+import dev.checkedraft.spec.proof.code.Value.Rec;
+import dev.checkedraft.spec.proof.code.Value.Ref;
+import dev.checkedraft.spec.proof.code.Value.Seq;
+import dev.checkedraft.spec.proof.code.Value.Special;
+import dev.checkedraft.spec.proof.code.Value.SubList;
+import dev.checkedraft.spec.proof.code.Value.Table;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Term;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import javax.lang.model.element.ExecutableElement;
+
+/** The methods of the JDK that the core may call, and what they do. No collection holds null or a mutable object. */
+final class Library {
+    /** The empty string, which is the spec's NoOp. */
+    static final Prim NO_OP = new Prim(Term.apply("noOp", Kinds.VALUE.sort()));
+
+    /** Memory is assumed to suffice for the elements that exist, but not for room that is reserved at will. */
+    private static final Term MOST_RESERVED = Term.number(1 << 30);
+
+    private final Machine machine;
+    private final Values values;
+    private final Sequences sequences;
+
+    Library(Machine machine) {
+        this.machine = machine;
+        this.values = machine.values;
+        this.sequences = new Sequences(values);
+    }
+
+    /** Calls a static method or a constructor. */
+    Value call(ExecutableElement method, List<Value> args) {
+        Value a = args.isEmpty() ? NULL : args.get(0);
+        Value b = args.size() < 2 ? NULL : args.get(1);
+        String name = method.getEnclosingElement() + "." + Source.signature(method);
+        return switch (name.replaceFirst("^java\\.(util|lang)\\.", "")) {
+            case "Math.max(long,long)", "Math.max(int,int)" -> ifKnown(args, () -> values.ite(isLess(a, b), b, a));
+            case "Math.min(long,long)", "Math.min(int,int)" -> ifKnown(args, () -> values.ite(isLess(a, b), a, b));
+            case "Long.compare(long,long)", "Integer.compare(int,int)" -> ifKnown(args, () -> compare(a, b));
+            case "Long.signum(long)", "Integer.signum(int)" -> ifKnown(args, () -> compare(a, new Prim(ZERO)));
+            case "Math.toIntExact(long)" -> checked(fits(number(a), 32), "ArithmeticException", a);
+            case "Long.remainderUnsigned(long,long)" ->
+                checked(Term.not(equal(number(b), ZERO)), "ArithmeticException", UNKNOWN);
+            case "Objects.checkFromToIndex(int,int,int)" ->
+                checked(isRange(number(a), number(b), number(args.get(2))), "IndexOutOfBoundsException", a);
+            case "Objects.equals(Object,Object)" -> new Prim(areEqual(a, b));
+            case "List.of()", "List.of(E)", "List.of(E,E)", "List.of(E,E,E)" ->
+                args.stream().map(this::single).reduce(EMPTY, sequences::joined);
+            case "List.copyOf(Collection)" -> machine.each(a, this::elements);
+            case "Collections.unmodifiableList(List)" ->
+                machine.each(a, list -> list instanceof Ref ref ? new ReadOnly(ref) : unsupported(method));
+            case "ArrayList.<init>()" -> fresh(EMPTY);
+            case "ArrayList.<init>(int)" -> checked(isReservable(number(a)), "negative or huge size", fresh(EMPTY));
+            case "ArrayList.<init>(Collection)" -> fresh(machine.each(a, this::elements));
+            case "Arrays.sort(long[])" -> machine.each(a, array -> change(array, sorted(elements(array)), UNKNOWN));
+            case "TreeSet.<init>()" -> fresh(new Members(server -> Term.FALSE));
+            case "TreeSet.<init>(Collection)", "TreeSet.<init>(SortedSet)" -> fresh(members(a));
+            case "TreeMap.<init>()" -> fresh(new Table(server -> NULL));
+            case "TreeMap.<init>(Map)", "TreeMap.<init>(SortedMap)" -> fresh(machine.each(a, machine::content));
+            default -> unsupported(method);
+        };
+    }
+
+    /** Calls a method on an object, which is not null. */
+    Value call(Value object, ExecutableElement method, List<Value> args) {
+        Value a = args.isEmpty() ? NULL : args.get(0);
+        String signature = Source.signature(method);
+        Value content = machine.content(object);
+        if (signature.equals("equals(Object)")) {
+            return new Prim(areEqual(object, a));
+        } else if (signature.equals("getClass()") && content instanceof Rec rec) {
+            return new ClassOf(rec.type());
+        } else if (signature.equals("getSimpleName()") && object instanceof ClassOf of) {
+            return string(of.type().getSimpleName().toString());
+        } else if (object.equals(Special.LOGGER) && signature.matches("log\\(Level,String\\)|isLoggable\\(Level\\)")) {
+            return machine.each(a, level -> UNKNOWN);
+        } else if (object instanceof Prim string
+                && method.getEnclosingElement().toString().equals("java.lang.String")) {
+            return ofString(string.term(), method, a);
+        } else if (content instanceof Members set) {
+            return ofSet(object, set, method, a);
+        } else if (content instanceof Table map) {
+            return ofMap(object, map, method, args);
+        } else if (content instanceof Seq || object instanceof SubList || object instanceof ReadOnly) {
+            return ofList(object, method, args);
+        }
+        return unsupported(method);
+    }
+
+    private static Value unsupported(ExecutableElement method) {
+        throw new Refusal(
+                "this call of " + method.getEnclosingElement() + "." + Source.signature(method),
+                method.getSimpleName().contentEquals("stream")
+                        ? "write a for loop instead of a stream"
+                        : "use the methods of the JDK that docs/PROOF.md lists");
+    }
+
+    private Term number(Value value) {
+        return machine.term(value, Term.INT);
+    }
+
+    private Term isLess(Value a, Value b) {
+        return less(number(a), number(b));
+    }
+
+    private Value compare(Value a, Value b) {
+        return new Prim(values.named(Term.ite(isLess(a, b), minus(ZERO, ONE), Term.ite(isLess(b, a), ONE, ZERO))));
+    }
+
+    private static Value ifKnown(List<Value> args, Supplier<Value> result) {
+        return args.stream().anyMatch(Value::mayBeUnknown) ? UNKNOWN : result.get();
+    }
+
+    private Value checked(Term condition, String failure, Value result) {
+        machine.check(condition, "no " + failure);
+        return result;
+    }
+
+    private Value fresh(Value content) {
+        return new Ref(machine.allocate(content));
+    }
+
+    private Value change(Value object, Value content, Value result) {
+        machine.check(Term.bool(object instanceof Ref), "no change through a view, or of an immutable list");
+        if (content instanceof Seq list) {
+            machine.check(fits(list.size(), 32), "no list of 2^31 elements");
+        }
+        machine.write(((Ref) object).cell(), content);
+        return result;
+    }
+
+    // ------------------------------------------------------------------------------------------------------ strings
+
+    /** A literal. Those that are no single word appear only in messages. */
+    Value string(String literal) {
+        return literal.isEmpty() ? NO_OP : literal.matches("[A-Za-z]+") ? values.word(literal) : UNKNOWN;
+    }
+
+    private Value ofString(Term string, ExecutableElement method, Value a) {
+        Term length = values.symbols.declared("length." + string.sort(), List.of(string), Term.INT);
+        return switch (Source.signature(method)) {
+            case "isEmpty()" -> new Prim(areEqual(new Prim(string), NO_OP));
+            case "length()" -> {
+                machine.assume(Term.and(atMost(ZERO, length), fits(length, 32)));
+                yield new Prim(length);
+            }
+            case "charAt(int)" -> checked(isIndex(number(a), length), "StringIndexOutOfBoundsException", UNKNOWN);
+            default -> unsupported(method);
+        };
+    }
+
+    /** What {@code equals} says. It is left open except for null, strings of one sort, and records. */
+    Term areEqual(Value a, Value b) {
+        if (a instanceof Either either) {
+            return Term.ite(either.condition(), areEqual(either.yes(), b), areEqual(either.no(), b));
+        } else if (b instanceof Either) {
+            return areEqual(b, a);
+        } else if (a.equals(NULL) || b.equals(NULL)) {
+            return Term.and(a.isNull(), b.isNull());
+        } else if (a instanceof Prim x && b instanceof Prim y && Values.isOfOneSort(x, y)) {
+            return equal(x.term(), y.term());
+        } else if (a instanceof Rec x && b instanceof Rec y) {
+            return !x.type().equals(y.type())
+                    ? Term.FALSE
+                    : Term.and(x.fields().keySet().stream()
+                            .map(name -> areEqual(x.field(name), y.field(name)))
+                            .toList());
+        } else if (!Heap.isImmutable(a) || !Heap.isImmutable(b)) {
+            throw new Refusal("equals of objects that can change", "compare their fields");
+        }
+        return machine.fresh("any", Term.BOOL);
+    }
+
+    // ------------------------------------------------------------------------------------------------ sets and maps
+
+    private Value ofSet(Value object, Members set, ExecutableElement method, Value a) {
+        return switch (Source.signature(method)) {
+            case "size()" -> {
+                Term size = sequences.size(set);
+                machine.assume(between(ZERO, size, sequences.size(new Members(server -> Term.TRUE))));
+                yield checked(fits(size, 32), "set of 2^31 elements", new Prim(size));
+            }
+            case "contains(Object)" -> new Prim(set.has().apply(server(a)));
+            case "add(E)" -> {
+                Term added = server(a);
+                Members more =
+                        new Members(s -> Term.or(equal(s, added), set.has().apply(s)));
+                yield change(object, more, new Prim(Term.not(set.has().apply(added))));
+            }
+            case "addAll(Collection)" -> {
+                Members added = members(a);
+                yield change(
+                        object,
+                        new Members(s -> Term.or(added.has().apply(s), set.has().apply(s))),
+                        UNKNOWN);
+            }
+            default -> unsupported(method);
+        };
+    }
+
+    private Value ofMap(Value object, Table map, ExecutableElement method, List<Value> args) {
+        return switch (Source.signature(method)) {
+            case "get(Object)" -> map.get().apply(server(args.get(0)));
+            case "containsKey(Object)" ->
+                new Prim(Term.not(map.get().apply(server(args.get(0))).isNull()));
+            case "put(K,V)" -> {
+                Term key = server(args.get(0));
+                Value put = single(args.get(1)).at(ONE);
+                Table changed =
+                        new Table(s -> values.ite(equal(s, key), put, map.get().apply(s)));
+                yield change(object, changed, map.get().apply(key));
+            }
+            default -> unsupported(method);
+        };
+    }
+
+    private Term server(Value name) {
+        return Sequences.server(machine.each(name, one -> one));
+    }
+
+    private Members members(Value collection) {
+        Value members = machine.each(
+                collection,
+                one -> machine.content(one) instanceof Members set ? set : sequences.members(elements(one)));
+        machine.check(Term.bool(members instanceof Members), "not reached");
+        // Refuses other strings now, since the set may never be looked at.
+        ((Members) members).has().apply(values.symbols.variable("server", Kinds.SERVER));
+        return (Members) members;
+    }
+
+    // -------------------------------------------------------------------------------------------------------- lists
+
+    private Value ofList(Value list, ExecutableElement method, List<Value> args) {
+        Value a = args.isEmpty() ? NULL : args.get(0);
+        Seq all = elements(list);
+        return switch (Source.signature(method)) {
+            case "clone()" -> fresh(all);
+            case "size()" -> new Prim(all.size());
+            case "isEmpty()" -> new Prim(equal(all.size(), ZERO));
+            case "get(int)" -> get(list, number(a));
+            case "contains(Object)" -> new Prim(sequences.members(all).has().apply(server(a)));
+            case "containsAll(Collection)" -> {
+                Seq wanted = (Seq) machine.each(a, this::elements);
+                Function<Term, Term> has = sequences.members(all).has();
+                yield new Prim(
+                        values.named(values.upTo(wanted.size(), k -> has.apply(Sequences.server(wanted.at(k))))));
+            }
+            case "forEach(Consumer)" ->
+                machine.each(a, action -> {
+                    forEach(list, element -> ((Lambda) action).body().apply(List.of(element)));
+                    return UNKNOWN;
+                });
+            case "add(E)" -> change(list, sequences.joined(all, single(a)), new Prim(Term.TRUE));
+            case "addAll(Collection)" ->
+                machine.each(a, more -> change(list, sequences.joined(all, elements(more)), UNKNOWN));
+            case "subList(int,int)" -> subList(list, number(a), number(args.get(1)));
+            case "clear()" ->
+                list instanceof SubList part
+                        ? change(part.list(), sequences.without(elements(part.list()), part.from(), part.to()), UNKNOWN)
+                        : change(list, EMPTY, UNKNOWN);
+            case "remove(Object)" -> {
+                Term at = sequences.indexOf(all, server(a));
+                Term found = less(ZERO, at);
+                yield change(list, values.ite(found, sequences.without(all, minus(at, ONE), at), all), new Prim(found));
+            }
+            default -> unsupported(method);
+        };
+    }
+
+    /** The elements that a collection has now. */
+    Seq elements(Value collection) {
+        if (collection instanceof SubList part
+                && part.list().cell().writes == part.writes()
+                && machine.loops == part.loops()) {
+            return Sequences.part(elements(part.list()), part.from(), part.to());
+        } else if (collection instanceof ReadOnly view) {
+            return elements(view.list());
+        } else if (machine.content(collection) instanceof Seq list) {
+            return list;
+        } else if (machine.content(collection) instanceof Members set) {
+            Term sequence = machine.fresh("members", "Seq.Server");
+            machine.assume(sequences.lists(sequence, set));
+            return Sequences.list(sequence);
+        }
+        throw new Refusal("a subList that is used in a later loop, or after its list has changed,", "copy it");
+    }
+
+    private Value subList(Value list, Term from, Term to) {
+        machine.check(isRange(from, to, elements(list).size()), "no IndexOutOfBoundsException");
+        if (list instanceof Ref ref) {
+            return new SubList(ref, from, to, ref.cell().writes, machine.loops);
+        } else if (list instanceof Seq all) {
+            return Sequences.part(all, from, to);
+        }
+        throw new Refusal("a subList of a view", "take it of the list itself");
+    }
+
+    Value newArray(Term size) {
+        return checked(isReservable(size), "negative or huge size", fresh(new Seq(size, k -> new Prim(ZERO))));
+    }
+
+    Value get(Value list, Term index) {
+        Seq all = elements(list);
+        return checked(isIndex(index, all.size()), "IndexOutOfBoundsException", all.at(plus(index, ONE)));
+    }
+
+    Value set(Value array, Term index, Value value) {
+        Seq all = elements(array);
+        machine.check(isIndex(index, all.size()), "no IndexOutOfBoundsException");
+        return change(array, new Seq(all.size(), k -> values.ite(equal(k, plus(index, ONE)), value, all.at(k))), value);
+    }
+
+    /** Runs code for each element of a collection, which must not change meanwhile. */
+    void forEach(Value collection, Consumer<Value> code) {
+        Seq all = elements(collection);
+        Value owner = collection instanceof SubList part
+                ? part.list()
+                : collection instanceof ReadOnly view ? view.list() : collection;
+        int writes = owner instanceof Ref ref ? ref.cell().writes : 0;
+        Consumer<Term> round = number -> {
+            code.accept(all.at(number));
+            if (owner instanceof Ref ref && ref.cell().writes != writes) {
+                throw new Refusal("a loop that changes its collection", "loop over a copy");
+            }
+        };
+        new Loop(machine, number -> atMost(number, all.size()), round).run();
+    }
+
+    private Seq single(Value element) {
+        Value present = machine.each(element, one -> one);
+        if (!Heap.isImmutable(present)) {
+            throw new Refusal("an element that can change", "put records and immutable lists into collections");
+        }
+        return new Seq(ONE, k -> present);
+    }
+
+    private Seq sorted(Seq array) {
+        if (!(array.size() instanceof Term.Apply size && size.is("len.Server"))) {
+            throw new Refusal("sorting this array", "sort one that is as long as a list of servers");
+        }
+        machine.check(sequences.isWithoutDuplicates(size.argument(0)), "no server is listed twice");
+        return sequences.sorted(
+                k -> {
+                    if (array.at(k) instanceof Prim number) {
+                        return number.term();
+                    }
+                    throw new Refusal("sorting unknown numbers", "compute them from fields that Node describes");
+                },
+                size.argument(0));
+    }
+
+    private static Term isIndex(Term index, Term size) {
+        return between(ONE, plus(index, ONE), size);
+    }
+
+    private static Term isRange(Term from, Term to, Term size) {
+        return Term.and(atMost(ZERO, from), between(from, to, size));
+    }
+
+    private static Term isReservable(Term size) {
+        return between(ZERO, size, MOST_RESERVED);
+    }
+}

@@ -1,0 +1,143 @@
+package dev.checkedraft.spec.proof.code;
+
+import static dev.checkedraft.spec.proof.code.Arithmetic.ONE;
+import static dev.checkedraft.spec.proof.code.Arithmetic.ZERO;
+import static dev.checkedraft.spec.proof.code.Arithmetic.atMost;
+import static dev.checkedraft.spec.proof.code.Arithmetic.between;
+import static dev.checkedraft.spec.proof.code.Arithmetic.equal;
+import static dev.checkedraft.spec.proof.code.Arithmetic.less;
+import static dev.checkedraft.spec.proof.code.Arithmetic.minus;
+import static dev.checkedraft.spec.proof.code.Arithmetic.plus;
+
+import dev.checkedraft.spec.proof.code.Value.Members;
+import dev.checkedraft.spec.proof.code.Value.Prim;
+import dev.checkedraft.spec.proof.code.Value.Seq;
+import dev.checkedraft.spec.proof.smt.Kind;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.Translation;
+import dev.checkedraft.spec.proof.translation.TypedValues;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+
+/** The mathematics of lists: joining, searching, counting and sorting. The last two are reduced to Cardinality. */
+record Sequences(Values values) {
+    private static final Kind.Seq OF_SERVERS = new Kind.Seq(Kinds.SERVER);
+
+    /** The elements after the first {@code from}, up to position {@code to}. */
+    static Seq part(Seq all, Term from, Term to) {
+        return new Seq(minus(to, from), k -> all.at(plus(k, from)));
+    }
+
+    Seq without(Seq all, Term from, Term to) {
+        return joined(part(all, ZERO, from), part(all, to, all.size()));
+    }
+
+    Seq joined(Seq a, Seq b) {
+        if (a.size().equals(ZERO) || b.size().equals(ZERO)) {
+            return a.size().equals(ZERO) ? b : a;
+        }
+        return new Seq(
+                plus(a.size(), b.size()), k -> values.ite(atMost(k, a.size()), a.at(k), b.at(minus(k, a.size()))));
+    }
+
+    /** The term for a string that is the name of a server. */
+    static Term server(Value value) {
+        if (value instanceof Prim prim && prim.term().sort().equals(Kinds.SERVER.sort())) {
+            return prim.term();
+        }
+        throw new Refusal("a key, or a search, that may be no server's name", "use a loop");
+    }
+
+    /** The first position of a server in a list; 0 if it has none. */
+    Term indexOf(Seq list, Term server) {
+        Term.Variable any = values.symbols.variable("server", Kinds.SERVER);
+        Function<Term, Term> has = k -> list.at(k).equals(Value.NEVER) ? Term.FALSE : equal(server(list.at(k)), any);
+        Term position = list.size().equals(ONE)
+                ? Term.ite(has.apply(ONE), ONE, ZERO)
+                : values.defined(
+                        "indexOf",
+                        Term.INT,
+                        at -> Term.and(
+                                Term.or(equal(at, ZERO), Term.and(between(ONE, at, list.size()), has.apply(at))),
+                                values.upTo(list.size(), k -> Term.implies(has.apply(k), between(ONE, at, k)))));
+        return Term.substitute(position, Map.of(any, server));
+    }
+
+    Members members(Seq list) {
+        return new Members(server -> less(ZERO, indexOf(list, server)));
+    }
+
+    Term size(Members set) {
+        Translation.Set servers = new Translation.Set(
+                Kinds.SERVER, true, one -> set.has().apply(values.tla.values.term(one, Kinds.SERVER)), null);
+        return Term.apply("card", Term.INT, values.tla.values.term(servers, Kinds.SERVERS));
+    }
+
+    /** The formula that a sequence of servers has these members, each once. Its order is left open. */
+    Term lists(Term sequence, Members set) {
+        Seq list = list(sequence);
+        return Term.and(
+                equal(list.size(), size(set)),
+                isWithoutDuplicates(sequence),
+                values.allServers(
+                        s -> Term.equal(members(list).has().apply(s), set.has().apply(s))));
+    }
+
+    static Seq list(Term sequence) {
+        return new Seq(
+                TypedValues.length(sequence, OF_SERVERS), k -> new Prim(TypedValues.at(sequence, k, OF_SERVERS)));
+    }
+
+    Term isWithoutDuplicates(Term sequence) {
+        return values.named(values.upTo(list(sequence).size(), k -> isFirst(sequence, k)));
+    }
+
+    private Term isFirst(Term sequence, Term k) {
+        return equal(indexOf(list(sequence), server(list(sequence).at(k))), k);
+    }
+
+    /** How many servers of a sequence have their first position among the first n, and a property there. */
+    private Term positions(Term sequence, Term n, Function<Term, Term> property) {
+        return size(new Members(server -> {
+            Term k = indexOf(list(sequence), server);
+            return Term.and(between(ONE, k, n), property.apply(k));
+        }));
+    }
+
+    /** {@link #positions}, together with what the solver needs to know of it: each position adds one or none. */
+    Term count(Term sequence, Term n, Function<Term, Term> property) {
+        if (n.equals(ZERO)) {
+            return ZERO;
+        }
+        Term oneMore = plus(positions(sequence, minus(n, ONE), property), Term.ite(property.apply(n), ONE, ZERO));
+        Term adds = Term.and(between(ONE, n, list(sequence).size()), isFirst(sequence, n));
+        return values.defined(
+                "count",
+                Term.INT,
+                count -> Term.and(
+                        equal(count, positions(sequence, n, property)),
+                        Term.implies(atMost(ZERO, n), between(ZERO, count, n)),
+                        Term.implies(adds, equal(count, oneMore))));
+    }
+
+    /**
+     * Numbers in ascending order: each is so large that just enough numbers are at least as large. They are counted as
+     * the servers at the same positions of a sequence, which must be as long and have no duplicates.
+     */
+    Seq sorted(Function<Term, Term> numbers, Term sequence) {
+        Term size = list(sequence).size();
+        Term isCountable = isWithoutDuplicates(sequence);
+        Function<Term, Term> atLeast = x -> positions(sequence, size, k -> atMost(x, numbers.apply(k)));
+        return new Seq(size, position -> {
+            Term later = minus(size, position);
+            return new Prim(values.defined(
+                    "sorted",
+                    Term.INT,
+                    x -> Term.implies(
+                            Term.and(List.of(isCountable, between(ONE, position, size))),
+                            Term.and(less(later, atLeast.apply(x)), atMost(atLeast.apply(plus(x, ONE)), later)))));
+        });
+    }
+}

@@ -1,0 +1,175 @@
+package dev.checkedraft.spec.proof.code;
+
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import com.sun.source.util.JavacTask;
+import com.sun.source.util.TreePath;
+import com.sun.source.util.TreePathScanner;
+import com.sun.source.util.Trees;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Collectors;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.TypeMirror;
+import javax.lang.model.util.ElementFilter;
+import javax.lang.model.util.Elements;
+import javax.lang.model.util.Types;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The Java files of a folder, as javac has parsed and typed them. */
+final class Source {
+    final Elements elements;
+    final Types types;
+
+    /** All classes, interfaces, records and enums, also the nested and local ones. */
+    final List<TypeElement> classes = new ArrayList<>();
+
+    private final Trees trees;
+    private final IdentityHashMap<Tree, TreePath> paths = new IdentityHashMap<>();
+    private final Map<Element, Tree> declarations = new HashMap<>();
+
+    private Source(JavacTask task) {
+        trees = Trees.instance(task);
+        elements = task.getElements();
+        types = task.getTypes();
+    }
+
+    static Source read(Path folder) throws IOException {
+        Javac javac = new Javac(folder, List.of());
+        Iterable<? extends CompilationUnitTree> units = javac.task.parse();
+        javac.task.analyze();
+        javac.checkErrors();
+        Source source = new Source(javac.task);
+        units.forEach(source::index);
+        return source;
+    }
+
+    private void index(CompilationUnitTree unit) {
+        new TreePathScanner<@Nullable Void, @Nullable Void>() {
+            @Override
+            @SuppressWarnings("nullness:argument") // a scanner takes null for a part that is absent
+            public @Nullable Void scan(@Nullable Tree tree, @Nullable Void none) {
+                if (tree != null) {
+                    paths.put(tree, new TreePath(getCurrentPath(), tree));
+                    if (tree instanceof MethodTree || tree instanceof ClassTree || tree instanceof VariableTree) {
+                        declarations.put(element(tree), tree);
+                    }
+                    if (tree instanceof ClassTree) {
+                        classes.add((TypeElement) element(tree));
+                    }
+                }
+                return super.scan(tree, none);
+            }
+        }.scan(new TreePath(unit), null);
+    }
+
+    private TreePath path(Tree tree) {
+        return Objects.requireNonNull(paths.get(tree));
+    }
+
+    /** What a tree declares or names; null if it does neither. */
+    @Nullable
+    Element named(Tree tree) {
+        return trees.getElement(path(tree));
+    }
+
+    Element element(Tree tree) {
+        return Objects.requireNonNull(named(tree));
+    }
+
+    TypeMirror type(Tree tree) {
+        return trees.getTypeMirror(path(tree));
+    }
+
+    /** The source of a class, method or variable; null if it is not in the folder, or is implicit. */
+    @Nullable
+    Tree declaration(Element element) {
+        return declarations.get(element);
+    }
+
+    /** The class of the folder that a type is; null if it is none. */
+    @Nullable
+    TypeElement ownClass(TypeMirror type) {
+        return types.asElement(type) instanceof TypeElement own && classes.contains(own) ? own : null;
+    }
+
+    /** The classes, methods and variables of the folder that a tree names. */
+    List<Element> used(Tree root) {
+        List<Element> used = new ArrayList<>();
+        paths.forEach((tree, path) -> {
+            for (Tree around : path) {
+                Element element = around.equals(root) ? named(tree) : null;
+                if (element != null && declarations.containsKey(element)) {
+                    used.add(element);
+                }
+            }
+        });
+        return used;
+    }
+
+    static boolean isStatic(Element element) {
+        return element.getModifiers().contains(Modifier.STATIC);
+    }
+
+    /** The fields that each object of a class has. */
+    static List<VariableElement> fields(TypeElement type) {
+        return ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
+                .filter(field -> !isStatic(field))
+                .toList();
+    }
+
+    /** Such as {@code subList(int,int)}. */
+    static String signature(ExecutableElement method) {
+        return method.getSimpleName()
+                + method.getParameters().stream()
+                        .map(parameter -> parameter.asType().toString().replaceAll("<.*>|@\\S+ |\\w+\\.(?!\\.)", ""))
+                        .collect(Collectors.joining(",", "(", ")"));
+    }
+
+    /** Such as {@code Message.RequestVote.<init>(long,String,String,long,long)}: the name without its package. */
+    static String name(Element member) {
+        String own = member instanceof ExecutableElement method
+                ? signature(method)
+                : member.getSimpleName().toString();
+        return member.getEnclosingElement() instanceof TypeElement owner ? name(owner) + "." + own : own;
+    }
+
+    /** Such as {@code Raft.java:120}. */
+    String place(Tree tree) {
+        CompilationUnitTree unit = path(tree).getCompilationUnit();
+        long start = Math.max(0, trees.getSourcePositions().getStartPosition(unit, tree));
+        return Path.of(unit.getSourceFile().getName()).getFileName() + ":"
+                + unit.getLineMap().getLineNumber(start);
+    }
+
+    /** The text of a tree as it was written; "" if it is implicit. */
+    String text(Tree tree) {
+        CompilationUnitTree unit = path(tree).getCompilationUnit();
+        int start = (int) trees.getSourcePositions().getStartPosition(unit, tree);
+        int end = (int) trees.getSourcePositions().getEndPosition(unit, tree);
+        try {
+            return start < 0 || end < start
+                    ? ""
+                    : unit.getSourceFile()
+                            .getCharContent(true)
+                            .subSequence(start, end)
+                            .toString();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

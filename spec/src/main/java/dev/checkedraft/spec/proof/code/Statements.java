@@ -1,0 +1,161 @@
+package dev.checkedraft.spec.proof.code;
+
+import static dev.checkedraft.spec.proof.code.Value.NEVER;
+import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
+
+import com.sun.source.tree.BlockTree;
+import com.sun.source.tree.BreakTree;
+import com.sun.source.tree.CaseTree;
+import com.sun.source.tree.ContinueTree;
+import com.sun.source.tree.EmptyStatementTree;
+import com.sun.source.tree.EnhancedForLoopTree;
+import com.sun.source.tree.ExpressionStatementTree;
+import com.sun.source.tree.ExpressionTree;
+import com.sun.source.tree.ForLoopTree;
+import com.sun.source.tree.IfTree;
+import com.sun.source.tree.NewClassTree;
+import com.sun.source.tree.ReturnTree;
+import com.sun.source.tree.StatementTree;
+import com.sun.source.tree.SwitchTree;
+import com.sun.source.tree.ThrowTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import com.sun.source.tree.WhileLoopTree;
+import com.sun.source.tree.YieldTree;
+import dev.checkedraft.spec.proof.code.Machine.Exit;
+import dev.checkedraft.spec.proof.smt.Term;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Executes statements. Any that is not listed here is refused. */
+final class Statements {
+    private final Frame frame;
+    private final Source source;
+    private final Machine machine;
+    private final Library library;
+    private final Expressions expressions;
+
+    Statements(Frame frame) {
+        this.frame = frame;
+        this.source = frame.executor.source;
+        this.machine = frame.executor.machine;
+        this.library = frame.executor.library;
+        this.expressions = new Expressions(frame);
+    }
+
+    Value run(@Nullable StatementTree tree) {
+        if (tree != null && !(tree instanceof EmptyStatementTree)) {
+            machine.place = source.place(tree);
+            execute(tree);
+        }
+        return NEVER;
+    }
+
+    private void execute(StatementTree tree) {
+        if (tree instanceof BlockTree block) {
+            block.getStatements().forEach(this::run);
+        } else if (tree instanceof ExpressionStatementTree statement) {
+            expressions.value(statement.getExpression());
+        } else if (tree instanceof VariableTree local) {
+            // Declared first, since its initializer may assign to it.
+            frame.declare(source.element(local), NEVER);
+            frame.declare(source.element(local), valueOr(NEVER, local.getInitializer()));
+        } else if (tree instanceof IfTree choice) {
+            machine.choose(
+                    expressions.condition(choice.getCondition()),
+                    () -> run(choice.getThenStatement()),
+                    () -> run(choice.getElseStatement()));
+        } else if (tree instanceof SwitchTree choice) {
+            cases(choice.getExpression(), choice.getCases(), frame.breaks);
+        } else if (tree instanceof WhileLoopTree loop) {
+            loop(loop.getCondition(), loop.getStatement(), List.of());
+        } else if (tree instanceof ForLoopTree loop && loop.getCondition() != null) {
+            loop.getInitializer().forEach(this::run);
+            loop(loop.getCondition(), loop.getStatement(), loop.getUpdate());
+        } else if (tree instanceof EnhancedForLoopTree loop) {
+            forEach(loop);
+        } else if (tree instanceof ReturnTree jump) {
+            machine.leave(frame.returns, valueOr(frame.isConstructor ? frame.self : UNKNOWN, jump.getExpression()));
+        } else if (tree instanceof BreakTree jump && jump.getLabel() == null) {
+            machine.leave(frame.breaks.element(), NEVER);
+        } else if (tree instanceof ContinueTree jump && jump.getLabel() == null) {
+            machine.leave(frame.continues.element(), NEVER);
+        } else if (tree instanceof YieldTree jump) {
+            machine.leave(frame.yields.element(), expressions.value(jump.getValue()));
+        } else if (tree instanceof ThrowTree error
+                && error.getExpression() instanceof NewClassTree creation
+                && creation.getEnclosingExpression() == null) {
+            creation.getArguments().forEach(expressions::message);
+            machine.throwing(source.type(creation).toString());
+        } else {
+            throw new Refusal(
+                    "this statement (" + tree.getKind() + ")",
+                    "use if, switch, while and for with a test, break and continue without a label, return, throw new");
+        }
+    }
+
+    private Value valueOr(Value otherwise, @Nullable ExpressionTree tree) {
+        return tree == null ? otherwise : expressions.value(tree);
+    }
+
+    private void loop(ExpressionTree test, StatementTree body, List<? extends StatementTree> updates) {
+        Consumer<Term> round = number -> {
+            frame.within(frame.continues, end -> run(body));
+            updates.forEach(this::run);
+        };
+        frame.within(frame.breaks, end -> new Loop(machine, number -> expressions.condition(test), round).run());
+    }
+
+    private void forEach(EnhancedForLoopTree loop) {
+        Consumer<Value> round = element -> {
+            frame.declare(source.element(loop.getVariable()), element);
+            frame.within(frame.continues, end -> run(loop.getStatement()));
+        };
+        machine.each(
+                expressions.value(loop.getExpression()),
+                collection -> frame.within(frame.breaks, end -> library.forEach(collection, round)));
+    }
+
+    /**
+     * Executes a switch.
+     *
+     * @param targets the jumps that end it: {@code break} in a statement, and {@code yield} in an expression
+     */
+    Value cases(ExpressionTree selector, List<? extends CaseTree> cases, Deque<Exit> targets) {
+        Value selected = expressions.value(selector);
+        Value key = source.type(selector).getKind().isPrimitive()
+                ? new Value.Prim(machine.term(selected, Term.INT))
+                : machine.each(selected, one -> one);
+        List<Term> matches = cases.stream()
+                .map(one -> Term.or(one.getExpressions().stream()
+                        .map(label -> library.areEqual(key, expressions.value(label)))
+                        .toList()))
+                .toList();
+        return frame.within(targets, end -> {
+            Term fallsThrough = Term.FALSE;
+            for (int k = 0; k < cases.size(); k++) {
+                CaseTree one = cases.get(k);
+                Term match = one.getExpressions().isEmpty() ? Term.not(Term.or(matches)) : matches.get(k);
+                Term enters = machine.values.named(Term.or(fallsThrough, match));
+                machine.under(enters, () -> oneCase(one, end));
+                fallsThrough = one.getCaseKind() == CaseTree.CaseKind.RULE ? Term.FALSE : enters;
+            }
+        });
+    }
+
+    private Value oneCase(CaseTree tree, Exit end) {
+        Tree body = tree.getBody();
+        if (body instanceof ExpressionTree result) {
+            machine.leave(end, expressions.value(result));
+        } else if (body instanceof StatementTree statement) {
+            run(statement);
+        } else if (tree.getStatements().stream().anyMatch(VariableTree.class::isInstance)) {
+            throw new Refusal("a variable that several cases share", "put the case into braces");
+        } else {
+            tree.getStatements().forEach(this::run);
+        }
+        return NEVER;
+    }
+}

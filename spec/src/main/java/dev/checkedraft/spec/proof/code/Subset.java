@@ -1,0 +1,141 @@
+package dev.checkedraft.spec.proof.code;
+
+import com.sun.source.tree.BlockTree;
+import com.sun.source.tree.ClassTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.tree.VariableTree;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+import javax.lang.model.element.NestingKind;
+import javax.lang.model.element.TypeElement;
+import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.ArrayType;
+import javax.lang.model.type.DeclaredType;
+import javax.lang.model.type.TypeKind;
+import javax.lang.model.type.TypeMirror;
+
+/** The types and declarations that the executor understands. Statements and expressions are refused when they run. */
+final class Subset {
+    private static final Set<TypeKind> PLAIN =
+            Set.of(TypeKind.INT, TypeKind.LONG, TypeKind.BOOLEAN, TypeKind.CHAR, TypeKind.VOID, TypeKind.NULL);
+    private static final Set<String> OF_JDK = Set.of(
+            "java.lang.String",
+            "java.lang.Runnable",
+            "java.lang.System.Logger",
+            "java.lang.System.Logger.Level",
+            "java.util.ArrayList",
+            "java.util.Collection",
+            "java.util.List",
+            "java.util.Map",
+            "java.util.Set",
+            "java.util.TreeMap",
+            "java.util.TreeSet",
+            "java.util.function.Consumer",
+            "java.util.function.ToLongFunction");
+    private static final Set<String> OF_OBJECT = Set.of("equals(Object)", "hashCode()", "finalize()", "clone()");
+
+    private final Source source;
+
+    Subset(Source source) {
+        this.source = source;
+    }
+
+    /** Refuses a type whose values the executor would not keep apart, such as a boxed number or an Object. */
+    void checkType(TypeMirror type) {
+        if (!isKnown(type)) {
+            throw new Refusal(
+                    "a value of the type " + type,
+                    "use int, long, boolean, long[], String, the core's types, and lists, sets and maps of these");
+        }
+    }
+
+    private boolean isKnown(TypeMirror type) {
+        if (type instanceof DeclaredType declared && declared.asElement() instanceof TypeElement element) {
+            List<? extends TypeMirror> arguments = declared.getTypeArguments();
+            return element.toString().equals("java.lang.Class")
+                    || ((source.classes.contains(element) || OF_JDK.contains(element.toString()))
+                            && arguments.size() == element.getTypeParameters().size()
+                            && arguments.stream().allMatch(this::isKnown));
+        }
+        return PLAIN.contains(type.getKind())
+                || (type instanceof ArrayType array && array.getComponentType().getKind() == TypeKind.LONG);
+    }
+
+    /** Whether only code of the JDK runs when a value of this type is turned into text. */
+    boolean isPrintable(TypeMirror type) {
+        return !(type instanceof DeclaredType declared)
+                || (source.ownClass(type) == null
+                        && declared.getTypeArguments().stream().allMatch(this::isPrintable));
+    }
+
+    /** Checks all declarations, also of code that no call runs: it must have no way to a node. */
+    void checkDeclarations() {
+        for (TypeElement type : source.classes) {
+            ClassTree tree = (ClassTree) Objects.requireNonNull(source.declaration(type));
+            at(tree, () -> checkClass(type));
+            tree.getMembers().forEach(member -> at(member, () -> checkMember(type, member)));
+        }
+    }
+
+    private void at(Tree tree, Runnable check) {
+        try {
+            check.run();
+        } catch (Refusal e) {
+            throw e.at(source.place(tree));
+        }
+    }
+
+    private void checkClass(TypeElement type) {
+        boolean isInner = type.getNestingKind() == NestingKind.MEMBER
+                ? !Source.isStatic(type)
+                : type.getNestingKind() != NestingKind.TOP_LEVEL;
+        if (isInner || !type.getTypeParameters().isEmpty()) {
+            throw new Refusal("an inner, local or generic class", "write a static class without type parameters");
+        }
+        String parent = type.getSuperclass().toString();
+        if (type.getKind() == ElementKind.CLASS
+                && (!type.getModifiers().contains(Modifier.FINAL)
+                        || !parent.matches("java\\.lang\\.(Object|RuntimeException)"))) {
+            throw new Refusal("inheritance among classes", "make the class final, and let it extend no other");
+        }
+        if (type.getInterfaces().stream().anyMatch(other -> source.ownClass(other) == null)) {
+            throw new Refusal("implementing an interface of the JDK", "implement only the core's interfaces");
+        }
+    }
+
+    private void checkMember(TypeElement type, Tree member) {
+        if (member instanceof BlockTree) {
+            throw new Refusal("an initializer block", "initialize fields where they are declared, or in a constructor");
+        } else if (member instanceof MethodTree && source.element(member) instanceof ExecutableElement method) {
+            boolean isAccessor = method.getParameters().isEmpty()
+                    && type.getRecordComponents().stream()
+                            .anyMatch(part -> part.getSimpleName().equals(method.getSimpleName()));
+            if (isAccessor || OF_OBJECT.contains(Source.signature(method))) {
+                throw new Refusal("an explicit " + Source.name(method), "keep the implicit one, and use another name");
+            }
+        } else if (member instanceof VariableTree && source.element(member) instanceof VariableElement field) {
+            Set<Modifier> modifiers = field.getModifiers();
+            boolean isExposed = modifiers.contains(Modifier.PUBLIC) || modifiers.contains(Modifier.PROTECTED);
+            if (Source.isStatic(field) ? !modifiers.contains(Modifier.FINAL) : isExposed) {
+                throw new Refusal(
+                        "a public field, or a static one that is not final,", "use a private field of a node");
+            }
+        }
+    }
+
+    /** Whether a field is {@code System.getLogger(name)}, for a literal name or that of a class. */
+    boolean isLogger(Element field) {
+        return source.declaration(field) instanceof VariableTree tree
+                && Source.isStatic(field)
+                && tree.getInitializer() instanceof MethodInvocationTree call
+                && String.valueOf(source.element(call).getEnclosingElement()).equals("java.lang.System")
+                && source.text(call).matches("System\\.getLogger\\((\"[\\w.]*\"|\\w+\\.class\\.getName\\(\\))\\)");
+    }
+}
