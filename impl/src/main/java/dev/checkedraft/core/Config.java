@@ -46,7 +46,7 @@ public record Config(
         if (maxEntries < 1) {
             throw new IllegalArgumentException("an AppendEntries carries 1 entry or more, not " + maxEntries);
         }
-        if (!voters.areAmong(servers)) {
+        if (!voters.sets().stream().allMatch(servers::containsAll)) {
             throw new IllegalArgumentException("a voter of " + voters + " is not in the cluster " + servers);
         }
     }

@@ -1,6 +1,7 @@
 package dev.checkedraft.core;
 
 import dev.checkedraft.core.Role.Leader;
+import java.util.List;
 
 /**
  * Changes of the voters (section 6; {@code spec/RaftMembership.tla}). A server uses the last configuration in its log,
@@ -33,13 +34,22 @@ public final class Reconfiguration {
             throw new InvalidInputException(id + " cannot change voters before it has committed "
                     + (isPending ? log.voters() : "an entry of term " + raft.currentTerm()));
         }
-        boolean areKnown = next.areAmong(raft.config().servers());
+        boolean areKnown = areAmong(next, raft.config().servers());
         if (!areKnown || !log.voters().overlap(next)) {
             throw new InvalidInputException("no step leads from " + log.voters() + " to " + next);
         }
         raft.append(Entry.of(raft.currentTerm(), next));
         raft.advanceCommitIndex(leader);
         raft.sendMissingEntries(leader);
+    }
+
+    private static boolean areAmong(Voters voters, List<String> servers) {
+        for (List<String> set : voters.sets()) {
+            if (!servers.containsAll(set)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** The index of the entry with {@link RaftNode#voters}; 0 if they are those of an empty log. */

@@ -92,16 +92,6 @@ public record Voters(List<List<String>> sets) {
         return false;
     }
 
-    /** Whether each voter is one of these servers. */
-    boolean areAmong(List<String> servers) {
-        for (List<String> set : sets) {
-            if (!servers.containsAll(set)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
     /**
      * Whether any quorum of this configuration has a server in common with any quorum of the other. True if the
      * majorities of two of their sets do.

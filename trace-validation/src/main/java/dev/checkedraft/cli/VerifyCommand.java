@@ -164,7 +164,7 @@ final class VerifyCommand implements Callable<Integer> {
     private static List<Obligation> obligations(String name) throws IOException {
         Path spec = SpecFiles.extract().root();
         return name.equals(CodeProof.MODULE)
-                ? CodeProof.read(spec, ProveCommand.builtInCore(), 0).obligations(call -> true)
+                ? CodeProof.read(spec, SpecFiles.extractCore(), 0).obligations(call -> true)
                 : ProveCommand.proof(spec, name, 0).obligations();
     }
 

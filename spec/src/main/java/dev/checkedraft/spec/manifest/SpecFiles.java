@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  */
 public final class SpecFiles {
     private static final String RESOURCES = "dev/checkedraft/spec/tla";
+    private static final String CORE = "dev/checkedraft/spec/core";
     private static final List<String> FOLDERS = List.of("models", "mutants", "proof");
 
     private final Path root;
@@ -51,12 +52,23 @@ public final class SpecFiles {
      * @throws IOException if the files are missing or cannot be copied
      */
     public static void extractTo(Path directory) throws IOException {
+        extract(RESOURCES, directory);
+    }
+
+    /** Extracts the packaged sources of the Java core to a temporary directory, and returns that. */
+    public static Path extractCore() throws IOException {
+        Path directory = Cleanup.temporaryDirectory("core");
+        extract(CORE, directory);
+        return directory;
+    }
+
+    private static void extract(String resources, Path directory) throws IOException {
         Path home = codeSource(SpecFiles.class);
         if (Files.isDirectory(home)) {
-            copyTree(home.resolve(RESOURCES), directory);
+            copyTree(home.resolve(resources), directory);
         } else {
             try (FileSystem jar = FileSystems.newFileSystem(home)) {
-                copyTree(jar.getPath(RESOURCES), directory);
+                copyTree(jar.getPath(resources), directory);
             }
         }
     }

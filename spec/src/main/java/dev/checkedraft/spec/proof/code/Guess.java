@@ -67,6 +67,13 @@ final class Guess {
                 }
             }
         });
+        // Then the lists that grow, since a round may use their sizes.
+        Trial counted = tried(at(changed, round));
+        entry.forEach((cell, old) -> {
+            if (old instanceof Seq x && counted.after().get(cell) instanceof Seq y && !y.size().equals(x.size())) {
+                changed.put(cell, guess(old, y));
+            }
+        });
         Trial one = tried(at(changed, round));
         entry.forEach((cell, old) -> {
             Value next = one.after().getOrDefault(cell, old);
@@ -137,6 +144,8 @@ final class Guess {
             return j -> old;
         } else if (old instanceof Prim x && next instanceof Prim y && isNumber(x)) {
             return number(x, y);
+        } else if (old instanceof Keyed x && next instanceof Keyed y) {
+            return j -> new Keyed(x.type(), remembered(x.key(), y.key(), j), x.content());
         } else if (old instanceof Rec x && next instanceof Rec y && x.type().equals(y.type())) {
             return j -> x.map((name, field) -> guess(field, y.field(name)).apply(j));
         } else if (old instanceof Seq x
@@ -168,7 +177,16 @@ final class Guess {
                 }
             }
         }
-        return j -> values.ite(equal(j, first), old, in(next, minus(j, ONE)));
+        return j -> new Prim(remembered(old.term(), next.term(), j));
+    }
+
+    /** What the last round before j has assigned; or the last that has assigned anything, if a condition decides. */
+    private Term remembered(Term old, Term next, Term j) {
+        if (next instanceof Term.Apply ite && ite.is("ite") && ite.argument(2).equals(old)) {
+            Term last = sequences.last(first, minus(j, ONE), k -> in(ite.argument(0), k));
+            return Term.ite(Arithmetic.less(last, first), old, in(ite.argument(1), last));
+        }
+        return Term.ite(equal(j, first), old, in(next, minus(j, ONE)));
     }
 
     /** Each round puts one key into a map that was empty. */

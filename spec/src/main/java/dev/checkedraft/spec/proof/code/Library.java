@@ -41,6 +41,9 @@ final class Library {
     /** Memory is assumed to suffice for the elements that exist, but not for room that is reserved at will. */
     private static final Term MOST_RESERVED = Term.number(1 << 30);
 
+    /** A loop over a list that has at most so many elements is unrolled. */
+    private static final int FEW = 4;
+
     private final Machine machine;
     private final Values values;
     private final Sequences sequences;
@@ -346,7 +349,17 @@ final class Library {
                 throw new Refusal("a loop that changes its collection", "loop over a copy");
             }
         };
-        new Loop(machine, number -> atMost(number, all.size()), round).run();
+        int most = values.bound(all.size());
+        if (most > FEW) {
+            new Loop(machine, number -> atMost(number, all.size()), round).run();
+        }
+        for (int k = 1; most <= FEW && k <= most; k++) {
+            Term number = Term.number(k);
+            machine.under(atMost(number, all.size()), () -> {
+                round.accept(number);
+                return UNKNOWN;
+            });
+        }
     }
 
     private Seq single(Value element) {

@@ -65,6 +65,17 @@ record Sequences(Values values) {
         return Term.substitute(position, Map.of(any, server));
     }
 
+    /** The last position from {@code first} to {@code end} that has a property; if there is none, the one before first. */
+    Term last(Term first, Term end, Function<Term, Term> property) {
+        return values.defined("last", Term.INT, at -> {
+            Term.Variable k = values.symbols.variable("k", Kinds.INT);
+            Term isLater = Term.and(less(at, k), atMost(k, end));
+            return Term.and(
+                    Term.or(equal(at, minus(first, ONE)), Term.and(between(first, at, end), property.apply(at))),
+                    Term.forall(List.of(k), Term.implies(isLater, Term.not(property.apply(k)))));
+        });
+    }
+
     Members members(Seq list) {
         return new Members(server -> less(ZERO, indexOf(list, server)));
     }

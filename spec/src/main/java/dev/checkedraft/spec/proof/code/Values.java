@@ -8,6 +8,7 @@ import static dev.checkedraft.spec.proof.code.Value.NEVER;
 import static dev.checkedraft.spec.proof.code.Value.NULL;
 import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
 
+import java.math.BigInteger;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Keyed;
 import dev.checkedraft.spec.proof.code.Value.Members;
@@ -47,6 +48,16 @@ final class Values {
                 || Term.applies(term, "or")
                 || Term.hasQuantifier(term);
         return isLarge && !isTrial && term.free().isEmpty() ? tla.named("java", term) : term;
+    }
+
+    /** A number that a size never exceeds: the greatest of the constants that it is a choice of, or else any int. */
+    int bound(Term size) {
+        Symbols.Named name = size instanceof Term.Apply apply ? symbols.named(apply.function()) : null;
+        if (name != null && name.base().equals("java") && name.meaning() instanceof Term.Apply choice && choice.is("ite")) {
+            return Math.max(bound(choice.argument(1)), bound(choice.argument(2)));
+        }
+        BigInteger constant = Arithmetic.constant(size);
+        return constant == null || constant.bitLength() > 30 ? Integer.MAX_VALUE : constant.intValue();
     }
 
     /** A value that has a property. There must be one, whatever the free variables of the property are. */
