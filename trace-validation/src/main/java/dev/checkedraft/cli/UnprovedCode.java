@@ -1,10 +1,10 @@
 package dev.checkedraft.cli;
 
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.code.Javac;
-import dev.checkedraft.spec.manifest.Cleanup;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

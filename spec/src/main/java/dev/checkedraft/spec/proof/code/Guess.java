@@ -70,7 +70,9 @@ final class Guess {
         // Then the lists that grow, since a round may use their sizes.
         Trial counted = tried(at(changed, round));
         entry.forEach((cell, old) -> {
-            if (old instanceof Seq x && counted.after().get(cell) instanceof Seq y && !y.size().equals(x.size())) {
+            if (old instanceof Seq x
+                    && counted.after().get(cell) instanceof Seq y
+                    && !y.size().equals(x.size())) {
                 changed.put(cell, guess(old, y));
             }
         });

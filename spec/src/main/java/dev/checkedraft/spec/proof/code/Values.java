@@ -8,7 +8,6 @@ import static dev.checkedraft.spec.proof.code.Value.NEVER;
 import static dev.checkedraft.spec.proof.code.Value.NULL;
 import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
 
-import java.math.BigInteger;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Keyed;
 import dev.checkedraft.spec.proof.code.Value.Members;
@@ -22,6 +21,7 @@ import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Symbols;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.translation.Translator;
+import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -53,7 +53,10 @@ final class Values {
     /** A number that a size never exceeds: the greatest of the constants that it is a choice of, or else any int. */
     int bound(Term size) {
         Symbols.Named name = size instanceof Term.Apply apply ? symbols.named(apply.function()) : null;
-        if (name != null && name.base().equals("java") && name.meaning() instanceof Term.Apply choice && choice.is("ite")) {
+        if (name != null
+                && name.base().equals("java")
+                && name.meaning() instanceof Term.Apply choice
+                && choice.is("ite")) {
             return Math.max(bound(choice.argument(1)), bound(choice.argument(2)));
         }
         BigInteger constant = Arithmetic.constant(size);

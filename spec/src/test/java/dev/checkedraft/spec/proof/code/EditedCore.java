@@ -82,13 +82,17 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
                         } else if (verdict.result() == ProofVerdict.Result.LIMIT) {
                             hard.add(verdict.obligation());
                         } else {
-                            return new Result(Outcome.UNPROVED, verdict.obligation().toString());
+                            return new Result(
+                                    Outcome.UNPROVED, verdict.obligation().toString());
                         }
                     }
                 }
             }
             for (Obligation one : hard) {
-                if (!new Prover(1, Prover.LIMIT, 0).proveUntilLimit(List.of(one)).get(0).isProved()) {
+                if (!new Prover(1, Prover.LIMIT, 0)
+                        .proveUntilLimit(List.of(one))
+                        .get(0)
+                        .isProved()) {
                     return new Result(Outcome.UNPROVED, one.toString());
                 }
                 PROVED.add(one.text());

@@ -46,7 +46,8 @@ class EditedCoresTest {
                 if (file.getFileName().toString().matches("bugs.*\\.json")) {
                     JsonFile.read(file, Bugs.class).bugs().stream()
                             .filter(bug -> !NOT_SAFETY.contains(bug.breaks))
-                            .filter(bug -> bug.edits.stream().noneMatch(edit -> edit.file().contains("/")))
+                            .filter(bug -> bug.edits.stream()
+                                    .noneMatch(edit -> edit.file().contains("/")))
                             .forEach(bug -> all.add(new EditedCore(bug.id, Outcome.UNPROVED, List.of(), bug.edits)));
                 }
             }
@@ -77,7 +78,8 @@ class EditedCoresTest {
             assertEquals(core.expect(), result.outcome(), core + ": " + result.why());
         }
         if (result.outcome() == Outcome.REFUSED) {
-            assertTrue(result.why().matches("(\\w+\\.java:\\d+|\\w+\\.\\w+\\(.*\\)|proof/RaftCode.json).*"), result.why());
+            assertTrue(
+                    result.why().matches("(\\w+\\.java:\\d+|\\w+\\.\\w+\\(.*\\)|proof/RaftCode.json).*"), result.why());
         }
     }
 }
