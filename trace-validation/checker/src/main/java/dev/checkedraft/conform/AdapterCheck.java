@@ -6,7 +6,6 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Conversation;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunHistory.Applied;
 import dev.checkedraft.drive.RunHistory.Moment;
 import dev.checkedraft.drive.RunResult;
@@ -16,6 +15,7 @@ import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -215,7 +215,8 @@ final class AdapterCheck {
         Set<List<Long>> asked = new HashSet<>();
         for (Moment moment : moments(run).toList()) {
             for (NetworkMessage message : moment.sent) {
-                long term = ReportedFields.number(message.message(), "term");
+                ReportedMessage is = message.is;
+                long term = is == null ? 0 : is.term();
                 boolean isFirst = message.kind() == MessageKind.REQUEST_VOTE
                         && term > 0
                         && asked.add(List.of((long) moment.node, term));

@@ -3,14 +3,14 @@ package dev.checkedraft.drive;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
 import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -64,21 +64,23 @@ public final class PortMistakes {
     }
 
     private List<String> hints() {
-        Map<String, Object> msg = Optional.ofNullable(event.msg()).orElse(Map.of());
-        Map<String, Object> sent = Optional.ofNullable(event.sent()).orElse(Map.of());
+        ReportedMessage msg = told(event);
+        ReportedMessage sent = sent(event);
         boolean isIgnore = event.action() == TraceAction.IGNORE;
         List<String> hints = new ArrayList<>();
         if (isIgnore && differsIn("votedFor") && hasUnanswered(event.node(), this::isOfVotedCandidate)) {
             hints.add(CHECK + "a vote must be in the step that handles the request. If that arrived earlier, report"
                     + " {\"handles\":X} before the vote");
         }
-        boolean takesEntriesLate =
-                isIgnore && differsIn("log") && hasUnanswered(event.node(), request -> request.containsKey("entries"));
+        boolean takesEntriesLate = isIgnore
+                && differsIn("log")
+                && hasUnanswered(event.node(), request -> request.kind() == TraceMessage.APPEND_ENTRIES);
         boolean answersLate = differsIn("sent.term")
-                && hasUnanswered(event.node(), request -> mayAnswer(sent, msg.get("from"), request));
+                && sent != null
+                && hasUnanswered(event.node(), request -> mayAnswer(sent, request));
         boolean wasAnsweredLate = explanation.isNeverSent()
-                && msg.get("from") instanceof String sender
-                && hasUnanswered(sender, request -> mayAnswer(msg, event.node(), request));
+                && msg != null
+                && hasUnanswered(msg.from(), request -> mayAnswer(msg, request));
         if (takesEntriesLate || answersLate || wasAnsweredLate) {
             hints.add(HANDLES);
         }
@@ -89,43 +91,54 @@ public final class PortMistakes {
             hints.add(CHECK + "if the server has the entries in memory, and writes them after further messages, report"
                     + " them as log in the state that ends this step");
         }
-        if (event.action() == TraceAction.SEND_APPEND_ENTRIES && ReportedFields.lastIndex(msg) > tracedLength()) {
+        if (event.action() == TraceAction.SEND_APPEND_ENTRIES && msg != null && msg.lastIndex() > tracedLength()) {
             hints.add(CHECK + "a leader may send entries before it writes them. If this one has them in memory, report"
                     + " them as log in a state in \"did\", before the message");
         }
         return hints;
     }
 
-    private boolean isOfVotedCandidate(Map<String, Object> request) {
-        return request.containsKey("lastLogIndex")
-                && Optional.ofNullable(request.get("from")).equals(event.state().get("votedFor"));
+    /** The message in an event's field msg; null if it has none. */
+    private static @Nullable ReportedMessage told(TraceEvent event) {
+        TraceMessage kind = event.action().told();
+        var fields = event.msg();
+        ReportedMessage message =
+                fields == null ? null : kind == null ? ReportedMessage.of(fields) : ReportedMessage.of(kind, fields);
+        return message == null ? null : message.between("", event.node());
     }
 
-    /** Whether a response to a server may belong to a request: it is of the same kind, and of no older term. */
-    private static boolean mayAnswer(Map<String, Object> response, @Nullable Object to, Map<String, Object> request) {
-        return request.containsKey("lastLogIndex") == response.containsKey("voteGranted")
-                && Objects.equals(to, request.get("from"))
-                && ReportedFields.number(request, "term") <= ReportedFields.number(response, "term");
+    private static @Nullable ReportedMessage sent(TraceEvent event) {
+        TraceMessage kind = event.action().sends();
+        ReportedMessage request = told(event);
+        return kind == null || event.sent() == null
+                ? null
+                : ReportedMessage.of(kind, event.sent()).between(event.node(), request == null ? "" : request.from());
+    }
+
+    private boolean isOfVotedCandidate(ReportedMessage request) {
+        return request.isOfElection()
+                && request.from().equals(ReportedState.of(event.state()).votedFor());
+    }
+
+    /** Whether a response may belong to a request: it is of the same kind, and of no older term. */
+    private static boolean mayAnswer(ReportedMessage response, ReportedMessage request) {
+        return response.isResponseTo(request) && request.term() <= response.term();
     }
 
     /** Whether a request has arrived at a server since its start, in an earlier step that had no real response. */
-    private boolean hasUnanswered(String node, Predicate<Map<String, Object>> isMeant) {
+    private boolean hasUnanswered(String node, Predicate<ReportedMessage> isMeant) {
         List<TraceEvent> events = checker.events();
         for (int k = events.size() - 2; k >= 0; k--) {
             TraceEvent earlier = events.get(k);
-            Map<String, Object> request = earlier.msg();
-            Map<String, Object> response = earlier.sent();
+            ReportedMessage request = told(earlier);
+            ReportedMessage response = sent(earlier);
             if (!earlier.node().equals(node) || earlier.action().isSend()) {
                 continue;
             } else if (earlier.action() == TraceAction.RESTART) {
                 return false;
             }
-            boolean isRequest =
-                    request != null && !request.containsKey("voteGranted") && !request.containsKey("success");
-            boolean waits = response == null
-                    || (Boolean.TRUE.equals(response.get("success"))
-                            && ReportedFields.number(response, "matchIndex") == 0);
-            if (request != null && isRequest && waits && isMeant.test(request)) {
+            boolean waits = response == null || (response.accepts() && response.matchIndex() == 0);
+            if (request != null && !request.isResponse() && waits && isMeant.test(request)) {
                 return true;
             }
         }

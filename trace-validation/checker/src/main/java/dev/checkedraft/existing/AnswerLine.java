@@ -3,7 +3,6 @@ package dev.checkedraft.existing;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import dev.checkedraft.core.Entry;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.port.AnswerLimits;
 import dev.checkedraft.port.JsonFields;
@@ -212,9 +211,9 @@ final class AnswerLine {
         } else if (deed.has("send")) {
             deed.only(List.of("send", "to", "is", "tell", "requestTerm", "text"));
             String to = deed.oneOf("to", servers);
-            MessageFields is = deed.has("is") ? ReportedFields.message(deed.object("is"), node, to) : null;
+            MessageFields is = deed.has("is") ? Descriptions.message(deed.object("is"), node, to) : null;
             Deeds.Sent sent = new Deeds.Sent(deed.string("send"), to, is, deed.isTrue("tell"));
-            if (deed.has("requestTerm") && !ReportedFields.isResponse(is)) {
+            if (deed.has("requestTerm") && (sent.is == null || !sent.is.isResponse())) {
                 throw new ProtocolException(path + " has requestTerm, so its field is must describe a response");
             }
             sent.requestTerm = deed.has("requestTerm") ? deed.number("requestTerm", 0) : 0;

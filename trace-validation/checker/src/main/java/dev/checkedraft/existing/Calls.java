@@ -1,14 +1,13 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.drive.ReportedFields.number;
-
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Stepped;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Gives the responses to calls the terms that they stand for. A caller knows which request a response belongs to, so many
@@ -25,9 +24,9 @@ final class Calls {
             if (deed instanceof Stepped stepped) {
                 last = stepped.state();
             } else if (deed instanceof Sent sent && sent.requestTerm > 0) {
-                MessageFields is = sent.is;
+                ReportedMessage is = sent.is;
                 if (is != null) {
-                    MessageFields meant = meant(is.map(), sent.requestTerm, last, nextState(deeds, k, after));
+                    MessageFields meant = meant(is, sent.requestTerm, last, nextState(deeds, k, after));
                     Sent corrected = new Sent(sent.message, sent.to, meant, sent.notifiesSender);
                     corrected.text = sent.text;
                     deeds.set(k, corrected);
@@ -47,16 +46,14 @@ final class Calls {
 
     /** A vote or an acknowledgement counts in the request's term. A refusal is of the term that the server is in. */
     private static MessageFields meant(
-            Map<String, Object> response, long requestTerm, StateFields before, StateFields after) {
-        boolean isVote = response.containsKey("voteGranted");
-        boolean agrees = Boolean.TRUE.equals(response.get(isVote ? "voteGranted" : "success"));
-        long adopted = Math.min(requestTerm, number(after.map(), "currentTerm"));
-        long own = Math.max(number(before.map(), "currentTerm"), adopted);
-        long term = Math.max(number(response, "term"), agrees ? requestTerm : own);
-        String from = String.valueOf(response.get("from"));
-        String to = String.valueOf(response.get("to"));
-        return isVote
-                ? MessageFields.requestVoteResponse(term, from, to, agrees)
-                : MessageFields.appendEntriesResponse(term, from, to, agrees, number(response, "matchIndex"));
+            ReportedMessage response, long requestTerm, StateFields before, StateFields after) {
+        boolean agrees = response.accepts();
+        long adopted = Math.min(requestTerm, ReportedState.of(after).currentTerm());
+        long own = Math.max(ReportedState.of(before).currentTerm(), adopted);
+        long term = Math.max(response.term(), agrees ? requestTerm : own);
+        return response.isOfElection()
+                ? MessageFields.requestVoteResponse(term, response.from(), response.to(), agrees)
+                : MessageFields.appendEntriesResponse(
+                        term, response.from(), response.to(), agrees, response.matchIndex());
     }
 }

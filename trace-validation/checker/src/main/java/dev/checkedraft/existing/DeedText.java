@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 
 /** Describes the actions of a server in words. */
 final class DeedText {
@@ -45,7 +44,7 @@ final class DeedText {
     }
 
     private static String sender(Sent sent) {
-        return sent.is == null ? "" : " from " + sent.is.map().get("from");
+        return sent.is == null ? "" : " from " + sent.is.from();
     }
 
     private static void addSent(List<String> lines, Map<String, List<String>> receivers) {
@@ -55,9 +54,7 @@ final class DeedText {
 
     private static String text(Deed deed) {
         if (deed instanceof Written written) {
-            String changes = written.changes().entrySet().stream()
-                    .map(change -> change.getKey() + " " + PortText.value(change.getValue()))
-                    .collect(Collectors.joining(", "));
+            String changes = String.join(", ", written.changes());
             return "writes "
                     + (changes.isEmpty()
                             ? PortText.own(written.record, written.text)

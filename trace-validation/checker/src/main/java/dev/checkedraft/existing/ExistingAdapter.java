@@ -1,6 +1,5 @@
 package dev.checkedraft.existing;
 
-import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
@@ -47,7 +46,7 @@ public final class ExistingAdapter implements Adapter {
         List<DrivenProcess> processes = DrivenProcess.pool(launcher, patience);
         return new ExistingAdapter(capabilities, processes, node -> {
             processes.get(node - 1).ensureProcess(!capabilities.reuse());
-            return new ProcessServer(processes.get(node - 1), capabilities.settings());
+            return new ProcessServer(processes.get(node - 1), capabilities);
         });
     }
 
@@ -148,15 +147,12 @@ public final class ExistingAdapter implements Adapter {
 
     /** Creates the header of a run's trace, from what the servers have reported at their first start. */
     private TraceHeader header(List<ExistingNode> nodes, Setup setup, Set<String> witnesses) {
-        Set<String> observes = new TreeSet<>(nodes.get(0).state().keySet());
+        Set<String> observes = new TreeSet<>(nodes.get(0).reportedFields());
         Map<String, Map<String, Object>> initial = new LinkedHashMap<>();
         for (ExistingNode node : nodes) {
-            observes.retainAll(node.state().keySet());
+            observes.retainAll(node.reportedFields());
             if (node.lastIndex() > 0) {
-                Map<String, Object> begins = new LinkedHashMap<>(node.state());
-                begins.keySet().retainAll(List.of("currentTerm", "commitIndex"));
-                begins.put("log", new LogChange(1, node.entries(0, node.lastIndex())));
-                initial.put(node.name, begins);
+                initial.put(node.name, node.initialState().map());
             }
         }
         observes.add("log");

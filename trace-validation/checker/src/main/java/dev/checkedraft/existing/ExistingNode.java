@@ -2,13 +2,13 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.NetworkMessage;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.drive.RunHistory;
 import dev.checkedraft.emit.MessageFields;
@@ -36,12 +36,13 @@ import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
@@ -66,7 +67,9 @@ final class ExistingNode extends DrivenNode {
     /** Receives the actions of the server. */
     private Deeds actions = new Deeds();
     /** The last state that it reported. */
-    private Map<String, Object> state = Map.of();
+    private ReportedState state = ReportedState.of(new StateFields());
+    /** The names of the fields that it reported at its start. */
+    private Set<String> fields = Set.of();
     /** Its commit index before the last input that had an effect. */
     private long committedBefore = 0;
     /** The message that it is handling, so that messages it sends now are responses; null if there is none. */
@@ -102,7 +105,16 @@ final class ExistingNode extends DrivenNode {
 
     /** Whether the server's state has what the check of steps needs. */
     boolean reportsState() {
-        return state.keySet().containsAll(List.of("currentTerm", "role", "commitIndex"));
+        return fields.containsAll(List.of("currentTerm", "role", "commitIndex"));
+    }
+
+    /** Its state in the header of a trace. */
+    StateFields initialState() {
+        StateFields initial = state.currentTerm() == ReportedMessage.UNKNOWN
+                ? new StateFields()
+                : new StateFields().currentTerm(state.currentTerm());
+        initial = state.commitIndex() == ReportedMessage.UNKNOWN ? initial : initial.commitIndex(state.commitIndex());
+        return initial.log(new LogChange(1, entries(0, lastIndex())));
     }
 
     /** Begins the trace, once all servers have started. */
@@ -131,7 +143,8 @@ final class ExistingNode extends DrivenNode {
         actions = new Deeds();
         Config config = run.setup().config(number);
         StateFields started = call(its -> its.start(config, run.enabledOptions(), disk.records(), actions));
-        state = started.map();
+        state = ReportedState.of(started);
+        fields = started.map().keySet();
         return started;
     }
 
@@ -281,17 +294,17 @@ final class ExistingNode extends DrivenNode {
      * @return whether it did anything
      */
     private boolean give(Consumer<RaftServer> input, Cause cause, @Nullable CrashWithin crash) {
-        MessageFields is = arriving == null ? null : ((Sent) arriving.payload).is;
+        ReportedMessage is = arriving == null ? null : ((Sent) arriving.payload).is;
         run.checker.setActiveNode(name);
         run.record().gaveInput();
         run.counts.inputs++;
         StateFields after = call(input);
         List<Deed> deeds = actions.take();
-        Map<String, Object> now = after.map();
+        ReportedState now = ReportedState.of(after);
         boolean acts = !now.equals(state)
                 || !deeds.stream()
                         .allMatch(deed -> deed instanceof Stepped step
-                                && step.state().map().equals(state));
+                                && ReportedState.of(step.state()).equals(state));
         if (acts || arriving != null) {
             committedBefore = commitIndex();
             guess(cause, deeds);
@@ -332,7 +345,8 @@ final class ExistingNode extends DrivenNode {
 
     // Actions ---------------------------------------------------------------------------------------------------------
 
-    private void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields is, @Nullable CrashWithin crash) {
+    private void handled(
+            List<Deed> deeds, StateFields after, @Nullable ReportedMessage is, @Nullable CrashWithin crash) {
         Map<Deed, Sent> earlier = received.handledIn(deeds);
         handlesEarlier = !earlier.isEmpty();
         if (handlesEarlier) {
@@ -367,11 +381,11 @@ final class ExistingNode extends DrivenNode {
     }
 
     /** Passes writes to the disk, and messages to the network. */
-    private void carryOut(List<Deed> deeds, @Nullable MessageFields input) {
-        MessageFields handled = input;
+    private void carryOut(List<Deed> deeds, @Nullable ReportedMessage input) {
+        ReportedMessage handled = input;
         for (Deed deed : deeds) {
             if (deed instanceof Sent sent) {
-                transmit(sent, handled == null ? null : ReportedMessage.of(handled.map()));
+                transmit(sent, handled);
             } else if (deed instanceof Deeds.Handles earlier) {
                 handled = received.find(earlier);
             } else if (!disk.fits(deed)) {
@@ -427,16 +441,21 @@ final class ExistingNode extends DrivenNode {
      * RequestVoteResponse if it was sent while another message was handled, and a heartbeat as an AppendEntries.
      */
     private void transmit(Sent sent, @Nullable ReportedMessage handled) {
-        Map<String, Object> fields = sent.is == null ? Map.of() : sent.is.map();
+        ReportedMessage is = sent.is;
         MessageKind outside = arriving == null ? MessageKind.REQUEST_VOTE : MessageKind.REQUEST_VOTE_RESPONSE;
-        MessageKind kind = fields.isEmpty()
+        MessageKind kind = is == null
                 ? Objects.requireNonNullElse(sent.guessedKind, outside)
-                : MessageKind.named(String.valueOf(fields.get("type")));
-        run.counts.describedMessages += fields.isEmpty() ? 0 : 1;
+                : MessageKind.named(is.kind().label());
+        run.counts.describedMessages += is == null ? 0 : 1;
         int to = NodeIds.number(sent.to);
         if (to != number && to > 0) {
-            run.monitor.sends(this, sent.to, ReportedMessage.of(fields), handled);
-            run.send(number, to, kind == null ? MessageKind.APPEND_ENTRIES : kind, fields, sent);
+            run.monitor.sends(this, sent.to, is, handled);
+            run.send(
+                    number,
+                    to,
+                    kind == null ? MessageKind.APPEND_ENTRIES : kind,
+                    is == null ? Map.of() : Descriptions.fields(is).map(),
+                    sent);
         }
     }
 
@@ -449,8 +468,8 @@ final class ExistingNode extends DrivenNode {
         return server;
     }
 
-    Map<String, Object> state() {
-        return state;
+    Set<String> reportedFields() {
+        return fields;
     }
 
     @Override
@@ -465,27 +484,25 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected boolean leads() {
-        if (guessed == null || state.containsKey("role")) {
-            return isUp() && "Leader".equals(state.get("role"));
+        if (guessed == null || !state.role().isEmpty()) {
+            return isUp() && state.leads();
         }
         return guessed.leads() && isUp();
     }
 
     @Override
     protected long currentTerm() {
-        return guessed == null || state.containsKey("currentTerm")
-                ? ReportedFields.number(state, "currentTerm")
-                : guessed.term();
+        return guessed == null || state.currentTerm() != ReportedMessage.UNKNOWN ? state.currentTerm() : guessed.term();
     }
 
     @Override
     protected long reportedTerm() {
-        return state.containsKey("currentTerm") ? currentTerm() : ReportedMessage.UNKNOWN;
+        return state.currentTerm();
     }
 
     @Override
     protected boolean reportsLead() {
-        return state.containsKey("role") && state.containsKey("currentTerm") && leads();
+        return !state.role().isEmpty() && state.currentTerm() != ReportedMessage.UNKNOWN && leads();
     }
 
     @Override
@@ -495,8 +512,8 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected long commitIndex() {
-        return guessed == null || state.containsKey("commitIndex")
-                ? ReportedFields.number(state, "commitIndex")
+        return guessed == null || state.commitIndex() != ReportedMessage.UNKNOWN
+                ? state.commitIndex()
                 : guessed.lastApplied();
     }
 
@@ -518,26 +535,24 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected RunHistory.State described() {
         return new RunHistory.State(
-                state.containsKey("currentTerm") && state.containsKey("role"),
+                state.currentTerm() != ReportedMessage.UNKNOWN && !state.role().isEmpty(),
                 currentTerm(),
                 leads(),
-                state.containsKey("commitIndex") ? commitIndex() : -1,
-                state.get("votedFor") instanceof Optional<?> vote
-                        ? vote.map(String::valueOf).orElse("")
-                        : null,
+                state.commitIndex(),
+                state.votedFor(),
                 disk.snapshotEnd(),
                 run.hasOption(Extra.MEMBERS) ? voters() : run.firstVoters);
     }
 
     @Override
     protected boolean mayHaveVotedFor(String candidate) {
-        Optional<String> vote = Optional.of(candidate);
-        return state.getOrDefault("votedFor", vote).equals(vote);
+        return Objects.requireNonNullElse(state.votedFor(), candidate).equals(candidate);
     }
 
     @Override
     protected Voters voters() {
-        if (state.get("voters") instanceof Voters reported) {
+        Voters reported = state.voters();
+        if (reported != null) {
             return reported;
         }
         Voters last = run.setup().firstVoters();

@@ -2,7 +2,6 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.drive.NetworkMessage;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
@@ -99,9 +98,9 @@ final class GuessedState {
             if (deed instanceof Applied applied) {
                 lastApplied = Math.max(lastApplied, applied.index());
             } else if (deed instanceof Sent sent) {
-                if (sent.is != null && !ReportedFields.isResponse(sent.is)) {
-                    term = ReportedFields.number(sent.is.map(), "term");
-                    leads = !ReportedFields.isVote(sent.is);
+                if (sent.is != null && !sent.is.isResponse()) {
+                    term = sent.is.term();
+                    leads = !sent.is.isOfElection();
                     hasOnlyAsked = false;
                 }
                 sent.senderTerm = term;

@@ -6,8 +6,10 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.RunAborted;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
 import java.util.Map;
@@ -16,16 +18,16 @@ import java.util.stream.Collectors;
 /** A server in a process that speaks version 3 of the protocol. Its messages and records are kept as JSON text. */
 final class ProcessServer implements RaftServer {
     private final DrivenProcess process;
-    private final String settings;
+    private final PortCapabilities capabilities;
 
     // Set by the first input.
     private AnswerLine answers = new AnswerLine("", List.of());
     private AnswerBudget budget = new AnswerBudget(List.of());
     private Deeds actions = new Deeds();
 
-    ProcessServer(DrivenProcess process, String settings) {
+    ProcessServer(DrivenProcess process, PortCapabilities capabilities) {
         this.process = process;
-        this.settings = settings;
+        this.capabilities = capabilities;
     }
 
     private void ask(String input) {
@@ -46,13 +48,18 @@ final class ProcessServer implements RaftServer {
         Map<String, Object> start = DrivenProcess.startFields(config);
         start.put("voters", config.voters().sets());
         start.put("with", with);
-        if (!settings.isEmpty()) {
-            start.put("settings", settings);
+        if (!capabilities.settings().isEmpty()) {
+            start.put("settings", capabilities.settings());
         }
         String fields = PortJson.write(start);
         // The records are JSON already.
         String before = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";
         ask(disk.stream().map(String::valueOf).collect(Collectors.joining(",", before, "]}}")));
+    }
+
+    @Override
+    public Quorums quorums(int voters) {
+        return capabilities.quorums().getOrDefault(voters, Quorums.majorities(voters));
     }
 
     @Override

@@ -2,13 +2,13 @@ package dev.checkedraft.existing;
 
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.drive.RunAborted;
-import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +26,7 @@ final class ReceivedMessages {
 
     /** The earlier message that a server handles now, in terms of the spec; null if the spec has no such message. */
     @Nullable
-    MessageFields find(Handles handles) {
+    ReportedMessage find(Handles handles) {
         Sent sent = meant(handles);
         if (sent == null) {
             throw RunAborted.misbehaved("handles a message that it has not received since its start: "

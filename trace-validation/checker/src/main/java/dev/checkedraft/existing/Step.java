@@ -1,23 +1,15 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.drive.ReportedFields.isOfTerm;
-import static dev.checkedraft.drive.ReportedFields.isResponse;
-import static dev.checkedraft.drive.ReportedFields.isResponseTo;
-import static dev.checkedraft.drive.ReportedFields.isVote;
-import static dev.checkedraft.drive.ReportedFields.maySend;
-import static dev.checkedraft.drive.ReportedFields.number;
-
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.drive.ReportedFields;
-import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Changed;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -26,7 +18,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param after the fields of the state that go into the trace
  * @param input the message that it handles; null if it handles none
  */
-record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, Effect effect) {
+record Step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input, Effect effect) {
     enum Effect {
         SOME,
         /**
@@ -72,28 +64,30 @@ record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, 
     }
 
     /** Whether this step may have caused a message that is sent later. */
-    boolean causes(MessageFields message) {
-        return isResponse(message)
-                ? isAnsweredBy(message) && isOfTerm(message, after) && !hasResponse() && isCovered(message)
-                : maySend(message, after);
+    boolean causes(ReportedMessage message) {
+        return message.isResponse()
+                ? isAnsweredBy(message)
+                        && message.term() == ReportedState.of(after).currentTerm()
+                        && !hasResponse()
+                        && isCovered(message)
+                : ReportedState.of(after).maySend(message);
     }
 
     /** Whether a response has the receiver and the type that fit this step's input. */
-    boolean isAnsweredBy(MessageFields response) {
-        return input != null && isResponseTo(input, response);
+    boolean isAnsweredBy(ReportedMessage response) {
+        return input != null && response.isResponseTo(input);
     }
 
     /** Whether this step's input asks for everything that a response grants or acknowledges. */
-    private boolean isCovered(MessageFields response) {
-        Map<String, Object> fields = response.map();
-        if (!Boolean.TRUE.equals(fields.get(isVote(response) ? "voteGranted" : "success"))) {
+    private boolean isCovered(ReportedMessage response) {
+        if (!response.accepts()) {
             return true;
         }
         return input != null
                 && effect != Effect.UNFINISHED
                 && effect != Effect.LACKS_ENTRIES
-                && number(input.map(), "term") == number(fields, "term")
-                && number(fields, "matchIndex") <= ReportedFields.lastIndex(input);
+                && input.term() == response.term()
+                && response.matchIndex() <= input.lastIndex();
     }
 
     /** Whether it sends a response of its own term. Those of older terms belong to earlier steps. */
@@ -101,7 +95,7 @@ record Step(List<Deed> deeds, StateFields after, @Nullable MessageFields input, 
         return deeds.stream()
                 .anyMatch(deed -> deed instanceof Sent sent
                         && sent.is != null
-                        && isResponse(sent.is)
-                        && isOfTerm(sent.is, after));
+                        && sent.is.isResponse()
+                        && sent.is.term() == ReportedState.of(after).currentTerm());
     }
 }

@@ -1,11 +1,5 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.drive.ReportedFields.isOfTerm;
-import static dev.checkedraft.drive.ReportedFields.isResponse;
-import static dev.checkedraft.drive.ReportedFields.isVote;
-import static dev.checkedraft.drive.ReportedFields.leads;
-import static dev.checkedraft.drive.ReportedFields.number;
-
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.drive.SpecChecker;
 import dev.checkedraft.emit.Emitter;
@@ -16,6 +10,8 @@ import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Synced;
 import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -24,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -40,10 +35,10 @@ final class StepEvents {
     private StateFields lastTraced;
 
     /** The message of a step of which a crash has left only some writes; null if there is none. */
-    private @Nullable MessageFields interrupted = null;
+    private @Nullable ReportedMessage interrupted = null;
 
     /** The fields of all responses that were traced. */
-    private final Set<Map<String, Object>> responses = new HashSet<>();
+    private final Set<ReportedMessage> responses = new HashSet<>();
 
     StepEvents(
             String name,
@@ -64,7 +59,9 @@ final class StepEvents {
     void restarted(StateFields lastState, StateFields after) {
         emitter.log(disk.log());
         emitter.flushed();
-        boolean resumes = leads(after) && number(after.map(), "currentTerm") == tracedTerm() && !specChecker.isStrict();
+        boolean resumes = ReportedState.of(after).leads()
+                && ReportedState.of(after).currentTerm() == tracedTerm()
+                && !specChecker.isStrict();
         if (resumes) {
             states.resumed(tracedCommit());
         } else {
@@ -73,9 +70,9 @@ final class StepEvents {
         StateFields traced = states.of(lastState, after, null);
         if (resumes) {
             // To the others, it has only paused. The spec requires the same log, and the votes of a quorum.
-            begin(leads(lastTraced) ? null : interrupted);
+            begin(ReportedState.of(lastTraced).leads() ? null : interrupted);
             emitter.state(traced);
-            emitter.end(leads(lastTraced) ? TraceAction.IGNORE : null);
+            emitter.end(ReportedState.of(lastTraced).leads() ? TraceAction.IGNORE : null);
         } else {
             emitter.restarted(traced);
         }
@@ -84,36 +81,37 @@ final class StepEvents {
     }
 
     long tracedTerm() {
-        return number(lastTraced.map(), "currentTerm");
+        return ReportedState.of(lastTraced).currentTerm();
     }
 
     /** Whether a state has another term or vote than the trace. */
     boolean hasOtherVote(StateFields state) {
-        return number(state.map(), "currentTerm") != tracedTerm()
-                || !Objects.equals(state.map().get("votedFor"), lastTraced.map().get("votedFor"));
+        return ReportedState.of(state).currentTerm() != tracedTerm()
+                || !Objects.equals(
+                        ReportedState.of(state).votedFor(),
+                        ReportedState.of(lastTraced).votedFor());
     }
 
     /** Whether a message depends on no other term or vote than the trace has. */
-    boolean fitsTracedTermAndVote(MessageFields message) {
-        Map<String, Object> fields = message.map();
-        if (isVote(message) && !Boolean.FALSE.equals(fields.get("voteGranted"))) {
-            Optional<String> vote = Optional.of(String.valueOf(fields.get("to")));
-            return isResponse(message)
-                    && isOfTerm(message, lastTraced)
-                    && vote.equals(lastTraced.map().get("votedFor"));
+    boolean fitsTracedTermAndVote(ReportedMessage message) {
+        if (message.isOfElection() && !message.refuses()) {
+
+            return message.isResponse()
+                    && message.term() == ReportedState.of(lastTraced).currentTerm()
+                    && message.to().equals(ReportedState.of(lastTraced).votedFor());
         }
-        return number(fields, "term") <= tracedTerm();
+        return message.term() <= tracedTerm();
     }
 
     long tracedCommit() {
-        return number(lastTraced.map(), "commitIndex");
+        return ReportedState.of(lastTraced).commitIndex();
     }
 
-    private void begin(@Nullable MessageFields input) {
+    private void begin(@Nullable ReportedMessage input) {
         if (input == null) {
             emitter.begin();
         } else {
-            emitter.begin(input);
+            emitter.begin(Descriptions.fields(input));
         }
     }
 
@@ -149,16 +147,16 @@ final class StepEvents {
     }
 
     /** Traces a step that only sends messages, in the state after the last traced step. */
-    void traceWithoutChange(List<Deed> deeds, @Nullable MessageFields input) {
+    void traceWithoutChange(List<Deed> deeds, @Nullable ReportedMessage input) {
         trace(new Step(deeds, lastTraced, input, Step.Effect.NONE), deeds.size(), false);
     }
 
     /** Traces that a server which skips terms in an election has first entered the term before. */
     private void traceSkippedTerms(Step step) {
-        long before = number(step.after().map(), "currentTerm") - 1;
+        long before = ReportedState.of(step.after()).currentTerm() - 1;
         if (step.input() == null
                 && before > tracedTerm()
-                && !"Follower".equals(step.after().map().get("role"))
+                && !ReportedState.of(step.after()).follows()
                 && !specChecker.isStrict()) {
             traceRaiseTerm(before);
         }
@@ -166,9 +164,9 @@ final class StepEvents {
 
     /** Traces the new term of a follower that has stored it, and is still storing its vote. */
     void traceDurableTerm(Step step) {
-        Long term = number(step.after().map(), "currentTerm");
+        Long term = ReportedState.of(step.after()).currentTerm();
         if (term > tracedTerm()
-                && "Follower".equals(step.after().map().get("role"))
+                && ReportedState.of(step.after()).follows()
                 && step.writes().stream().anyMatch(written -> term.equals(written.term) && disk.isDurable(written))) {
             traceRaiseTerm(term);
         }
@@ -190,13 +188,17 @@ final class StepEvents {
      * or from a RequestVote that the server decides once the term is stored.
      */
     private boolean onlyRaisesTerm(Step step) {
-        Map<String, Object> after = step.after().map();
-        MessageFields input = step.input();
-        return (input == null || (isVote(input) && !isResponse(input) && isOfTerm(input, step.after())))
+        ReportedState after = ReportedState.of(step.after());
+        ReportedMessage input = step.input();
+        return (input == null
+                        || (input.isOfElection()
+                                && !input.isResponse()
+                                && input.term()
+                                        == ReportedState.of(step.after()).currentTerm()))
                 && !specChecker.isStrict()
-                && number(after, "currentTerm") > tracedTerm()
-                && "Follower".equals(after.get("role"))
-                && Optional.empty().equals(after.get("votedFor"))
+                && after.currentTerm() > tracedTerm()
+                && after.follows()
+                && after.hasNoVote()
                 && step.deeds().stream().noneMatch(deed -> deed instanceof Sent sent && sent.is != null);
     }
 
@@ -204,22 +206,24 @@ final class StepEvents {
      * Traces a message of a step. A response to a request of an earlier step has an event of its own if the server's term
      * has changed since, unless it repeats another response.
      */
-    private void traceSend(Step step, MessageFields message) {
-        Map<String, Object> fields = message.map();
-        boolean isNew = !isResponse(message) || responses.add(fields);
-        if (!isNew && !isOfTerm(message, step.after()) && !specChecker.isStrict()) {
+    private void traceSend(Step step, ReportedMessage message) {
+        boolean isNew = !message.isResponse() || responses.add(message);
+        if (!isNew && message.term() != ReportedState.of(step.after()).currentTerm() && !specChecker.isStrict()) {
             // It is not the response to this step's input, even if it goes to the same server.
             return;
-        } else if (isResponse(message)
-                && isNew
-                && number(fields, "term") < tracedTerm()
-                && !step.isAnsweredBy(message)) {
-            TraceAction handler = isVote(message) ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
-            Map<String, Object> request = Map.of("from", String.valueOf(fields.get("to")));
-            specChecker.accept(new TraceEvent(handler, name, request, fields, null, Map.of()));
+        } else if (message.isResponse() && isNew && message.term() < tracedTerm() && !step.isAnsweredBy(message)) {
+            TraceAction handler =
+                    message.isOfElection() ? TraceAction.HANDLE_REQUEST_VOTE : TraceAction.HANDLE_APPEND_ENTRIES;
+            specChecker.accept(new TraceEvent(
+                    handler,
+                    name,
+                    Map.of("from", message.to()),
+                    Descriptions.fields(message).map(),
+                    null,
+                    Map.of()));
 
         } else {
-            emitter.send(message, () -> {});
+            emitter.send(Descriptions.fields(message), () -> {});
         }
     }
 
@@ -228,21 +232,20 @@ final class StepEvents {
      * validator would have to consider every response that the follower might have sent.
      */
     private void traceMissingResponse(Step step) {
-        MessageFields input = step.input();
+        ReportedMessage input = step.input();
         if (input != null
-                && !isVote(input)
-                && !isResponse(input)
+                && !input.isOfElection()
+                && !input.isResponse()
                 && !specChecker.isStrict()
                 && (!disk.isSynced() || step.deeds().stream().anyMatch(Step::isChange))
                 && !step.hasResponse()
-                && "Follower".equals(step.after().map().get("role"))
-                && isOfTerm(input, step.after())
-                && step.after().map().get("currentTerm") instanceof Long term) {
-            String leader = String.valueOf(input.map().get("from"));
+                && ReportedState.of(step.after()).follows()
+                && input.term() == ReportedState.of(step.after()).currentTerm()) {
             // In the spec, a follower that only removes conflicting entries refuses the message.
             boolean onlyRemoves = step.deeds().stream().anyMatch(Step::isRemoval)
                     && (step.effect() == Step.Effect.UNFINISHED || !disk.hasEntries(input));
-            emitter.send(MessageFields.appendEntriesResponse(term, name, leader, !onlyRemoves, 0), () -> {});
+            emitter.send(
+                    MessageFields.appendEntriesResponse(input.term(), name, input.from(), !onlyRemoves, 0), () -> {});
         }
     }
 
@@ -265,7 +268,7 @@ final class StepEvents {
     private void checkKnowsCommitted(Told read, StateFields lastState) {
         long forgotten = states.forgottenCommits(lastState);
         if (forgotten > 0 && read.event().answersRead()) {
-            long commit = number(lastState.map(), "commitIndex");
+            long commit = ReportedState.of(lastState).commitIndex();
             throw specChecker.staleRead(
                     read.event(),
                     "the answer to the read " + read.read() + " is out of date: " + name + " has commitIndex " + commit

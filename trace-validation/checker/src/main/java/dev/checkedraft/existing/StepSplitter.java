@@ -1,30 +1,22 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.drive.ReportedFields.isOfTerm;
-import static dev.checkedraft.drive.ReportedFields.isResponse;
-import static dev.checkedraft.drive.ReportedFields.isVote;
-import static dev.checkedraft.drive.ReportedFields.leads;
-import static dev.checkedraft.drive.ReportedFields.matchOfSender;
-import static dev.checkedraft.drive.ReportedFields.matches;
-import static dev.checkedraft.drive.ReportedFields.mayEndRole;
-import static dev.checkedraft.drive.ReportedFields.number;
-
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.drive.ReportedFields;
-import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Synced;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -32,7 +24,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class StepSplitter {
     /** Actions, the state after them, and the message that they handle; null if they handle none. */
     record Part(
-            List<Deed> deeds, StateFields after, @Nullable MessageFields input) {}
+            List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {}
 
     private final SimulatedDisk disk;
 
@@ -52,7 +44,7 @@ final class StepSplitter {
     List<Part> split(StateFields lastState, Part whole) {
         List<Deed> deeds = whole.deeds();
         StateFields after = whole.after();
-        MessageFields input = whole.input();
+        ReportedMessage input = whole.input();
         String role = roleBeforeStepDown(lastState, deeds, after, input);
         if (role != null) {
             List<Part> parts = new ArrayList<>(
@@ -67,7 +59,8 @@ final class StepSplitter {
         StateFields first = stateAfterCounting(lastState, deeds, after, input);
         if (lowersMatchOfSender(lastState, input, after)) {
             // If it has committed, it first counted the response, with a matchIndex that it does not report.
-            boolean commits = number(after.map(), "commitIndex") > number(lastState.map(), "commitIndex");
+            boolean commits = ReportedState.of(after).commitIndex()
+                    > ReportedState.of(lastState).commitIndex();
             first = commits && first != null ? first.without("matchIndex") : lastState;
         }
         if (first == null) {
@@ -84,14 +77,16 @@ final class StepSplitter {
      */
     private List<Part> atChangesOfVoters(StateFields lastState, Part whole) {
         List<Deed> deeds = whole.deeds();
-        if (!leads(lastState) || !leads(whole.after()) || !changesVoters(deeds)) {
+        if (!ReportedState.of(lastState).leads()
+                || !ReportedState.of(whole.after()).leads()
+                || !changesVoters(deeds)) {
             return List.of(whole);
         }
         List<Part> parts = new ArrayList<>();
         List<Entry> log = new ArrayList<>(disk.log());
-        long last = number(whole.after().map(), "commitIndex");
-        long traced = number(lastState.map(), "commitIndex");
-        long term = number(whole.after().map(), "currentTerm");
+        long last = ReportedState.of(whole.after()).commitIndex();
+        long traced = ReportedState.of(lastState).commitIndex();
+        long term = ReportedState.of(whole.after()).currentTerm();
         int from = 0;
         for (int k = 0; k < deeds.size(); k++) {
             List<Deed> deed = deeds.subList(k, k + 1);
@@ -99,11 +94,11 @@ final class StepSplitter {
                 long commit = Math.max(traced, Math.min(last, neededForChange(log, term)));
                 int end = from;
                 for (; end < k; end++) {
-                    MessageFields message = deeds.get(end) instanceof Sent sent ? sent.is : null;
-                    if (message != null && ReportedFields.lastIndex(message) > log.size()) {
+                    ReportedMessage message = deeds.get(end) instanceof Sent sent ? sent.is : null;
+                    if (message != null && message.lastIndex() > log.size()) {
                         break; // a leader may send the change before it writes it
                     }
-                    commit = Math.max(commit, message == null ? 0 : number(message.map(), "leaderCommit"));
+                    commit = Math.max(commit, message == null ? 0 : message.leaderCommit());
                 }
                 if (end > from || commit > traced) {
                     StateFields between =
@@ -138,13 +133,13 @@ final class StepSplitter {
 
     /** Whether a step only makes the server a follower, perhaps of a newer term, which needs no message. */
     static boolean isBeforeHandling(StateFields lastState, List<Deed> deeds, StateFields after) {
-        Map<String, Object> state = after.map();
-        Map<String, Object> before = lastState.map();
-        Object vote = state.get("votedFor");
-        boolean isSameTerm = number(state, "currentTerm") == number(before, "currentTerm");
-        return "Follower".equals(state.get("role"))
-                && number(state, "commitIndex") == number(before, "commitIndex")
-                && Objects.equals(vote, isSameTerm ? before.get("votedFor") : Optional.empty())
+        ReportedState state = ReportedState.of(after);
+        ReportedState before = ReportedState.of(lastState);
+
+        boolean isSameTerm = state.currentTerm() == before.currentTerm();
+        return state.follows()
+                && state.commitIndex() == before.commitIndex()
+                && Objects.equals(state.votedFor(), isSameTerm ? before.votedFor() : "")
                 && deeds.stream()
                         .allMatch(deed -> deed instanceof Synced
                                 || (deed instanceof Written written
@@ -158,36 +153,48 @@ final class StepSplitter {
      * another thread makes it a follower, and a timer may expire during an input that cannot end a role.
      */
     private static @Nullable String roleBeforeStepDown(
-            StateFields lastState, List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
-        if (!"Follower".equals(after.map().get("role"))) {
+            StateFields lastState, List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
+        if (!ReportedState.of(after).follows()) {
             return null;
         }
-        Map<String, Object> before = lastState.map();
-        boolean isNewTerm = number(before, "currentTerm") != number(after.map(), "currentTerm");
-        if (input != null && !isNewTerm && !"Follower".equals(before.get("role")) && !mayEndRole(lastState, input)) {
-            return String.valueOf(before.get("role"));
+        ReportedState before = ReportedState.of(lastState);
+        boolean isNewTerm = before.currentTerm() != ReportedState.of(after).currentTerm();
+        if (input != null && !isNewTerm && !before.follows() && !mayEndRole(before, input)) {
+            return before.role();
         }
         for (Deed deed : deeds) {
-            MessageFields message = deed instanceof Sent sent ? sent.is : null;
-            if (message == null || isResponse(message) || !isOfTerm(message, after)) {
+            ReportedMessage message = deed instanceof Sent sent ? sent.is : null;
+            if (message == null
+                    || message.isResponse()
+                    || message.term() != ReportedState.of(after).currentTerm()) {
                 continue;
             }
-            if (isNewTerm && isVote(message)) {
+            if (isNewTerm && message.isOfElection()) {
                 return "Candidate";
             }
-            boolean hasCommitted = number(message.map(), "leaderCommit") > number(before, "commitIndex");
-            if (!isNewTerm && hasCommitted && leads(lastState)) {
+            boolean hasCommitted = message.leaderCommit() > before.commitIndex();
+            if (!isNewTerm && hasCommitted && ReportedState.of(lastState).leads()) {
                 return "Leader";
             }
         }
         return null;
     }
 
+    /** Whether the spec lets a leader or a candidate step down in its term when it handles this message. */
+    private static boolean mayEndRole(ReportedState state, ReportedMessage message) {
+        long own = state.currentTerm();
+        if (message.term() < own || !message.isResponse()) {
+            return message.term() >= own && !message.isOfElection();
+        }
+        return message.isOfElection() ? !state.leads() : message.term() > own || (state.leads() && message.accepts());
+    }
+
     /** Whether a leader lowers the matchIndex at a refusal or a late response. In AnyRaft.tla, that is a separate step. */
-    private static boolean lowersMatchOfSender(StateFields lastState, MessageFields input, StateFields after) {
-        return input.map().containsKey("success")
-                && leads(after)
-                && matchOfSender(after, input) < matchOfSender(lastState, input);
+    private static boolean lowersMatchOfSender(StateFields lastState, ReportedMessage input, StateFields after) {
+        return input.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE
+                && ReportedState.of(after).leads()
+                && ReportedState.of(after).matchOfSender(input)
+                        < ReportedState.of(lastState).matchOfSender(input);
     }
 
     /**
@@ -195,24 +202,30 @@ final class StepSplitter {
      * entries, commit more by the voters that it has just committed, or lower the matchIndex of servers that it counted.
      */
     private @Nullable StateFields stateAfterCounting(
-            StateFields lastState, List<Deed> deeds, StateFields after, MessageFields input) {
-        if (!isResponse(input) || !isOfTerm(input, lastState) || !leads(after)) {
+            StateFields lastState, List<Deed> deeds, StateFields after, ReportedMessage input) {
+        if (!input.isResponse()
+                || input.term() != ReportedState.of(lastState).currentTerm()
+                || !ReportedState.of(after).leads()) {
             return null;
         }
         List<Entry> appended = appended(deeds);
         StateFields counted = after.without(TraceEvent.VOTERS);
-        long before = number(lastState.map(), "commitIndex");
-        if (!leads(lastState)) {
+        long before = ReportedState.of(lastState).commitIndex();
+        if (!ReportedState.of(lastState).leads()) {
             boolean isOneStep = appended.size() <= 1 && appended.stream().allMatch(Entry::isNoOp);
-            return isOneStep || !isOfTerm(input, after) ? null : counted.commitIndex(before);
+            return isOneStep || input.term() != ReportedState.of(after).currentTerm()
+                    ? null
+                    : counted.commitIndex(before);
         }
-        long commit = Math.min(number(after.map(), "commitIndex"), disk.log().size());
+        long commit = Math.min(ReportedState.of(after).commitIndex(), disk.log().size());
         long first = firstCommit(before, commit);
-        Map<String, Long> matches = matches(after);
+        Map<String, Long> matches = new LinkedHashMap<>(ReportedState.of(after).matchIndex());
         if (commit > before) {
-            matches(lastState).forEach((server, index) -> matches.merge(server, index, Math::max));
+            ReportedState.of(lastState)
+                    .matchIndex()
+                    .forEach((server, index) -> matches.merge(server, index, Math::max));
         }
-        boolean lowers = !matches.equals(matches(after));
+        boolean lowers = !matches.equals(ReportedState.of(after).matchIndex());
         // What it commits after a change that it appends now may depend on the new voters.
         counted.commitIndex(first == commit && changesVoters(deeds) ? before : first);
         if (lowers) {

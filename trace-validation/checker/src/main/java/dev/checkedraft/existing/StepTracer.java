@@ -1,16 +1,8 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.drive.ReportedFields.isResponse;
-import static dev.checkedraft.drive.ReportedFields.isResponseTo;
-import static dev.checkedraft.drive.ReportedFields.isVote;
-import static dev.checkedraft.drive.ReportedFields.leads;
-import static dev.checkedraft.drive.ReportedFields.maySend;
-import static dev.checkedraft.drive.ReportedFields.number;
-
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.drive.SpecChecker;
-import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds.Applied;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Handles;
@@ -20,15 +12,14 @@ import dev.checkedraft.existing.Deeds.Synced;
 import dev.checkedraft.existing.Deeds.Told;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -89,8 +80,8 @@ final class StepTracer {
      * @param input the message that it handled, in terms of the spec; null for other inputs
      * @param crash where it crashed; null if it did not
      */
-    void handled(List<Deed> deeds, StateFields after, @Nullable MessageFields input, @Nullable CrashWithin crash) {
-        MessageFields handles = input;
+    void handled(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input, @Nullable CrashWithin crash) {
+        ReportedMessage handles = input;
         int lastWrite = deeds.size() - 1;
         while (lastWrite >= 0 && !(deeds.get(lastWrite) instanceof Written)) {
             lastWrite--;
@@ -110,7 +101,7 @@ final class StepTracer {
                         && !isStrict
                         && StepSplitter.isBeforeHandling(lastState, step, itsState)
                         && respondsNext(deeds.subList(Math.min(k + 1, deeds.size()), deeds.size()), handles);
-                MessageFields own = waits ? null : handles;
+                ReportedMessage own = waits ? null : handles;
                 List<StepSplitter.Part> parts = splitter.split(lastState, new StepSplitter.Part(step, itsState, own));
                 if (crash != null && (crash.deeds() <= k || k == deeds.size())) {
                     traceCrashedStep(parts, Math.max(0, Math.min(crash.deeds(), k) - from), crash.kept());
@@ -125,16 +116,22 @@ final class StepTracer {
     }
 
     /** Whether the first step of these actions responds to a request, before it enters any later term. */
-    private boolean respondsNext(List<Deed> deeds, MessageFields request) {
+    private boolean respondsNext(List<Deed> deeds, ReportedMessage request) {
         return deeds.stream()
                 .takeWhile(deed -> !(deed instanceof Stepped)
                         && !(deed instanceof Written written && isAfter(written.term, request))
-                        && !(deed instanceof Handles other && !request.equals(received.find(other))))
-                .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && isResponseTo(request, sent.is));
+                        && !(deed instanceof Handles other && !isSame(request, received.find(other))))
+                .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && sent.is.isResponseTo(request));
     }
 
-    private boolean isAfter(@Nullable Long term, MessageFields request) {
-        return term != null && term > Math.max(number(request.map(), "term"), number(lastState.map(), "currentTerm"));
+    @SuppressWarnings("ReferenceEquality") // two messages with equal fields are still two
+    private static boolean isSame(@Nullable ReportedMessage a, @Nullable ReportedMessage b) {
+        return a == b;
+    }
+
+    private boolean isAfter(@Nullable Long term, ReportedMessage request) {
+        return term != null
+                && term > Math.max(request.term(), ReportedState.of(lastState).currentTerm());
     }
 
     /** The server receives a message. */
@@ -144,16 +141,15 @@ final class StepTracer {
     }
 
     /** Begins to handle an earlier message, whose response then belongs to the next step, not to its arrival. */
-    private @Nullable MessageFields take(Handles handles) {
-        MessageFields message = received.find(handles);
+    private @Nullable ReportedMessage take(Handles handles) {
+        ReportedMessage message = received.find(handles);
         handlesOtherMessage = message == null;
-        untraced.removeIf(
-                step -> step.effect().isIdle() && step.deeds().isEmpty() && Objects.equals(step.input(), message));
+        untraced.removeIf(step -> step.effect().isIdle() && step.deeds().isEmpty() && isSame(step.input(), message));
         return message;
     }
 
     /** Takes note of a complete step, and traces it once it may matter to others. */
-    private void step(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+    private void step(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
         carryOut(deeds);
         List<Deed> own = withoutLateMessages(deeds, after);
         Step.Effect effect = effect(own, after, input);
@@ -186,7 +182,7 @@ final class StepTracer {
         }
     }
 
-    private Step.Effect effect(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+    private Step.Effect effect(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
         boolean lacksEntries = input != null && !disk.hasEntries(input);
         if (deeds.stream().noneMatch(deed -> Step.isChange(deed) || isVisible(deed))
                 && after.map().equals(lastState.map())) {
@@ -195,16 +191,18 @@ final class StepTracer {
         if (handlesOtherMessage
                 && input == null
                 && !isStrict
-                && !leads(after)
-                && Stream.of("currentTerm", "role")
-                        .allMatch(field -> Objects.equals(
-                                after.map().get(field), lastState.map().get(field)))
-                && number(after.map(), "commitIndex") > number(lastState.map(), "commitIndex")) {
+                && !ReportedState.of(after).leads()
+                && ReportedState.of(after).currentTerm()
+                        == ReportedState.of(lastState).currentTerm()
+                && ReportedState.of(after)
+                        .role()
+                        .equals(ReportedState.of(lastState).role())
+                && ReportedState.of(after).commitIndex()
+                        > ReportedState.of(lastState).commitIndex()) {
             return Step.Effect.LEARNS_COMMIT_INDEX;
         }
-        boolean lacksVote = input != null
-                && isVote(input)
-                && Optional.empty().equals(after.map().get("votedFor"));
+        boolean lacksVote =
+                input != null && input.isOfElection() && ReportedState.of(after).hasNoVote();
         List<Deed> rest = deeds.stream().filter(deed -> !Step.isRemoval(deed)).toList();
         boolean isUnfinished = (lacksEntries || lacksVote) && StepSplitter.isBeforeHandling(lastState, rest, after);
         return isUnfinished ? Step.Effect.UNFINISHED : Step.Effect.SOME;
@@ -227,13 +225,13 @@ final class StepTracer {
      * Whether a step only syncs, and sends messages that do not depend on a term or vote that is being stored, as
      * another thread may do meanwhile. It is traced before that write, which a crash may still lose.
      */
-    private boolean isIndependent(List<Deed> deeds, StateFields after, @Nullable MessageFields input) {
+    private boolean isIndependent(List<Deed> deeds, StateFields after, @Nullable ReportedMessage input) {
         if (isStrict || !waitsOnlyForTermOrVote()) {
             return false;
         }
         boolean keepsState =
-                after.map().equals(lastState.map()) && number(after.map(), "commitIndex") == events.tracedCommit();
-        boolean hasNoNewerInput = input == null || number(input.map(), "term") <= events.tracedTerm();
+                after.map().equals(lastState.map()) && ReportedState.of(after).commitIndex() == events.tracedCommit();
+        boolean hasNoNewerInput = input == null || input.term() <= events.tracedTerm();
         return keepsState
                 && hasNoNewerInput
                 && deeds.stream().anyMatch(StepTracer::isVisible)
@@ -276,10 +274,11 @@ final class StepTracer {
     private List<Deed> withoutLateMessages(List<Deed> deeds, StateFields after) {
         List<Deed> rest = new ArrayList<>();
         for (Deed deed : deeds) {
-            MessageFields message = deed instanceof Sent sent ? sent.is : null;
+            ReportedMessage message = deed instanceof Sent sent ? sent.is : null;
             Step cause = null;
-            if (message != null && (isResponse(message) || !maySend(message, after))) {
-                boolean isFirst = isVote(message) || isResponse(message);
+            if (message != null
+                    && (message.isResponse() || !ReportedState.of(after).maySend(message))) {
+                boolean isFirst = message.isOfElection() || message.isResponse();
                 for (Step step : untraced) {
                     // A leader's message may need all entries that it has proposed.
                     cause = step.causes(message) && (cause == null || !isFirst) ? step : cause;
@@ -349,7 +348,7 @@ final class StepTracer {
         }
         List<Deed> deeds = parts.get(acts).deeds();
         StateFields after = parts.get(acts).after();
-        MessageFields input = parts.get(acts).input();
+        ReportedMessage input = parts.get(acts).input();
         carryOut(deeds.subList(0, end));
         StateFields tracedAfter = states.of(lastState, after, input);
         disk.syncOldest(kept);
@@ -388,8 +387,8 @@ final class StepTracer {
     /** Whether a leader has reported a higher commit index than the trace has, so that a client may have its answer. */
     private boolean hasUntracedCommit() {
         return untraced.stream()
-                .anyMatch(step ->
-                        leads(step.after()) && number(step.after().map(), "commitIndex") > events.tracedCommit());
+                .anyMatch(step -> ReportedState.of(step.after()).leads()
+                        && ReportedState.of(step.after()).commitIndex() > events.tracedCommit());
     }
 
     /** Traces a crash between two inputs. */

@@ -1,21 +1,15 @@
 package dev.checkedraft.existing;
 
-import static dev.checkedraft.drive.ReportedFields.isResponse;
-import static dev.checkedraft.drive.ReportedFields.isVote;
-import static dev.checkedraft.drive.ReportedFields.matchOfSender;
-import static dev.checkedraft.drive.ReportedFields.number;
-
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceEvent;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -57,7 +51,7 @@ final class TracedStates {
 
     /** @param committed the server's commit index before its crash */
     void restarted(StateFields state, long committed) {
-        Object voters = votersWaitForCommit ? state.map().get(TraceEvent.VOTERS) : null;
+        Voters voters = votersWaitForCommit ? ReportedState.of(state).voters() : null;
         List<Entry> log = disk.log();
         int index = voters == null ? 0 : (int) Math.min(committed, log.size());
         while (index > 0 && !Objects.equals(voters, log.get(index - 1).voters())) {
@@ -73,7 +67,7 @@ final class TracedStates {
 
     /** How far the trace's commit index is ahead of one that the server reports; 0 if it is not. */
     long forgottenCommits(StateFields reported) {
-        return Math.max(0, leastCommit - number(reported.map(), "commitIndex"));
+        return Math.max(0, leastCommit - ReportedState.of(reported).commitIndex());
     }
 
     boolean isUnrequested(long term, @Nullable String vote) {
@@ -81,17 +75,18 @@ final class TracedStates {
     }
 
     private static @Nullable Vote vote(StateFields state) {
-        return state.map().get("votedFor") instanceof Optional<?> vote && vote.isPresent()
-                ? new Vote(number(state.map(), "currentTerm"), vote.get().toString())
-                : null;
+        String vote = ReportedState.of(state).votedFor();
+        return vote == null || vote.isEmpty()
+                ? null
+                : new Vote(ReportedState.of(state).currentTerm(), vote);
     }
 
-    private StateFields withoutUnrequestedVote(StateFields before, StateFields state, @Nullable MessageFields input) {
+    private StateFields withoutUnrequestedVote(StateFields before, StateFields state, @Nullable ReportedMessage input) {
         Vote vote = vote(state);
         if (vote == null) {
             return state;
         }
-        boolean isOtherMessage = input != null && (isResponse(input) || !isVote(input));
+        boolean isOtherMessage = input != null && (input.isResponse() || !input.isOfElection());
         if (isOtherMessage && !isStrict && !vote.server.equals(name) && !Objects.equals(vote, vote(before))) {
             unrequested.add(vote);
         }
@@ -105,7 +100,7 @@ final class TracedStates {
      *
      * @param input the message that the server handled since {@code before}; null if none
      */
-    StateFields of(StateFields before, StateFields reported, @Nullable MessageFields input) {
+    StateFields of(StateFields before, StateFields reported, @Nullable ReportedMessage input) {
         StateFields state = withoutUnrequestedVote(before, reported, input);
         if (isStoringOwnVote(reported)) {
             state = state.without("votedFor").votedFor(name);
@@ -119,18 +114,17 @@ final class TracedStates {
             state = state.without(TraceEvent.VOTERS);
         }
         boolean countsRefusal = input != null
-                && Boolean.FALSE.equals(input.map().get("success"))
-                && matchOfSender(reported, input) > matchOfSender(before, input);
+                && input.refuses()
+                && !input.isOfElection()
+                && ReportedState.of(reported).matchOfSender(input)
+                        > ReportedState.of(before).matchOfSender(input);
         return countsRefusal ? state : state.without("matchIndex");
     }
 
     /** Whether a candidate has no vote while it waits for its disk. It stores its term first, and then its own vote. */
     private boolean isStoringOwnVote(StateFields state) {
-        Map<String, Object> fields = state.map();
-        return !isStrict
-                && !disk.isSynced()
-                && "Candidate".equals(fields.get("role"))
-                && Optional.empty().equals(fields.get("votedFor"));
+        ReportedState fields = ReportedState.of(state);
+        return !isStrict && !disk.isSynced() && fields.role().equals("Candidate") && fields.hasNoVote();
     }
 
     /** Whether a server keeps its voters while it waits for its disk. It may adopt new ones once they are stored. */
@@ -138,7 +132,8 @@ final class TracedStates {
         return !isStrict
                 && !disk.isSynced()
                 && Objects.equals(
-                        state.map().get(TraceEvent.VOTERS), before.map().get(TraceEvent.VOTERS));
+                        ReportedState.of(state).voters(),
+                        ReportedState.of(before).voters());
     }
 
     /**
@@ -147,17 +142,18 @@ final class TracedStates {
      * then.
      */
     private boolean hasUnusedVoters(StateFields before, StateFields state) {
-        Map<String, Object> fields = state.map();
-        if (!(fields.get(TraceEvent.VOTERS) instanceof Voters voters) || !"Follower".equals(fields.get("role"))) {
+        ReportedState fields = ReportedState.of(state);
+        Voters voters = fields.voters();
+        if (voters == null || !fields.follows()) {
             return false;
         }
         return votersWaitForCommit
                 && (!voters.include(name)
                         || Objects.equals(voters, firstVoters)
                         || disk.snapshotEnd() > 0 // the voters before it are unknown
-                        || Objects.equals(voters, before.map().get(TraceEvent.VOTERS))
+                        || Objects.equals(voters, ReportedState.of(before).voters())
                         || disk.log().stream()
-                                .limit(number(fields, "commitIndex"))
+                                .limit(fields.commitIndex())
                                 .anyMatch(entry -> Objects.equals(voters, entry.voters())));
     }
 }

@@ -1,6 +1,9 @@
 package dev.checkedraft.port;
 
+import dev.checkedraft.trace.Quorums;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -14,6 +17,7 @@ import java.util.stream.Stream;
  *     committed
  * @param orderedLinks whether it relies on links that keep the order of messages and deliver none twice
  * @param settings the adapter's own text, which each later {@code start} has; empty if there is none
+ * @param quorums by the number of voters; majorities for the others
  */
 public record PortCapabilities(
         List<String> with,
@@ -22,7 +26,8 @@ public record PortCapabilities(
         boolean onAppend,
         boolean orderedLinks,
         String settings,
-        AdapterNotes notes) {
+        AdapterNotes notes,
+        Map<Integer, Quorums> quorums) {
     /** The version of the protocol in which a port reports each write, message and applied entry in order. */
     public static final int PROTOCOL = 3;
 
@@ -60,7 +65,23 @@ public record PortCapabilities(
 
     /** Capabilities without settings and notes. */
     public PortCapabilities(List<String> with, boolean reuse, boolean many, boolean onAppend, boolean orderedLinks) {
-        this(with, reuse, many, onAppend, orderedLinks, "", AdapterNotes.NONE);
+        this(with, reuse, many, onAppend, orderedLinks, "", AdapterNotes.NONE, Map.of());
+    }
+
+    private static Map<Integer, Quorums> quorums(JsonFields bySize) throws ProtocolException {
+        Map<Integer, Quorums> all = new HashMap<>();
+        for (String key : bySize.names()) {
+            if (!key.matches("[1-9][0-9]?")) {
+                throw new ProtocolException(
+                        "quorums must have numbers of voters as keys, not " + JsonFields.shorten(key));
+            }
+            int voters = Integer.parseInt(key);
+            JsonFields sizes = bySize.object(key).only(List.of("election", "commit"));
+            // Two election quorums must overlap, and so must an election quorum and a commit quorum.
+            int election = (int) sizes.number("election", voters / 2 + 1, voters);
+            all.put(voters, new Quorums(election, (int) sizes.number("commit", voters - election + 1, voters)));
+        }
+        return all;
     }
 
     /** Thrown when a port turns out to speak version 3, or corrects its first answer. The test then begins again. */
@@ -95,7 +116,8 @@ public record PortCapabilities(
         if (!fields.has("protocol") || fields.integer("protocol") != PROTOCOL) {
             return;
         }
-        fields.only(List.of("protocol", "reuse", "many", "with", "votersTakeEffect", "links", "settings", "notes"));
+        fields.only(List.of(
+                "protocol", "reuse", "many", "with", "votersTakeEffect", "links", "settings", "notes", "quorums"));
         List<String> with = fields.has("with") ? fields.strings("with") : List.of();
         boolean onAppend = with.contains(MEMBERS)
                 && fields.oneOf("votersTakeEffect", List.of("appended", "committed"))
@@ -106,8 +128,9 @@ public record PortCapabilities(
         boolean reuse = many || fields.isTrue("reuse");
         String settings = fields.has("settings") ? fields.string("settings") : "";
         AdapterNotes notes = fields.has("notes") ? AdapterNotes.read(fields.object("notes")) : AdapterNotes.NONE;
+        Map<Integer, Quorums> quorums = fields.has("quorums") ? quorums(fields.object("quorums")) : Map.of();
         try {
-            throw new Found(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes));
+            throw new Found(new PortCapabilities(with, reuse, many, onAppend, ordered, settings, notes, quorums));
         } catch (IllegalArgumentException e) {
             throw new ProtocolException(String.valueOf(e.getMessage()));
         }

@@ -46,7 +46,7 @@ class AnswerLineTest {
         assertEquals("a \\\"word\\\"", unquoted((Sent) did.get(2)));
         assertEquals(
                 Map.of("type", "Heartbeat", "term", 1L, "from", "n1", "to", "n2", "leaderCommit", 0L),
-                ((Sent) did.get(2)).is.map());
+                Descriptions.fields(((Sent) did.get(2)).is).map());
         assertEquals("-7", ((Sent) did.get(3)).message);
         assertEquals(null, ((Sent) did.get(3)).is);
     }
@@ -94,7 +94,9 @@ class AnswerLineTest {
                             state.formatted(after),
                             send.formatted(counts),
                             state.formatted(9)));
-            assertEquals(((Sent) did.get(3)).is.map(), ((Sent) did.get(1)).is.map());
+            assertEquals(
+                    Descriptions.fields(((Sent) did.get(3)).is).map(),
+                    Descriptions.fields(((Sent) did.get(1)).is).map());
         }
     }
 

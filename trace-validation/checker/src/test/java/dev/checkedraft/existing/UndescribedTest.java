@@ -9,7 +9,6 @@ import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.core.Config;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
@@ -100,7 +99,7 @@ class UndescribedTest {
         private boolean keeps(Sent sent) {
             return switch (described) {
                 case NOTHING, ROLE -> false;
-                case REQUESTS -> sent.is != null && !ReportedFields.isResponse(sent.is);
+                case REQUESTS -> sent.is != null && !sent.is.isResponse();
                 case MESSAGES, MESSAGES_AND_WRITES -> true;
             };
         }

@@ -14,7 +14,6 @@ import dev.checkedraft.drive.DrivenNode;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.drive.RunHistory;
 import dev.checkedraft.drive.port.PortAdapter.SharedState;
@@ -37,7 +36,9 @@ import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceMessage;
 import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -396,7 +397,8 @@ final class PortNode extends DrivenNode {
             if (run.level == Level.ELECTION) {
                 return;
             }
-            state.sentEntries(ReportedFields.number(message, "term"));
+            state.sentEntries(
+                    ReportedMessage.of(TraceMessage.APPEND_ENTRIES, message).term());
             run.checker.check(() -> traceAppendEntries(message));
         } else if (leaves) {
             shared.sent().add(message);

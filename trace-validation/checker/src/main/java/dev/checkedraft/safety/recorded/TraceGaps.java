@@ -180,7 +180,11 @@ final class TraceGaps {
                 ? step.sentTerm()
                 : state.currentTerm();
         if (before.term() == UNKNOWN || before.leads()) {
-            led.put(before.name(), before.leads() ? before.term() : term);
+            led.put(
+                    before.name(),
+                    before.leads()
+                            ? before.term()
+                            : state.leads() || state.role().isEmpty() ? term : term - 1);
         }
         // A candidate may begin its next election when it handles a refusal.
         boolean needsTerm = onlySends || (step.receivedTerm() != UNKNOWN && !ELECTING.contains(step.action()));

@@ -1,0 +1,66 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.port.AnswerLimits;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.trace.ReportedMessage;
+import java.util.List;
+import java.util.Map;
+
+/** Converts the descriptions of messages, from JSON and back to the form in which traces take them. */
+final class Descriptions {
+    private Descriptions() {}
+
+    /** Reads a message in the terms of FORMAT.md, without its sender and receiver. */
+    static MessageFields message(JsonFields is, String from, String to) throws ProtocolException {
+        String type = is.string("type");
+        long term = is.number("term", 0);
+        return switch (type) {
+            case "RequestVote" ->
+                MessageFields.requestVote(term, from, to, is.number("lastLogIndex", 0), is.number("lastLogTerm", 0));
+            case "RequestVoteResponse" -> MessageFields.requestVoteResponse(term, from, to, is.flag("voteGranted"));
+            case "AppendEntries" -> appendEntries(is, term, from, to);
+            case "AppendEntriesResponse" ->
+                MessageFields.appendEntriesResponse(term, from, to, is.flag("success"), is.number("matchIndex", 0));
+            case "Heartbeat" -> MessageFields.heartbeat(term, from, to, is.number("leaderCommit", 0));
+            default ->
+                throw new ProtocolException("a message's type must be RequestVote, RequestVoteResponse, AppendEntries,"
+                        + " AppendEntriesResponse or Heartbeat, not " + JsonFields.shorten(type)
+                        + "; for other messages, omit \"is\"");
+        };
+    }
+
+    private static MessageFields appendEntries(JsonFields is, long term, String from, String to)
+            throws ProtocolException {
+        if (is.value("entries") instanceof Map<?, ?>) {
+            // A snapshot replaces the log up to an index. Of its entries, only the last one's term is known.
+            JsonFields size = is.object("entries").only(List.of("length", "lastTerm"));
+            return MessageFields.snapshot(
+                    term, from, to, size.number("length", 1, AnswerLimits.SNAPSHOT_INDEX), size.number("lastTerm", 1));
+        }
+        return MessageFields.appendEntries(
+                term,
+                from,
+                to,
+                is.number("prevLogIndex", 0),
+                is.number("prevLogTerm", 0),
+                is.entries("entries"),
+                is.number("leaderCommit", 0));
+    }
+
+    static MessageFields fields(ReportedMessage m) {
+        return switch (m.kind()) {
+            case REQUEST_VOTE -> MessageFields.requestVote(m.term(), m.from(), m.to(), m.logIndex(), m.logTerm());
+            case REQUEST_VOTE_RESPONSE -> MessageFields.requestVoteResponse(m.term(), m.from(), m.to(), m.accepts());
+            case APPEND_ENTRIES_RESPONSE ->
+                MessageFields.appendEntriesResponse(m.term(), m.from(), m.to(), m.accepts(), m.matchIndex());
+            case HEARTBEAT -> MessageFields.heartbeat(m.term(), m.from(), m.to(), m.leaderCommit());
+            case APPEND_ENTRIES ->
+                m.isSnapshot()
+                        ? MessageFields.snapshot(m.term(), m.from(), m.to(), m.lastIndex(), m.lastTerm())
+                        : MessageFields.appendEntries(
+                                m.term(), m.from(), m.to(), m.logIndex(), m.logTerm(), m.entries(), m.leaderCommit());
+        };
+    }
+}
