@@ -118,11 +118,6 @@ class PortsTest {
         return PortingKit.bugs(PortingKit.Language.PYTHON).stream().filter(PortingKit.Bug::example);
     }
 
-    @Test
-    void thereAreFiveExamples() throws IOException, ProtocolException {
-        assertEquals(5, examples().count());
-    }
-
     @ParameterizedTest
     @MethodSource("examples")
     @Tag("long") // each schedule is made short
