@@ -285,6 +285,12 @@ public final class Conformance {
                 return;
             }
             failures.add(run, result);
+            for (RunResult story : failures.endsBefore(run + 1) ? List.<RunResult>of() : cluster.stories(plan)) {
+                if (isStopped(story)) {
+                    return;
+                }
+                failures.add(run, story);
+            }
             progress.accept(runTotals.count(result, plan.isSpecial()));
             run = nextRun.getAndIncrement();
         }

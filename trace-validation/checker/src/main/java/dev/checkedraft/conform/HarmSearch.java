@@ -3,69 +3,68 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.drive.Scheduler;
-import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
-import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
-import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Looks for worse findings than those of a test, up to a loss of data. Its runs check no steps, so that they are fast,
- * and no deviation gets in their way. It continues the schedules of the findings with {@linkplain Scene scenes}, inserts
- * scenes into them, and makes new runs.
+ * Looks for worse findings than those of a test, up to a loss of data. It plays new {@linkplain Story stories}, and
+ * continues the runs that have had a finding. Each name of a finding gets the same share of these, so that a harmless
+ * deviation that occurs in every run does not capture the search.
  */
 final class HarmSearch {
-    private static final int MOST_STARTS = 50;
-    private static final int RUNS_WITHOUT_SLICES = 100;
+    /** The number of beginnings that are kept for each name of a finding. */
+    private static final int MOST_BEGINNINGS = 30;
 
-    /** Random scenes rarely bring about two elections in one term, so one run in this many does just that. */
-    private static final int ELECT_TWICE_EVERY = 100;
+    private static final int RUNS_WITHOUT_SLICES = 100;
 
     private final TestCluster cluster;
     private final ConformOptions options;
     private final Rng rng;
-    /** The schedules that end in the findings of the test. */
-    private final List<LinkedSchedule> found = new ArrayList<>();
-    /** The schedules that this search has found to end in a broken rule. */
-    private final List<LinkedSchedule> unsafe = new ArrayList<>();
-    /** For the steps of a schedule in which a server is elected, by id: that server and its voters. */
-    private final Map<LinkedSchedule, Map<Integer, SortedSet<Integer>>> elections = new HashMap<>();
+    /** By the name of a finding, schedules that end in it: those that break a rule, and the others. */
+    private final Map<String, List<LinkedSchedule>> unsafe = new TreeMap<>();
+
+    private final Map<String, List<LinkedSchedule>> deviating = new TreeMap<>();
 
     /** The grade of the worst finding so far. */
     private Grade worst = Grade.DEVIATES;
 
     private int runs = 0;
 
-    HarmSearch(TestCluster cluster, ConformOptions options, List<LinkedSchedule> findings) {
+    HarmSearch(TestCluster cluster, ConformOptions options) {
         this.cluster = cluster;
         this.options = options;
         this.rng = new Rng(options.seed());
-        for (LinkedSchedule schedule : findings) {
-            List<Item> items =
-                    schedule.items().stream().filter(item -> !isSlice(item)).toList();
-            if (!items.isEmpty()) {
-                found.add(schedule.with(items));
-            }
-        }
     }
 
-    /** What follows from a slice has a limited grade: at most "unsafe" for a port, and "deviates" for an existing Raft. */
-    private static boolean isSlice(Item item) {
-        return ClusterRun.input(item.decision()) instanceof Send;
+    /** Keeps the beginning of a run, up to one of its findings. */
+    void mayContinue(RunResult result, Failure finding) {
+        LinkedSchedule schedule = result.upTo(finding).schedule();
+        // What follows from a slice has a limited grade: at most "unsafe" for a port, and "deviates" for an existing
+        // Raft.
+        List<Item> items = schedule.items().stream()
+                .filter(item -> !(ClusterRun.input(item.decision()) instanceof Send))
+                .toList();
+        boolean isUnsafe = finding.grade() == Grade.UNSAFE && items.equals(schedule.items());
+        if (items.isEmpty() || !(isUnsafe || finding.grade() == Grade.DEVIATES)) {
+            return;
+        }
+        List<LinkedSchedule> alike =
+                (isUnsafe ? unsafe : deviating).computeIfAbsent(finding.name(), name -> new ArrayList<>());
+        if (alike.size() == MOST_BEGINNINGS) {
+            List<LinkedSchedule> two = List.of(Scene.any(rng, alike), Scene.any(rng, alike));
+            alike.remove(two.get(two.get(0).items().size() > two.get(1).items().size() ? 0 : 1));
+        }
+        alike.add(schedule.with(items));
     }
 
     /** The number of runs so far. */
@@ -76,14 +75,15 @@ final class HarmSearch {
     /**
      * Returns the run that ends in the worst finding, if that is worse than a grade; otherwise null.
      *
+     * @param enough the search ends at a finding of this grade
      * @param budget in the units of {@link TestCluster#cost}
      */
     @Nullable
-    RunResult search(Grade toBeat, long budget) throws InterruptedException {
+    RunResult search(Grade toBeat, Grade enough, long budget) throws InterruptedException {
         long end = cluster.cost() + budget;
         worst = toBeat;
         RunResult best = null;
-        while (cluster.cost() < end && worst != Grade.LOSES_DATA) {
+        while (cluster.cost() < end && !worst.isAtLeast(enough)) {
             runs++;
             RunResult result = nextRun();
             Failure failure = result.failure();
@@ -91,143 +91,57 @@ final class HarmSearch {
             if (failure == null || grade == null) {
                 continue;
             }
-            RunResult upToFailure = result.upTo(failure);
-            if (grade == Grade.UNSAFE
-                    && unsafe.size() < MOST_STARTS
-                    && upToFailure.steps().stream().noneMatch(HarmSearch::isSlice)) {
-                unsafe.add(upToFailure.schedule());
-            }
             boolean isShorter = grade == worst
                     && best != null
                     && failure.step() < best.steps().size();
             if (!worst.isAtLeast(grade) || isShorter) {
                 worst = grade;
-                best = upToFailure;
+                best = result.upTo(failure);
             }
         }
         return best;
     }
 
     private RunResult nextRun() throws InterruptedException {
-        if (runs % ELECT_TWICE_EVERY == 0) {
-            Setup three = resized(cluster.setup(new RandomRun(options, 1)), 3);
-            return cluster.executeWithoutSteps(
-                    three, run -> new SceneSteps(run, options.seed() + runs).playTwoElections());
-        } else if (!unsafe.isEmpty() && rng.chance(0.5)) {
-            return continued(Scene.any(rng, unsafe));
-        } else if (!found.isEmpty() && rng.chance(0.4)) {
-            LinkedSchedule start = Scene.any(rng, found);
-            return rng.chance(0.25) ? continued(start) : stretched(start);
+        if (!unsafe.isEmpty() && rng.chance(0.5)) {
+            return continued(unsafe);
+        } else if (!deviating.isEmpty() && rng.chance(0.4)) {
+            return continued(deviating);
+        } else if (rng.chance(0.02)) {
+            // These stand in for the runs that the test has not made.
+            RandomRun plan = RandomRun.any(options, rng, false);
+            Setup setup = cluster.setup(plan);
+            return kept(cluster.executeWithoutSteps(setup, plan.steps(setup, cluster.isExact())), 0);
         }
-        RandomRun plan = new RandomRun(options.withSeed(rng.below(Integer.MAX_VALUE)), 1 + rng.below(1000));
-        Setup setup = cluster.setup(plan);
-        if (setup.nodes() > 1 && rng.chance(0.1)) {
-            return cluster.executeWithoutSteps(setup, plan.steps(setup, cluster.isExact()));
-        }
-        // A finding may need the options of its run, and harm may need others.
-        Setup like = found.isEmpty() || rng.chance(0.4)
-                ? setup
-                : Scene.any(rng, found).setup();
-        Setup sized = resized(like.with(like.nodes(), rng.oneOf(1, 2, 16)), rng.oneOf(3, 3, 4, 5, 5, 5));
-        return withScenes(
-                like.voters() > 0 ? sized.voting(Math.max(1, sized.nodes() - rng.below(3))) : sized,
-                run -> {},
-                3 + rng.below(7));
+        Setup setup = cluster.setupOfStory(rng);
+        Scheduler story = run -> story(run).play();
+        // Only the check of steps finds new deviations, but it takes several times as long as the story itself.
+        return kept(
+                rng.chance(0.25)
+                        ? cluster.execute(setup, story, () -> false, false)
+                        : cluster.executeWithoutSteps(setup, story),
+                0);
     }
 
-    /** A cluster of at least this size, unless the test is for one size. */
-    private Setup resized(Setup setup, int nodes) {
-        return setup.with(Math.max(setup.nodes(), options.nodes() > 0 ? options.nodes() : nodes), setup.maxEntries());
-    }
-
-    private RunResult withScenes(Setup setup, Scheduler beginning, int scenes) throws InterruptedException {
-        return cluster.executeWithoutSteps(setup, run -> {
-            beginning.decide(run);
-            boolean slicesMayHelp = cluster.isExact() && worst != Grade.UNSAFE && runs > RUNS_WITHOUT_SLICES;
-            SceneSteps steps =
-                    new SceneSteps(run, rng.below(Integer.MAX_VALUE)).withSlices(slicesMayHelp && rng.chance(0.3));
-            steps.followUp(rng.oneOf(0, 0, 1, 2, 3));
-            if (!unsafe.isEmpty() && rng.chance(0.3)) {
-                steps.playRivals();
-            } else if (run.hasOption(Extra.MEMBERS) && rng.chance(0.3)) {
-                steps.playChangeOnOneSide();
-            }
-            steps.playRandom(scenes);
-            steps.playLast();
+    private RunResult continued(Map<String, List<LinkedSchedule>> beginnings) throws InterruptedException {
+        LinkedSchedule beginning = Scene.any(rng, Scene.any(rng, List.copyOf(beginnings.values())));
+        RunResult result = cluster.executeWithoutSteps(beginning.setup(), run -> {
+            beginning.items().forEach(run::carryOut);
+            story(run).play(rng.below(4));
         });
+        return kept(result, beginning.items().size());
     }
 
-    private RunResult continued(LinkedSchedule start) throws InterruptedException {
-        return withScenes(start.setup(), run -> start.items().forEach(run::carryOut), rng.below(5));
+    private Story story(ClusterRun run) {
+        boolean slicesMayHelp = cluster.isExact() && worst != Grade.UNSAFE && runs > RUNS_WITHOUT_SLICES;
+        return new Story(run, rng.below(Integer.MAX_VALUE), slicesMayHelp && rng.chance(0.3));
     }
 
-    /**
-     * Follows a schedule with more servers, more proposals, and scenes of rival leaders in between. Shortening has removed
-     * these, but harm needs them. An election that now fails is repeated.
-     */
-    private RunResult stretched(LinkedSchedule start) throws InterruptedException {
-        Map<Integer, SortedSet<Integer>> voters = elections(start);
-        List<Integer> ids = start.items().stream().map(Item::id).toList();
-        List<Integer> rivalsBefore = new ArrayList<>();
-        for (int k = rng.oneOf(0, 1, 1, 1, 2); k > 0; k--) {
-            rivalsBefore.add(
-                    Scene.any(rng, !voters.isEmpty() && rng.chance(0.6) ? new TreeSet<>(voters.keySet()) : ids));
-        }
-        Setup setup = resized(start.setup(), rng.oneOf(3, 3, 3, 5, 5));
-        int nodes = setup.nodes();
-        double proposes = rng.oneOf(0.0, 0.15, 0.4);
-        Scheduler beginning = run -> {
-            SceneSteps steps = new SceneSteps(run, rng.below(Integer.MAX_VALUE));
-            // Inserted steps get ids above those of the schedule.
-            run.carryOut(new Item(Collections.max(ids) + 1, new HealAll()));
-            Map<Integer, Integer> repeated = new HashMap<>();
-            for (Item item : start.items()) {
-                int node = item.decision().node();
-                for (int k = Collections.frequency(rivalsBefore, item.id()); k > 0; k--) {
-                    steps.play(steps.randomScene(1 + (node + rng.below(Math.max(1, nodes - 1))) % nodes));
-                }
-                steps.holdBack();
-                int sentBy = repeated.getOrDefault(item.sentBy(), item.sentBy());
-                run.carryOut(new Item(item.id(), item.decision(), sentBy, item.ordinal(), item.timeless()));
-                SortedSet<Integer> its = voters.get(item.id());
-                if (its != null && !run.leads(node)) {
-                    steps.elect(node, Scene.group(rng, nodes, rng.chance(0.7) ? its : Set.of(node), nodes / 2 + 1));
-                    repeated.put(item.id(), run.record().id);
-                }
-                if (node > 0 && rng.chance(proposes)) {
-                    steps.propose(node, 1 + rng.below(3));
-                }
-            }
-        };
-        return withScenes(setup, beginning, rng.below(4));
-    }
-
-    private Map<Integer, SortedSet<Integer>> elections(LinkedSchedule schedule) throws InterruptedException {
-        Map<Integer, SortedSet<Integer>> known = elections.get(schedule);
-        if (known != null) {
-            return known;
-        }
-        Map<Integer, SortedSet<Integer>> voters = new HashMap<>();
-        Map<Integer, SortedSet<Integer>> heard = new HashMap<>();
-        cluster.executeWithoutSteps(schedule.setup(), run -> {
-            for (Item item : schedule.items()) {
-                int node = item.decision().node();
-                MessageRef message = item.decision().message();
-                boolean led = node == 0 || run.leads(node);
-                run.carryOut(item);
-                SortedSet<Integer> senders = heard.computeIfAbsent(node, first -> new TreeSet<>());
-                if (message == null) {
-                    senders.clear();
-                } else {
-                    senders.add(message.from());
-                }
-                senders.add(node);
-                if (!led && run.leads(node)) {
-                    voters.put(item.id(), new TreeSet<>(senders));
-                }
-            }
-        });
-        elections.put(schedule, voters);
-        return voters;
+    /** Keeps the beginnings of a run that end in a finding after this step. */
+    private RunResult kept(RunResult result, int step) {
+        result.findings().unknown().stream()
+                .filter(finding -> finding.step() > step)
+                .forEach(finding -> mayContinue(result, finding));
+        return result;
     }
 }

@@ -4,14 +4,13 @@ import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
-import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What a test does with its findings: shortens their schedules, and searches for a worse one. */
+/** What a test does with its findings: searches for a worse one, and shortens their schedules. */
 final class Investigation {
     /**
      * The inputs that count as one second of {@link ConformOptions#shrinking}. Limits are in inputs, so that a seed gives
@@ -52,13 +51,16 @@ final class Investigation {
                     .orElse(worst);
             shown.removeIf(failed -> !failed.equals(worst) && !failed.equals(first));
         }
+        // The search comes first, since a test that is stopped while it shortens should already know the worst.
+        List<FailedRun> all = withSearch(shown, unshortened);
+        List<FailedRun> kept = showsAll || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
         List<FailedRun> shortened = new ArrayList<>();
-        for (FailedRun failed : shown) {
-            // All but the worst share one budget.
-            shortened.add(shorten(failed, failed.equals(worst) ? budget : budget / shown.size()));
+        for (FailedRun failed : kept) {
+            // All but the worst share one budget. A finding of the search is short already.
+            boolean isOfSearch = failed.equals(kept.get(0)) && all.size() > shown.size();
+            shortened.add(isOfSearch ? failed : shorten(failed, shortened.isEmpty() ? budget : budget / kept.size()));
         }
-        List<FailedRun> all = withSearch(shortened, unshortened);
-        return showsAll || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
+        return shortened;
     }
 
     /**
@@ -76,12 +78,11 @@ final class Investigation {
             return findings;
         }
         listener.accept("looking for a schedule in which this loses data");
-        List<LinkedSchedule> starts = new ArrayList<>();
-        findings.forEach(failed -> starts.add(failed.result().schedule()));
-        unshortened.forEach(failed -> starts.add(failed.result().schedule()));
-        HarmSearch search = new HarmSearch(cluster, options, starts);
-        RunResult result =
-                search.search(grade, Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP));
+        HarmSearch search = new HarmSearch(cluster, options);
+        findings.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
+        unshortened.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
+        RunResult result = search.search(
+                grade, Grade.LOSES_DATA, Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP));
         Failure worse = result == null ? null : result.failure();
 
         List<FailedRun> all = new ArrayList<>(findings);
@@ -115,6 +116,8 @@ final class Investigation {
         Shrinker shrinker = new Shrinker(cluster, failed, inputs);
         RunResult shortest = shrinker.shrink();
         Failure shown = shortest.failure();
-        return new FailedRun(failed.run(), shown == null ? failure : shown, shortest, shrinker.notes);
+        List<String> notes = new ArrayList<>(shrinker.notes);
+        notes.addAll(failed.notes());
+        return new FailedRun(failed.run(), shown == null ? failure : shown, shortest, notes);
     }
 }

@@ -22,14 +22,14 @@ import java.util.List;
  * the leader transfers its leadership.
  */
 final class PartitionSteps implements Scheduler {
-    private static final int ROUNDS = 4;
-
     private final Rng rng;
+    private final int rounds;
 
     private final boolean losesMessages;
 
     /** @param losesMessages whether messages may be lost that wait at a cut link, so that a follower needs a snapshot */
-    PartitionSteps(long seed, boolean losesMessages) {
+    PartitionSteps(long seed, int rounds, boolean losesMessages) {
+        this.rounds = rounds;
         this.losesMessages = losesMessages;
         this.rng = new Rng(seed);
     }
@@ -39,7 +39,7 @@ final class PartitionSteps implements Scheduler {
         ProgressCheck progress = new ProgressCheck(run, run::step);
         // Enough time to elect a leader, or to notice that there is none.
         int phase = 2 * run.setup().maxElectionTimeout() + 5;
-        for (int k = 1; k <= ROUNDS; k++) {
+        for (int k = 1; k <= rounds; k++) {
             progress.rounds(phase);
             if (run.hasOption(Extra.PRE_VOTE) && progress.leader() > 0) {
                 runAhead(run, progress.leader());

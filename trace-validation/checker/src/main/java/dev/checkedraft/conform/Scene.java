@@ -3,99 +3,143 @@ package dev.checkedraft.conform;
 import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
- * A part of a run in which one server is elected, gets proposals, and replicates them part of the way, while it hears
- * only some of the others. A scene names no terms, indexes or messages, so it can follow any steps of any Raft.
+ * A part of a {@link Story}: one server is elected, gets requests of clients, and replicates them. It reaches the other
+ * servers one by one, from near to far, until the Raft itself says that it leads, or has committed. So a quorum that is
+ * too small is used without being guessed. A scene names no terms, indexes or messages, and fits any state of any Raft.
  *
- * @param voters the servers that the candidate hears during its election, and the candidate
- * @param followers the same for the time after it
- * @param restarts the servers that crash and restart first
- * @param proposals the number of values that clients propose
+ * @param servers the leader, then the others from near to far
+ * @param near how far the leader gets with the near servers
+ * @param far what the remaining servers get after that
  */
-record Scene(
-        int candidate,
-        SortedSet<Integer> voters,
-        SortedSet<Integer> followers,
-        SortedSet<Integer> restarts,
-        int proposals,
-        Reach reach) {
-    /** How far the candidate gets. */
-    enum Reach {
-        /** Its requests for votes arrive, but the responses wait. */
-        VOTES,
-        /** It is elected, but none of its entries arrives. */
-        ELECTED,
-        /** Its entries arrive, but the responses wait. */
-        REQUESTS,
-        /** A few messages arrive. */
-        SOME,
-        /** Messages arrive until it commits more, so that no other server knows of that. */
-        COMMIT,
-        ALL
+record Scene(List<Integer> servers, Election election, Request request, Near near, Far far, List<Fault> faults) {
+    enum Election {
+        /** The server goes on with its last election, or goes on leading. If that fails, it starts a new one. */
+        RESUMED,
+        /** It starts an election, unless it leads in the highest term. */
+        NEW,
+        /**
+         * The farthest server is a candidate in the same term, and asks for votes second. The voters learn of that term
+         * before they vote.
+         */
+        CONTESTED,
+        /** Its requests arrive, but the responses wait, and the scene has no leader. */
+        UNHEARD,
+        /** A leader transfers its leadership to it, if the Raft can do that. */
+        TRANSFERRED
     }
 
-    /**
-     * Mostly, a bare majority elects the candidate, and it reaches no more than that.
-     *
-     * @param likely the servers that are likely to vote for it
-     */
-    static Scene random(Rng rng, int nodes, int candidate, List<Integer> likely) {
-        int majority = nodes / 2 + 1;
-        SortedSet<Integer> voters = rng.chance(0.6)
-                ? majorityOf(rng, nodes, candidate, likely)
-                : group(rng, nodes, Set.of(candidate), rng.chance(0.7) ? majority : 1 + rng.below(nodes));
-        SortedSet<Integer> followers = rng.chance(0.45)
-                ? voters
-                : group(rng, nodes, Set.of(candidate), rng.oneOf(2, 2, majority, 1 + rng.below(nodes)));
-        SortedSet<Integer> restarts =
-                rng.chance(0.7) ? new TreeSet<>() : rng.chance(0.6) ? new TreeSet<>(Set.of(any(rng, voters))) : voters;
-        Reach reach = rng.chance(0.08)
-                ? Reach.VOTES
-                : rng.oneOf(
-                        Reach.ELECTED, Reach.ELECTED, Reach.REQUESTS, Reach.SOME, Reach.COMMIT, Reach.ALL, Reach.ALL);
-        return new Scene(candidate, voters, followers, restarts, rng.oneOf(0, 1, 1, 2, 3), reach);
-    }
+    /** What clients ask for. Changes of voters move these towards the leader, and are followed by a value. */
+    enum Request {
+        NOTHING,
+        VALUE,
+        VALUES,
+        ADD_NEAREST,
+        REMOVE_FARTHEST,
+        REMOVE_LEADER,
+        /** The leader and the nearest servers become the voters, in one change. */
+        REPLACE_VOTERS;
 
-    /** A scene in which a group elects the candidate, and commits two values. */
-    static Scene complete(int candidate, Collection<Integer> group) {
-        SortedSet<Integer> all = new TreeSet<>(group);
-        all.add(candidate);
-        return of(candidate, all, all, 2, Reach.ALL);
-    }
-
-    /** A scene without restarts. */
-    static Scene of(
-            int candidate, SortedSet<Integer> voters, SortedSet<Integer> followers, int proposals, Reach reach) {
-        return new Scene(candidate, voters, followers, new TreeSet<>(), proposals, reach);
-    }
-
-    /** A majority of the candidate and random others, as far as possible out of those preferred. */
-    static SortedSet<Integer> majorityOf(Rng rng, int nodes, int candidate, Collection<Integer> preferred) {
-        SortedSet<Integer> all = new TreeSet<>(preferred);
-        all.add(candidate);
-        while (all.size() > nodes / 2 + 1) {
-            all.remove(any(rng, all));
-            all.add(candidate);
+        boolean isChange() {
+            return compareTo(ADD_NEAREST) >= 0;
         }
-        return group(rng, nodes, all, nodes / 2 + 1);
     }
 
-    /** Some nodes, and random others up to a size. */
-    static SortedSet<Integer> group(Rng rng, int nodes, Set<Integer> some, int size) {
-        SortedSet<Integer> group = new TreeSet<>(some);
-        while (group.size() < Math.min(size, nodes)) {
-            group.add(1 + rng.below(nodes));
+    enum Near {
+        NOTHING,
+        /** As many servers get all entries as are no majority. */
+        MINORITY,
+        /** Messages arrive until the leader has committed some entries, if possible not all. */
+        PARTIAL_COMMIT,
+        /** Messages arrive until the leader has committed its log, so that no other server knows of that. */
+        LAST_COMMIT,
+        /** The servers that were needed also learn what is committed. */
+        ANNOUNCED_COMMIT
+    }
+
+    enum Far {
+        NOTHING,
+        /** The requests arrive, but the responses wait. */
+        UNHEARD,
+        /** The same, but at the end of the scene, the responses arrive, and then what the leader has sent meanwhile. */
+        DELAYED,
+        /** The farthest server catches up until it crashes within an input. */
+        INTERRUPTED,
+        /** They catch up, and all servers learn what is committed. */
+        EVERYTHING
+    }
+
+    /** Something that does no harm to a correct Raft, however many servers it hits. */
+    record Fault(Kind kind, Moment after, Target target) {
+        enum Kind {
+            /** A server crashes between the writes and sends of one of its next inputs, and restarts. */
+            CRASH_WITHIN,
+            COMPACT,
+            RESTART,
+            /** Messages arrive that were held back on the servers' links. */
+            LATE_MESSAGES,
+            /** Earlier messages arrive again. */
+            REPEATED_MESSAGES
         }
-        return group;
+
+        /** The parts of a scene. */
+        enum Moment {
+            TIMEOUT,
+            ELECTION,
+            REQUEST,
+            NEAR,
+            FAR
+        }
+
+        enum Target {
+            LEADER,
+            NEAR,
+            FARTHEST,
+            FOLLOWERS,
+            ALL
+        }
     }
 
-    static <T> T any(Rng rng, Collection<T> all) {
+    int leader() {
+        return servers.get(0);
+    }
+
+    int farthest() {
+        return servers.get(servers.size() - 1);
+    }
+
+    List<Integer> followers() {
+        return servers.subList(1, servers.size());
+    }
+
+    Scene withLeader(int other) {
+        return new Scene(withFirst(other, servers), election, request, near, far, faults);
+    }
+
+    /** A scene without faults, in which a server commits a value with as few others as it can. */
+    static Scene plain(List<Integer> servers, Election election) {
+        return new Scene(servers, election, Request.VALUE, Near.LAST_COMMIT, Far.NOTHING, List.of());
+    }
+
+    static List<Integer> withFirst(int first, List<Integer> servers) {
+        List<Integer> all = new ArrayList<>(servers);
+        all.sort(Comparator.comparing(node -> node != first));
+        return all;
+    }
+
+    static <T> T any(Rng rng, List<T> all) {
+        return all.get(rng.below(all.size()));
+    }
+
+    static <T> List<T> shuffled(Rng rng, Collection<T> all) {
         List<T> list = new ArrayList<>(all);
-        return list.get(rng.below(list.size()));
+        for (int k = list.size() - 1; k > 0; k--) {
+            Collections.swap(list, k, rng.below(k + 1));
+        }
+        return list;
     }
 }

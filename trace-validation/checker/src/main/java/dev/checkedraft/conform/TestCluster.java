@@ -17,6 +17,7 @@ import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.SharedProcess;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,11 @@ final class TestCluster implements AutoCloseable {
     private static final int COST_OF_LAUNCH = 500;
     /** Waiting in vain for an answer does. */
     private static final int COST_OF_WAITING = 50_000;
+
+    /** The inputs of the further stories of a run, for each step that it was asked for. */
+    private static final int STORY_INPUTS_PER_STEP = 3;
+
+    private static final int IDLE_TICKS_PER_INPUT = 10;
 
     /** The clusters whose processes are killed when this JVM exits. */
     private static final Set<TestCluster> OPEN = ConcurrentHashMap.newKeySet();
@@ -73,27 +79,10 @@ final class TestCluster implements AutoCloseable {
 
     /** Carries out a random run. The first one begins in new processes, with inputs that must be refused. */
     RunResult run(RandomRun plan) throws InterruptedException {
-        Setup setup = setup(plan);
-        Shared current = plan.isSpecial() ? null : shared;
-        if (current != null) {
-            current.process.beginRun();
-            try {
-                RunResult result = execute(
-                        current.servers,
-                        setup,
-                        plan.steps(setup, false),
-                        checker(spec(), failure -> false),
-                        TestCluster::killsNone,
-                        false);
-                if (result.findings().all().stream()
-                        .noneMatch(failure -> failure.kind().isOfTheProcess())) {
-                    return result;
-                }
-            } finally {
-                current.process.endRun();
-            }
-            // Another run may have caused the failure, so repeat this one in processes of its own.
-            shared = null;
+        Setup setup = plan.hasShortStories(isExact()) ? setupOfStory(new Rng(~plan.seed())) : setup(plan);
+        RunResult inShared = plan.isSpecial() ? null : executeShared(setup, plan.steps(setup, false), spec());
+        if (inShared != null) {
+            return inShared;
         }
         boolean isFirst = plan.number() == 1;
         Scheduler steps = run -> {
@@ -106,6 +95,59 @@ final class TestCluster implements AutoCloseable {
         boolean repeats = plan.isSpecial() && adapter.isExact();
         RunResult result = execute(setup, steps, () -> repeats || crashes.getAndIncrement() % KILL_EVERY == 0, isFirst);
         return repeats && result.failure() == null ? repeat(result, isFirst) : result;
+    }
+
+    /**
+     * Plays the further stories of a run, if it has any, without the check of steps, up to the first one with a finding
+     * that is not known. They depend only on the seed and the number of the run.
+     */
+    List<RunResult> stories(RandomRun plan) throws InterruptedException {
+        List<RunResult> results = new ArrayList<>();
+        // A story would cost as much as a run if each start of a server needs a new process.
+        boolean isCheap = !(adapter instanceof ExistingAdapter existing)
+                || existing.capabilities().reuse();
+        Rng rng = new Rng(plan.seed());
+        long left = plan.hasShortStories(isExact()) && isCheap ? (long) options.steps() * STORY_INPUTS_PER_STEP : 0;
+        while (left > 0) {
+            Setup setup = setupOfStory(rng);
+            long seed = rng.below(Integer.MAX_VALUE);
+            Scheduler story = run -> new Story(run, seed, false).play();
+            RunResult result = executeShared(setup, story, Spec.NONE);
+            result = result == null ? executeWithoutSteps(setup, story) : result;
+            results.add(result);
+            // Without states, the other runs are stories, too, and much cheaper than with the check of steps.
+            boolean goesOn = result.failure() == null && !result.counts().lacksStates;
+            left = goesOn ? left - Math.max(1, result.counts().inputs) : 0;
+        }
+        return results;
+    }
+
+    /** Carries out a plan in the shared process. Returns null if there is none, or no longer. */
+    private @Nullable RunResult executeShared(Setup setup, Scheduler plan, Spec spec) throws InterruptedException {
+        Shared current = shared;
+        if (current == null) {
+            return null;
+        }
+        current.process.beginRun();
+        try {
+            RunResult result = execute(
+                    current.servers, setup, plan, checker(spec, failure -> false), TestCluster::killsNone, false);
+            if (result.findings().all().stream()
+                    .noneMatch(failure -> failure.kind().isOfTheProcess())) {
+                return result;
+            }
+        } finally {
+            current.process.endRun();
+        }
+        // Another run may have caused the failure, so this one must be repeated in processes of its own.
+        shared = null;
+        return null;
+    }
+
+    /** Draws the cluster of a story. */
+    Setup setupOfStory(Rng rng) throws InterruptedException {
+        RandomRun plan = RandomRun.any(options, rng, true);
+        return plan.forStory(setup(plan));
     }
 
     /** The cluster of a random run. */
@@ -168,8 +210,22 @@ final class TestCluster implements AutoCloseable {
         RunResult result = new ClusterRun(setup, options.level(), nodes, checker, kills).execute(plan, fresh);
         boolean waited = result.findings().all().stream()
                 .anyMatch(failure -> failure.kind() == Failure.Kind.LATE || failure.kind() == Failure.Kind.SLOW);
-        inputs += Math.max(1, result.counts().inputs) + (waited ? COST_OF_WAITING : 0);
+        inputs += cost(result) + (waited ? COST_OF_WAITING : 0);
         return result;
+    }
+
+    /** The inputs of a run. Ticks that send nothing count little, so that a Raft that needs many gets as many runs. */
+    private static long cost(RunResult result) {
+        long all = result.counts().inputs;
+        // A recovery is one step, however many inputs it has.
+        long active = result.counts().recoveries > 0
+                ? all
+                : Math.min(
+                        all,
+                        result.steps().stream()
+                                .filter(item -> item.timeless() != null)
+                                .count());
+        return result.setup().nodes() + active + (all - active) / IDLE_TICKS_PER_INPUT;
     }
 
     /** The version of the protocol that a port speaks; 0 if it does not start. Starts a node if none has run yet. */

@@ -3,7 +3,6 @@ package dev.checkedraft.conform;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.checkedraft.conform.FailureLog.FailedRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
@@ -67,21 +66,16 @@ class PlantedGradesTest {
         return ids;
     }
 
-    /** Does what a test does, except that it does not shorten what the search finds. */
+    /** Does what a test does, except that it shortens nothing, and plays no stories between its runs. */
     private static Grade grade(TestCluster cluster, PortingKit.Bug bug) throws InterruptedException {
         ConformOptions options = ConformOptions.DEFAULT.withExtras(bug.with());
         for (int run = 1; run <= options.runs(); run++) {
             RunResult result = cluster.run(new RandomRun(options, run));
             Failure failure = result.failure();
             if (failure != null && failure.grade() != null) {
-                Failure first = result.findings().all().get(0);
-                RunResult shortest =
-                        new Shrinker(cluster, new FailedRun(run, first, result.upTo(first)), INPUTS).shrink();
-                HarmSearch search = new HarmSearch(
-                        cluster,
-                        options,
-                        List.of(shortest.schedule(), result.upTo(failure).schedule()));
-                RunResult worse = search.search(failure.grade(), INPUTS);
+                HarmSearch search = new HarmSearch(cluster, options);
+                result.findings().all().forEach(finding -> search.mayContinue(result, finding));
+                RunResult worse = search.search(failure.grade(), Grade.LOSES_DATA, INPUTS);
                 Failure worst = worse == null ? failure : worse.failure();
                 System.out.printf(
                         "%s: found in run %d; after a search of %d runs, %s%n",

@@ -6,12 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.conform.ConformReport.Verdict;
+import dev.checkedraft.drive.Adapter;
 import dev.checkedraft.examples.ExampleSchedules;
+import dev.checkedraft.existing.ExistingAdapter;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortException;
 import dev.checkedraft.port.PortProcess;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.Setup;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,16 +73,20 @@ class RaftsInUseTest {
         assertTrue(report.lines().toString().contains("AnyRaft.tla"), report::text);
     }
 
-    /** Run 21 is the first in which changes of members overlap with other events. */
+    /** A run in which changes of members overlap with other events finds this. */
     @Test
     void etcdRefusesSnapshotAsOutgoingVoter() throws IOException, InterruptedException {
-        Path port = etcd("full");
-        String stuck = "ticks after the last fault";
-        ConformReport report = new Conformance(
-                        () -> PortProcess.start(List.of(port.toString())), OPTIONS.withRuns(21, 1))
-                .check(totals -> {});
-        assertEquals(21, report.run(), report::text);
-        assertTrue(report.text().endsWith(stuck), report::text);
+        List<String> command = List.of(etcd("full").toString());
+        List<String> with = List.of("prevote", "checkquorum", "transfer", "reads", "snapshots");
+        PortCapabilities capabilities = new PortCapabilities(PortCapabilities.NAMES, true, false, false, false);
+        Adapter adapter = ExistingAdapter.of(() -> PortProcess.start(command), PortingKit.PATIENCE, capabilities);
+        long seed = new RandomRun(OPTIONS, 21).seed();
+        Setup setup = Setup.of(4, seed).with(4, 1).voting(3).doing(with);
+        try (TestCluster cluster = TestCluster.of(adapter, null, OPTIONS)) {
+            Failure failure = cluster.execute(setup, new OverlappingChangeSteps(seed), () -> false, false)
+                    .failure();
+            assertEquals(Grade.STALLS, failure == null ? null : failure.grade());
+        }
     }
 
     /** The test must not send entries in a leader's name that it only has as a snapshot. */

@@ -4,10 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.schedule.Setup;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Tests the clusters that random runs choose for an existing Raft. */
@@ -17,6 +19,20 @@ class RandomRunTest {
         return IntStream.rangeClosed(1, 60)
                 .mapToObj(run -> new RandomRun(ConformOptions.DEFAULT, run).setup(capabilities))
                 .toList();
+    }
+
+    @Test
+    void everySizeMeetsEveryMessageLimitAndKindOfRun() {
+        Set<List<Object>> combinations = new HashSet<>();
+        for (int run = 1; run <= 3000; run++) {
+            RandomRun plan = new RandomRun(ConformOptions.DEFAULT, run);
+            Setup setup = plan.setup();
+            combinations.add(List.of(
+                    setup.nodes(),
+                    setup.maxEntries(),
+                    plan.withoutStory(setup, false).getClass()));
+        }
+        assertEquals(5 * 3 * 2, combinations.size());
     }
 
     @Test
@@ -42,7 +58,10 @@ class RandomRunTest {
     @Test
     void oneVoterOnlyAffectsRunsWithChangesOfMembers() {
         List<Setup> expected = setups("members", "reads").stream()
-                .map(setup -> setup.voters() == 0 ? setup : setup.doing(List.of("reads", "one-voter")))
+                .map(setup -> setup.voters() == 0
+                        ? setup
+                        : setup.doing(Stream.concat(setup.options().stream(), Stream.of("one-voter"))
+                                .toList()))
                 .toList();
         assertEquals(expected, setups("members", "reads", "one-voter"));
     }

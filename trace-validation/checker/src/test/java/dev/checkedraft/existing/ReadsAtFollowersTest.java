@@ -41,7 +41,7 @@ class ReadsAtFollowersTest {
         NO_WAIT
     }
 
-    private record Ask(String from, String read) {}
+    private record Ask(String from, long term, String read) {}
 
     private record Confirm(String from, long term, String read, boolean isResponse) {}
 
@@ -104,7 +104,7 @@ class ReadsAtFollowersTest {
                 started.add(read);
                 did.read(TraceAction.START_READ, read);
                 waiting.put(read, Long.MAX_VALUE);
-                config.peers().forEach(peer -> did.sent(new Ask(config.id(), read), peer));
+                config.peers().forEach(peer -> did.sent(new Ask(config.id(), number("currentTerm"), read), peer));
             }
         }
 
@@ -135,7 +135,7 @@ class ReadsAtFollowersTest {
         @Override
         public void receive(Object message) {
             if (message instanceof Ask ask) {
-                if (leads()) {
+                if (leads() && ask.term == number("currentTerm")) {
                     begin(ask.from, ask.read);
                 }
             } else if (message instanceof Confirm confirm) {
@@ -170,7 +170,9 @@ class ReadsAtFollowersTest {
     @Test
     void findsAnOldIndex() {
         ConformReport report = Conformance.drive(() -> new Reading(Bug.OLD_INDEX), OPTIONS.withRuns(100, 150));
-        assertTrue(report.text().contains("is out of date: it has the index"), report::text);
+        assertTrue(
+                report.findings().stream().anyMatch(finding -> finding.name().matches("ReadsAreCurrent|StaleRead")),
+                report::text);
     }
 
     @Test

@@ -1,0 +1,169 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.CrashDuring;
+import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.Decision.Input;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Gives the inputs of a {@link Story} to the servers, and holds back the messages of earlier scenes. */
+final class StoryNetwork {
+    /** An exchange ends after this many messages, since a faulty Raft may never stop sending. */
+    private static final int MOST_DELIVERIES = 60;
+
+    private static final int MOST_REPEATED = 12;
+
+    private final ClusterRun run;
+    private final Rng rng;
+    /** The servers that are to crash within one of their next inputs. */
+    private final Set<Integer> crashing = new HashSet<>();
+    /** For each message, its sender's term at the end of that step. */
+    private final List<Long> terms = new ArrayList<>();
+    /** Messages that are older than this are held back. */
+    private int firstAge = 0;
+
+    StoryNetwork(ClusterRun run, Rng rng) {
+        this.run = run;
+        this.rng = rng;
+        run.messages().forEach(message -> terms.add(0L));
+    }
+
+    /** Gives an input to a server, and returns whether it applied. A server that crashes or stops is restarted. */
+    boolean give(Input input) {
+        int node = input.node();
+        int deeds = rng.oneOf(1, 1, 1, 2, 2, 3, 4);
+        boolean crashes = crashing.contains(node) && rng.chance(0.7) && crashing.remove(node);
+        // Ports know only one of the two kinds of crashes, and existing Rafts only the other.
+        boolean applies = crashes && run.level == Level.ALL
+                ? run.step(new CrashWithin(input, deeds, rng.chance(0.75) ? deeds : 0))
+                        || run.step(new CrashDuring(input, deeds - 1))
+                : run.step(input);
+        if (!run.isUp(node)) {
+            run.step(new Restart(node));
+        }
+        for (NetworkMessage sent :
+                run.messages().subList(terms.size(), run.messages().size())) {
+            terms.add(run.currentTerm(sent.from()));
+        }
+        return applies;
+    }
+
+    void restart(int node) {
+        run.step(new Crash(node));
+        run.step(new Restart(node));
+    }
+
+    void crashSoon(int node) {
+        crashing.add(node);
+    }
+
+    boolean crashesSoon(int node) {
+        return crashing.contains(node);
+    }
+
+    /** Begins a scene: holds back all messages in flight. */
+    void holdBack() {
+        firstAge = run.messages().size();
+        crashing.clear();
+    }
+
+    /** Delivers the messages of this scene within a group. Returns whether there were any. */
+    boolean exchange(List<Integer> group, BooleanSupplier until) {
+        return exchange(firstAge, false, group, until);
+    }
+
+    /** The same, but only the newest message on each link arrives. That is shorter, and leaves overtaken messages. */
+    boolean exchangeNewest(List<Integer> group, BooleanSupplier until) {
+        return exchange(firstAge, true, group, until);
+    }
+
+    /** @param first the position in {@link ClusterRun#messages} of the first message that may arrive */
+    boolean exchange(int first, boolean onlyNewest, List<Integer> group, BooleanSupplier until) {
+        int deliveries = 0;
+        for (; deliveries < MOST_DELIVERIES && !until.getAsBoolean(); deliveries++) {
+            NetworkMessage next = next(first, onlyNewest, group);
+            if (next == null || !give(new Deliver(next.ref()))) {
+                break;
+            }
+        }
+        return deliveries > 0;
+    }
+
+    /** The oldest message to the group's first server, so that it hears each answer at once; otherwise the oldest. */
+    private @Nullable NetworkMessage next(int first, boolean onlyNewest, List<Integer> group) {
+        boolean[][] hasNewer = new boolean[run.setup().nodes() + 1][run.setup().nodes() + 1];
+        NetworkMessage next = null;
+        for (int age = run.messages().size() - 1; age >= first; age--) {
+            NetworkMessage message = run.messages().get(age);
+            boolean mayArrive = message.isInFlight()
+                    && group.contains(message.from())
+                    && group.contains(message.to())
+                    && !hasNewer[message.from()][message.to()];
+            if (mayArrive && (next == null || next.to() != group.get(0) || message.to() == group.get(0))) {
+                next = message;
+            }
+            hasNewer[message.from()][message.to()] = onlyNewest;
+        }
+        return next;
+    }
+
+    /** Delivers messages, but not the answers to them. */
+    void deliver(List<NetworkMessage> messages) {
+        messages.stream().limit(MOST_DELIVERIES).forEach(message -> give(new Deliver(message.ref())));
+    }
+
+    /** Some of all messages so far, oldest first. */
+    List<NetworkMessage> sent(Predicate<NetworkMessage> which) {
+        return run.messages().stream().filter(which).toList();
+    }
+
+    List<NetworkMessage> inFlight(Predicate<NetworkMessage> which) {
+        return sent(message -> message.isInFlight() && which.test(message));
+    }
+
+    /** Delivers what a server has sent to some others in this scene. */
+    void deliverRequests(int from, List<Integer> to) {
+        deliver(inFlight(message -> message.age() >= firstAge && message.from() == from && to.contains(message.to())));
+    }
+
+    /** Delivers the last messages that wait for some servers, and perhaps those from them. */
+    void deliverLate(List<Integer> servers, int leader) {
+        boolean isTwoWay = rng.chance(0.5);
+        List<NetworkMessage> late =
+                inFlight(message -> (servers.contains(message.to()) || (isTwoWay && servers.contains(message.from())))
+                        && !(message.to() == leader && bringsNewerTerm(message)));
+        deliver(late.subList(Math.max(0, late.size() - 2 * MOST_REPEATED), late.size()));
+    }
+
+    /** Delivers some messages again, or for the first time. With the newest first, no later one undoes the damage. */
+    void repeat(List<Integer> receivers, boolean newestFirst) {
+        deliver(
+                Scene.shuffled(rng, sent(message -> receivers.contains(message.to()) && !bringsNewerTerm(message)))
+                        .stream()
+                        .limit(rng.oneOf(2, MOST_REPEATED, MOST_REPEATED))
+                        .sorted(Comparator.comparingLong(message -> newestFirst ? -message.age() : message.age()))
+                        .toList());
+    }
+
+    static boolean isBetween(NetworkMessage message, int one, int other) {
+        return (message.from() == one && message.to() == other) || (message.from() == other && message.to() == one);
+    }
+
+    /** Whether a message is likely to depose its receiver. */
+    private boolean bringsNewerTerm(NetworkMessage message) {
+        return message.age() < terms.size() && terms.get((int) message.age()) > run.currentTerm(message.to());
+    }
+}
