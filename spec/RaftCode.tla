@@ -3,15 +3,18 @@
 (* What is proved of the Java core. Take any server, `self`, in any        *)
 (* reachable state of RaftSnapshotsInduction, and the Java objects that    *)
 (* Node describes. proof/RaftCode.json says which method each call X is.   *)
-(* If Assumed and XGiven hold, the call with XArguments ends, and:         *)
+(* If Assumed and XGiven hold, the constructors of XArguments keep what    *)
+(* they get, and throw only if XWellFormed is false. No argument is null.  *)
+(* The call ends, and:                                                     *)
 (*                                                                         *)
-(* - Either it throws InvalidInputException or IllegalArgumentException,   *)
-(*   and has changed nothing. Then XAccepted is false.                     *)
+(* - Either it throws an InvalidInputException, IllegalArgumentException   *)
+(*   or IndexOutOfBoundsException by a statement of its own, and has       *)
+(*   changed nothing. Then XAccepted is false.                             *)
 (* - Or it returns what XResult describes, or of which XReturns holds. If  *)
 (*   there is an XStep, the spec has a next state of which XStep holds,    *)
 (*   and, if XGenuine, Node and Kept. Otherwise it has changed nothing.    *)
 (*                                                                         *)
-(* XGiven, XAccepted and XGenuine are TRUE where they are not defined.     *)
+(* XGiven, XWellFormed, XAccepted and XGenuine are TRUE by default.        *)
 (*                                                                         *)
 (* An object is written as a record, and null as Nil or with the field     *)
 (* isNull. A field that is not written may hold anything. A list that      *)
@@ -228,12 +231,12 @@ Applies(ready) ==
     /\ ready.committedFrom + ready.committed.size = SurelyCommitted(self)' + 1
     /\ Holds(ready.committed, log'[self], ready.committedFrom - 1)
 
-\* The guard and the message of SendAppendEntries.
+\* The guard and the message of SendAppendEntries, and the limit of the Config.
 MaySend(j) ==
     /\ role[self] = Raft!Leader /\ j.term = currentTerm[self]
     /\ j.prevLogIndex >= 0 /\ j.prevLogIndex + j.entries.size <= Len(log[self])
     /\ j.prevLogTerm = Raft!TermAt(log[self], j.prevLogIndex) /\ Holds(j.entries, log[self], j.prevLogIndex)
-    /\ j.leaderCommit \in 0..commitIndex[self]
+    /\ j.leaderCommit \in 0..commitIndex[self] /\ j.entries.size <= maxEntries
 
 \* Each message is one that the action sends, or that a step of SendAppendEntries can send after it.
 IsSent(j) ==
@@ -250,15 +253,21 @@ IsSent(j) ==
                  success |-> j.success, matchIndex |-> j.matchIndex] \in messages'
          [] OTHER -> FALSE
 
+\* A follower names the server from which it had an AppendEntries of its term, or none.
+KeepsLeader ==
+    role'[self] = Raft!Follower =>
+        leader' = IF role[self] = Raft!Follower /\ currentTerm'[self] = currentTerm[self] THEN leader ELSE Nil
+
 Reports(ready, action) ==
     /\ ready.action = action
+    /\ IF action = "Action.HANDLE_APPEND_ENTRIES" /\ msg.term >= currentTerm[self] THEN leader' = msg.from ELSE KeepsLeader
     /\ Saves(ready)
     /\ \A k \in 1..ready.messages.size : IsSent(ready.messages.at[k])
     /\ Applies(ready)
 
 Tells(ready, action) == Reports(ready, action) /\ ready.snapshot.isNull
 
-\* The Ready has a message of this type for a server. By IsSent, it is the one of the action.
+\* The Ready has a message of this type for a server.
 HasMessage(ready, type, to) ==
     \E k \in {1, PeerPlace(to)} :
         k \in 1..ready.messages.size /\ ready.messages.at[k].class = type /\ ready.messages.at[k].to = to
@@ -269,6 +278,18 @@ HasMessage(ready, type, to) ==
 Arrives(type) == msg.type = type /\ msg \in AnyMessage /\ msg.term < Large
 IsGenuine     == msg \in messages
 IsAddressed   == msg.to = self /\ msg.from \in Peers
+
+HasHeader == msg.term >= 1 /\ msg.from # msg.to
+IsPosition(index, term, most) == (index = 0 <=> term = 0) /\ term <= most
+
+VoteWellFormed     == HasHeader /\ IsPosition(msg.lastLogIndex, msg.lastLogTerm, msg.term - 1)
+VotedWellFormed    == HasHeader
+AppendedWellFormed == HasHeader
+InstallWellFormed  == HasHeader /\ Raft!LastTerm(msg.entries) <= msg.term
+AppendWellFormed   ==
+    /\ HasHeader /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, msg.term)
+    /\ \A k \in DOMAIN msg.entries : msg.entries[k].term \in msg.prevLogTerm..msg.term
+    /\ \A a, b \in DOMAIN msg.entries : a < b => msg.entries[a].term <= msg.entries[b].term
 
 VoteGiven     == Arrives("RequestVote")
 VoteArguments == <<[class |-> "RequestVote", term |-> msg.term, from |-> msg.from, to |-> msg.to,
@@ -360,11 +381,12 @@ ChangeStep(ready) ==
 \* The result is the new node. With the disk of a server that has never run, the step changes nothing.
 RestartArguments == <<JavaConfig, Disk>>
 RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
-RestartStep(node) == Raft!Restart(self) /\ UNCHANGED compacted
+RestartStep(node) == Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil
 
 CompactArguments == <<upTo>>
 CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
-CompactStep(snapshot) == CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo)
+CompactStep(snapshot) ==
+    CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo) /\ KeepsLeader
 
 \* A result is the steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, result.leaderCommit).
 OfferArguments == <<peer, upTo>>
@@ -407,9 +429,9 @@ IsListOf(list, set) ==
 VotesGrantedReturns(list) == IF role[self] = Raft!Candidate THEN IsListOf(list, votesGranted[self]) ELSE list.size = 0
 VotesRefusedReturns(list) == IF role[self] = Raft!Candidate THEN IsListOf(list, votesRefused[self]) ELSE list.size = 0
 
-TermAtGiven     == upTo <= Len(log[self])
 TermAtArguments == <<upTo>>
-TermAtResult    == IF upTo < compacted[self] THEN 0 ELSE Raft!TermAt(log[self], upTo)
+TermAtAccepted  == upTo <= Len(log[self])
+TermAtReturns(term) == TermAtAccepted /\ term = IF upTo < compacted[self] THEN 0 ELSE Raft!TermAt(log[self], upTo)
 
 MatchIndexArguments == <<peer>>
 MatchIndexAccepted  == peer \in Peers
@@ -420,6 +442,7 @@ NextIndexAccepted  == peer \in Peers
 NextIndexResult    == IF role[self] = Raft!Leader THEN nextIndex[peer] ELSE 0
 
 \* The first argument is the object.
+IsNoOpGiven     == upTo >= 1
 IsNoOpArguments == <<JavaEntry([term |-> upTo, value |-> proposed])>>
 IsNoOpResult    == proposed \in Configurations \/ proposed = NoOp
 

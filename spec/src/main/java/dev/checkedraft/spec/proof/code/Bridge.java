@@ -22,6 +22,7 @@ import dev.checkedraft.spec.proof.translation.Environment.Moment;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translation.Mapping;
 import dev.checkedraft.spec.proof.translation.Translation.Scalar;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -175,7 +176,8 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
                     String name = field.toString();
                     Value value = part(
                             copy, one -> one instanceof Rec rec ? rec.fields().getOrDefault(name, UNKNOWN) : UNKNOWN);
-                    if (!field.asType().equals(type.asType())) {
+                    if (value.mayBe(one -> !(one instanceof Value.Special))
+                            || !leadsTo(field.asType(), type, new HashSet<>())) {
                         fields.computeIfAbsent(name, k -> toTla(value, field.asType(), name, free));
                     }
                 }
@@ -189,6 +191,17 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
                         Kinds.TEXT,
                         free));
         return new Translation.Rec(fields);
+    }
+
+    /** Whether the fields of a type lead to a class. What is left open of such a type would have no end. */
+    private boolean leadsTo(TypeMirror from, TypeElement to, Set<TypeElement> seen) {
+        TypeElement own = source.ownClass(from);
+        return own != null
+                && seen.add(own)
+                && (own.equals(to)
+                        || variants(own).stream()
+                                .flatMap(variant -> Source.fields(variant).stream())
+                                .anyMatch(field -> leadsTo(field.asType(), to, seen)));
     }
 
     /** The same part of each object that a value may be. */

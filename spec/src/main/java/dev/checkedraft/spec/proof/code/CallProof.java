@@ -29,8 +29,10 @@ import javax.lang.model.util.ElementFilter;
 
 /** Executes one call on the objects that RaftCode.tla describes, and demands what the head of that module says. */
 final class CallProof {
-    private static final Set<String> REFUSALS =
-            Set.of("dev.checkedraft.core.InvalidInputException", "java.lang.IllegalArgumentException");
+    private static final Set<String> REFUSALS = Set.of(
+            "dev.checkedraft.core.InvalidInputException",
+            "java.lang.IllegalArgumentException",
+            "java.lang.IndexOutOfBoundsException");
 
     private final Executor executor;
     private final Source source;
@@ -75,7 +77,7 @@ final class CallProof {
                 hasReceiver ? arguments.get(0) : UNKNOWN,
                 method,
                 arguments.subList(hasReceiver ? 1 : 0, arguments.size()));
-        machine.onThrow = exception -> machine.check(Term.FALSE, "no " + exception);
+        machine.onThrow = null;
 
         machine.place = call.method();
         TypeMirror resultType = isConstructor ? owner : method.getReturnType();
@@ -116,8 +118,8 @@ final class CallProof {
         Iterator<Translation> given = spec.tree().knows(operator)
                 ? ((Translation.Tuple) spec.value(operator)).parts().iterator()
                 : List.<Translation>of().iterator();
-        // An argument exists, so its constructor has not thrown.
-        machine.onThrow = exception -> {};
+        machine.onThrow = exception -> machine.check(
+                Term.not(spec.optional(call.name() + "WellFormed")), "no well-formed argument is refused");
         List<Value> arguments = new ArrayList<>();
         for (TypeMirror type : types) {
             arguments.add(source.types.isSameType(type, nodes) ? node : bridge.toJava(given.next(), type));

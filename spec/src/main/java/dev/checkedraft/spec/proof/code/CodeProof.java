@@ -45,23 +45,25 @@ public final class CodeProof {
     final Coverage coverage;
 
     /** What a proof may use. */
-    private final Set<String> facts = new HashSet<>();
+    private final Set<String> facts;
 
     private final int servers;
 
-    private CodeProof(Path folder, Path core, int servers) throws IOException {
-        plan = JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
+    private CodeProof(CodePlan plan, TranslatedSpec spec, Set<String> facts, int servers, Path core)
+            throws IOException {
+        this.plan = plan;
+        this.spec = spec;
+        this.facts = facts;
+        this.servers = servers;
         source = Source.read(core);
         new Subset(source).checkDeclarations();
         coverage = new Coverage(source, plan);
         coverage.check();
-        SpecTree tree = SpecTree.read(folder, MODULE);
-        List<String> sorts = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
-        spec = new TranslatedSpec(tree, sorts, plan.named());
-        this.servers = servers;
-        facts.addAll(Proof.invariants(folder, BASE));
-        facts.addAll(tree.assumptions());
-        Nodes.conjuncts(tree.definition("Assumed").getBody()).forEach(part -> facts.add(Nodes.operator(part)));
+    }
+
+    /** The proof of the same statement for other sources. */
+    CodeProof of(Path core) throws IOException {
+        return new CodeProof(plan, spec, facts, servers, core);
     }
 
     /**
@@ -71,7 +73,12 @@ public final class CodeProof {
      * @throws Refusal if the core declares something that the proof does not understand or account for
      */
     public static CodeProof read(Path folder, Path core, int servers) throws IOException {
-        return new CodeProof(folder, core, servers);
+        CodePlan plan = JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
+        SpecTree tree = SpecTree.read(folder, MODULE);
+        List<String> sorts = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
+        Set<String> facts = new HashSet<>(Lists.join(Proof.invariants(folder, BASE), tree.assumptions()));
+        Nodes.conjuncts(tree.definition("Assumed").getBody()).forEach(part -> facts.add(Nodes.operator(part)));
+        return new CodeProof(plan, new TranslatedSpec(tree, sorts, plan.named()), facts, servers, core);
     }
 
     /** What the proof shows of each public method of the core. */

@@ -25,7 +25,7 @@ import javax.lang.model.util.ElementFilter;
 
 /** Checks that the plan accounts for all that can run: each public method, and each initializer of a class. */
 final class Coverage {
-    private static final String INITIALIZER = ".<clinit>";
+    private static final String PACKAGE = "dev.checkedraft.core";
 
     private final Source source;
     private final CodePlan plan;
@@ -33,21 +33,44 @@ final class Coverage {
     /** The methods and constructors with a body that code outside of the core can call, by name. */
     private final Map<String, ExecutableElement> methods = new TreeMap<>();
 
-    /** The declarations that run when a class is loaded, if they could throw. */
-    private final Map<String, List<Element>> initializers = new TreeMap<>();
+    /** The code that runs without being executed by the proof: when a class is loaded, thrown, or turned into text. */
+    private final Map<String, List<Element>> unexecuted = new TreeMap<>();
 
     Coverage(Source source, CodePlan plan) {
         this.source = source;
         this.plan = plan;
+        Set<String> names = new HashSet<>();
         for (TypeElement type : source.classes) {
+            checkName(type, names);
+            if (type.getSuperclass().toString().equals("java.lang.RuntimeException")) {
+                unexecuted.put(Source.name(type), List.of(type));
+            }
+            for (ExecutableElement method : ElementFilter.methodsIn(type.getEnclosedElements())) {
+                if (Source.signature(method).equals("toString()") && source.declaration(method) != null) {
+                    unexecuted.put(Source.name(method), List.of(method));
+                }
+            }
             if (type.getNestingKind() == NestingKind.TOP_LEVEL) {
                 addPublic(type, new HashSet<>());
             }
             List<Element> running = new ArrayList<>(ElementFilter.fieldsIn(type.getEnclosedElements()));
             running.removeIf(field -> !Source.isStatic(field) || isInert((VariableElement) field));
             if (!running.isEmpty()) {
-                initializers.put(Source.name(type) + INITIALIZER, running);
+                unexecuted.put(Source.name(type) + ".<clinit>", running);
             }
+        }
+    }
+
+    /** The plan and RaftCode.tla know a class by its simple name, so no other may have it. */
+    private void checkName(TypeElement type, Set<String> names) {
+        String name = type.getSimpleName().toString();
+        boolean isOfJdk = Stream.of("java.lang.", "java.util.", "java.util.function.")
+                .map(prefix -> source.elements.getTypeElement(prefix + name))
+                .anyMatch(other -> other != null && other.getModifiers().contains(Modifier.PUBLIC));
+        if (!source.elements.getPackageOf(type).getQualifiedName().contentEquals(PACKAGE)) {
+            throw refusal(type, "is in another package: put it into " + PACKAGE);
+        } else if (isOfJdk || !names.add(name)) {
+            throw refusal(type, "has the name of another class of the core or of the JDK: rename it");
         }
     }
 
@@ -95,10 +118,10 @@ final class Coverage {
                 .forEach(proved::add);
         Set<String> others = new TreeSet<>(plan.withinCalls());
         others.addAll(plan.notCovered());
-        plan.assumed().keySet().stream()
-                .filter(name -> !name.endsWith(INITIALIZER))
-                .forEach(others::add);
-        Stream.concat(proved.stream(), others.stream()).forEach(this::method);
+        others.addAll(plan.assumed().keySet());
+        Stream.concat(proved.stream(), others.stream())
+                .filter(name -> !unexecuted.containsKey(name))
+                .forEach(this::method);
         methods.forEach((name, method) -> {
             if (!proved.contains(name) && !others.contains(name)) {
                 throw refusal(method, "is new: say in RaftCode.tla what it does, and list it in proof/RaftCode.json");
@@ -108,7 +131,7 @@ final class Coverage {
                 checkUnchanged(name, List.of(method));
             }
         });
-        initializers.forEach(this::checkUnchanged);
+        unexecuted.forEach(this::checkUnchanged);
     }
 
     /** Whether a method gets an object of a class of the core. Only a class, unlike a record, can be or hold a node. */
@@ -133,13 +156,22 @@ final class Coverage {
     /** Adds the source of a declaration, what its names refer to, and the source of all that it calls or reads. */
     private void collect(Element element, Set<String> texts) {
         Tree tree = source.declaration(element);
-        if (tree == null || !texts.add(Source.name(element) + " " + text(element))) {
+        String parameters = element instanceof ExecutableElement method
+                ? method.getParameters().toString()
+                : "";
+        if (tree == null || !texts.add(Source.name(element) + parameters + " " + text(element))) {
             return;
         }
         for (Element used : source.used(tree)) {
-            if (used instanceof ExecutableElement || used.getKind().isField()) {
+            boolean isProvedConstructor = used.getKind() == ElementKind.CONSTRUCTOR
+                    && Stream.concat(
+                                    plan.withinCalls().stream(),
+                                    plan.calls().stream().map(Call::method))
+                            .anyMatch(Source.name(used)::equals);
+            if ((used instanceof ExecutableElement && !isProvedConstructor)
+                    || used.getKind().isField()) {
                 collect(used, texts);
-            } else if (used instanceof TypeElement) {
+            } else if (used instanceof TypeElement || isProvedConstructor) {
                 texts.add(Source.name(used));
             }
         }

@@ -21,7 +21,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -110,7 +109,7 @@ final class Executor {
         }
         return enter(method, self, Map.of(), method.getParameters(), arguments, frame -> {
             if (element.getKind() == ElementKind.CONSTRUCTOR) {
-                construct((TypeElement) Objects.requireNonNull(element.getEnclosingElement()), method, frame);
+                construct((TypeElement) Source.present(element.getEnclosingElement()), method, frame);
             } else {
                 new Statements(frame).run(method.getBody());
             }
@@ -161,7 +160,7 @@ final class Executor {
         } else if (!isCompact) {
             Source.fields(type).forEach(field -> fields.put(field.toString(), initial(field.asType())));
             frame.self = new Ref(machine.allocate(new Rec(type, fields)));
-            for (Tree member : ((ClassTree) Objects.requireNonNull(source.declaration(type))).getMembers()) {
+            for (Tree member : ((ClassTree) Source.present(source.declaration(type))).getMembers()) {
                 if (member instanceof VariableTree field
                         && field.getInitializer() != null
                         && fields.containsKey(field.getName().toString())) {

@@ -76,7 +76,13 @@ final class Expressions {
         return value;
     }
 
-    private List<Value> values(List<? extends ExpressionTree> trees) {
+    private List<Value> arguments(ExecutableElement method, List<? extends ExpressionTree> trees) {
+        for (int k = 0; k < Math.min(trees.size(), method.getParameters().size()); k++) {
+            if (isPrimitive(trees.get(k))
+                    && !method.getParameters().get(k).asType().getKind().isPrimitive()) {
+                throw new Refusal("boxing a number or a boolean", "compare it with ==");
+            }
+        }
         return trees.stream().map(this::value).toList();
     }
 
@@ -111,14 +117,19 @@ final class Expressions {
             return new Statements(frame).cases(choice.getExpression(), choice.getCases(), frame.yields);
         } else if (tree instanceof TypeCastTree cast && isPrimitive(cast)) {
             return operators.fitting(value(cast.getExpression()), source.type(cast));
+        } else if (tree instanceof TypeCastTree cast) {
+            Value object = value(cast.getExpression());
+            Predicate<Value> fits = isInstance(cast.getType()).or(NULL::equals);
+            machine.check(object.is(fits), "no ClassCastException");
+            return machine.values.narrowed(object, fits);
         } else if (tree instanceof InstanceOfTree test) {
             return instanceOf(test);
         } else if (tree instanceof MethodInvocationTree call
                 && source.element(call) instanceof ExecutableElement method) {
-            return executor.call(owner(call.getMethodSelect(), method), method, values(call.getArguments()));
+            return executor.call(owner(call.getMethodSelect(), method), method, arguments(method, call.getArguments()));
         } else if (tree instanceof NewClassTree creation) {
-            return executor.call(
-                    UNKNOWN, (ExecutableElement) source.element(creation), values(creation.getArguments()));
+            ExecutableElement constructor = (ExecutableElement) source.element(creation);
+            return executor.call(UNKNOWN, constructor, arguments(constructor, creation.getArguments()));
         } else if (tree instanceof NewArrayTree creation
                 && creation.getDimensions().size() == 1) {
             return executor.library.newArray(
@@ -133,7 +144,7 @@ final class Expressions {
         }
         throw new Refusal(
                 "this expression (" + tree.getKind() + ")",
-                "use instanceof with a variable for a cast, a lambda for Type::method, and new long[size] for an array");
+                "write a lambda for Type::method, and new long[size] for an array");
     }
 
     private boolean isPrimitive(Tree tree) {
@@ -206,7 +217,10 @@ final class Expressions {
     }
 
     private Value field(Value owner, VariableElement field) {
-        if (!Source.isStatic(field)) {
+        if (!Source.isStatic(field) && field.getConstantValue() != null) {
+            // javac puts the constant in place of the field, also where it is read before it is initialized.
+            return machine.each(owner, object -> constant(field.getConstantValue()));
+        } else if (!Source.isStatic(field)) {
             return machine.opened(
                     owner,
                     object -> machine.content(object) instanceof Rec rec
@@ -226,23 +240,27 @@ final class Expressions {
         if (!(array instanceof Value.Ref) || !field.getSimpleName().contentEquals("length")) {
             throw new Refusal("the field " + field + " of an enum or of the JDK", "use a switch, or a record");
         }
-        return new Prim(executor.library.elements(array).size());
+        return executor.library.size(array);
     }
 
     // ---------------------------------------------------------------------------------------------------- operators
 
-    private Value instanceOf(InstanceOfTree test) {
-        TypeElement type = source.ownClass(source.type(test.getType()));
-        Value value = value(test.getExpression());
-        Predicate<Value> fits = one -> {
+    private Predicate<Value> isInstance(Tree name) {
+        TypeElement type = source.ownClass(source.type(name));
+        return one -> {
             TypeElement actual = machine.content(one) instanceof Rec rec
                     ? rec.type()
                     : one instanceof Keyed keyed ? keyed.type() : null;
             if (type == null || (actual == null && !one.equals(NULL))) {
-                throw new Refusal("this instanceof", "test only records and classes of the core");
+                throw new Refusal("this instanceof or cast", "use it only on records and classes of the core");
             }
             return actual != null && source.types.isSubtype(actual.asType(), type.asType());
         };
+    }
+
+    private Value instanceOf(InstanceOfTree test) {
+        Value value = value(test.getExpression());
+        Predicate<Value> fits = isInstance(test.getType());
         if (test.getPattern() instanceof BindingPatternTree pattern) {
             frame.declare(source.element(pattern.getVariable()), machine.values.narrowed(value, fits));
         }
@@ -272,7 +290,8 @@ final class Expressions {
             Term b = second.equals(NEVER) ? Term.bool(isAnd) : ((Prim) second).term();
             return new Prim(isAnd ? Term.and(a, b) : Term.or(a, b));
         } else if (!isPrimitive(tree)) {
-            return text(tree, false);
+            text(left);
+            return text(right);
         } else if (!isPrimitive(left) || !isPrimitive(right)) {
             Term same = identical(left, right);
             return new Prim(kind.equals("EQUAL_TO") ? same : Term.not(same));
@@ -301,30 +320,22 @@ final class Expressions {
         return type != null && type.getKind() == ElementKind.ENUM;
     }
 
-    /** Evaluates an argument of an exception that is thrown at once. */
-    void message(ExpressionTree tree) {
-        text(tree, true);
-    }
-
     /**
-     * Evaluates the parts of a concatenation. No {@code toString} is executed, so none of the core may be called; except
-     * for an exception, on an object from which nothing that can change is reachable.
+     * Evaluates an operand of a concatenation. Its {@code toString} is not executed: those of the core have checksums,
+     * and those of the JDK change nothing, and throw only for a subList.
      */
-    private Value text(ExpressionTree tree, boolean isOfException) {
+    Value text(ExpressionTree tree) {
         if (tree instanceof ParenthesizedTree inner) {
-            return text(inner.getExpression(), isOfException);
-        } else if (tree instanceof BinaryTree sum && !isPrimitive(sum)) {
-            text(sum.getLeftOperand(), isOfException);
-            return text(sum.getRightOperand(), isOfException);
-        } else if (tree instanceof ConditionalExpressionTree choice && !isPrimitive(choice)) {
+            return text(inner.getExpression());
+        } else if (tree instanceof ConditionalExpressionTree choice) {
             return machine.choose(
                     condition(choice.getCondition()),
-                    () -> text(choice.getTrueExpression(), isOfException),
-                    () -> text(choice.getFalseExpression(), isOfException));
+                    () -> text(choice.getTrueExpression()),
+                    () -> text(choice.getFalseExpression()));
         }
         Value part = value(tree);
-        if (!executor.subset.isPrintable(source.type(tree)) && !(isOfException && Heap.isImmutable(part))) {
-            throw new Refusal("turning a " + source.type(tree) + " into text", "use numbers, names and lists of these");
+        if (part.mayBe(one -> !(one instanceof Value.Ref) && !Heap.isImmutable(one, source.type(tree)))) {
+            throw new Refusal("turning this " + source.type(tree) + " into text", "copy a view, or name single fields");
         }
         return UNKNOWN;
     }

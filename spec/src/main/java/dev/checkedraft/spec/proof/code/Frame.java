@@ -7,7 +7,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.Consumer;
 import javax.lang.model.element.Element;
 
@@ -44,7 +43,7 @@ final class Frame {
     }
 
     Value read(Element local) {
-        return executor.machine.read(Objects.requireNonNull(locals.get(local)));
+        return executor.machine.read(Source.present(locals.get(local)));
     }
 
     /** Runs code whose end is the innermost of these targets, and returns the value with which it jumps there. */

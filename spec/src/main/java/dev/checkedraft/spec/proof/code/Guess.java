@@ -146,7 +146,8 @@ final class Guess {
             return j -> old;
         } else if (old instanceof Prim x && next instanceof Prim y && isNumber(x)) {
             return number(x, y);
-        } else if (old instanceof Keyed x && next instanceof Keyed y) {
+        } else if (values.narrowed(old, Keyed.class::isInstance) instanceof Keyed x
+                && values.narrowed(next, Keyed.class::isInstance) instanceof Keyed y) {
             return j -> new Keyed(x.type(), remembered(x.key(), y.key(), j), x.content());
         } else if (old instanceof Rec x && next instanceof Rec y && x.type().equals(y.type())) {
             return j -> x.map((name, field) -> guess(field, y.field(name)).apply(j));
@@ -185,7 +186,14 @@ final class Guess {
     /** What the last round before j has assigned; or the last that has assigned anything, if a condition decides. */
     private Term remembered(Term old, Term next, Term j) {
         if (next instanceof Term.Apply ite && ite.is("ite") && ite.argument(2).equals(old)) {
-            Term last = sequences.last(first, minus(j, ONE), k -> in(ite.argument(0), k));
+            // Rounds are counted by the position of their element, so that triggers can match it.
+            Term shift = elements(ite.argument(0)).stream()
+                    .map(element -> in(element.argument(1), ZERO))
+                    .findFirst()
+                    .orElse(ZERO);
+            Term position = sequences.last(
+                    plus(first, shift), plus(minus(j, ONE), shift), k -> in(ite.argument(0), minus(k, shift)));
+            Term last = minus(position, shift);
             return Term.ite(Arithmetic.less(last, first), old, in(ite.argument(1), last));
         }
         return Term.ite(equal(j, first), old, in(next, minus(j, ONE)));

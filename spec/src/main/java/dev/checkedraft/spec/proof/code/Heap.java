@@ -10,6 +10,7 @@ import dev.checkedraft.spec.proof.code.Value.Ref;
 import dev.checkedraft.spec.proof.code.Value.SubList;
 import java.util.HashMap;
 import java.util.Map;
+import javax.lang.model.type.TypeMirror;
 
 /** The objects that outlive a call. They must be trees: nothing that can change is shared among them. */
 final class Heap {
@@ -43,7 +44,15 @@ final class Heap {
     /** Whether nothing that can change is reachable from a value. This is demanded of all elements of collections. */
     static boolean isImmutable(Value value) {
         return !value.mayBe(one -> one instanceof Rec rec
-                ? !rec.fields().values().stream().allMatch(Heap::isImmutable)
+                ? !Source.fields(rec.type()).stream()
+                        .allMatch(field -> isImmutable(rec.field(field.toString()), field.asType()))
                 : one instanceof Ref || one instanceof SubList || one instanceof ReadOnly || one instanceof Lambda);
+    }
+
+    /** The same for a value of this type. An unknown one may be any object. */
+    static boolean isImmutable(Value value, TypeMirror type) {
+        boolean isPlain =
+                type.getKind().isPrimitive() || type.toString().matches("(@\\S+ )?java\\.lang\\.(@\\S+ )?String");
+        return isImmutable(value) && (isPlain || !value.mayBeUnknown());
     }
 }

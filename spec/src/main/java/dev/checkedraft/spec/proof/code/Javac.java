@@ -5,11 +5,11 @@ import dev.checkedraft.spec.proof.smt.Lists;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
@@ -29,7 +29,8 @@ public final class Javac {
             throw new IOException("the proof of the Java core needs javac: run raft with a JDK, not a JRE");
         }
         Path[] files;
-        try (Stream<Path> all = Files.isDirectory(folder) ? Files.list(folder) : Stream.empty()) {
+        try (Stream<Path> all =
+                Files.isDirectory(folder) ? Files.walk(folder, FileVisitOption.FOLLOW_LINKS) : Stream.empty()) {
             files = all.filter(file -> file.toString().endsWith(".java"))
                     .sorted()
                     .toArray(Path[]::new);
@@ -61,8 +62,7 @@ public final class Javac {
 
     private static String annotations() throws IOException {
         try {
-            var jar =
-                    Objects.requireNonNull(Nullable.class.getProtectionDomain().getCodeSource());
+            var jar = Source.present(Nullable.class.getProtectionDomain().getCodeSource());
             return Path.of(jar.getLocation().toURI()).toString();
         } catch (URISyntaxException e) {
             throw new IOException(e);

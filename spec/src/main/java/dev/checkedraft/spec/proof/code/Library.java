@@ -38,8 +38,8 @@ final class Library {
     /** The empty string, which is the spec's NoOp. */
     static final Prim NO_OP = new Prim(Term.apply("noOp", Kinds.VALUE.sort()));
 
-    /** Memory is assumed to suffice for the elements that exist, but not for room that is reserved at will. */
-    private static final Term MOST_RESERVED = Term.number(1 << 30);
+    /** Memory is assumed to suffice for the elements that exist, and for room for as many again and so many more. */
+    private static final Term ALWAYS_RESERVABLE = Term.number(1 << 16);
 
     /** A loop over a list that has at most so many elements is unrolled. */
     private static final int FEW = 4;
@@ -47,6 +47,9 @@ final class Library {
     private final Machine machine;
     private final Values values;
     private final Sequences sequences;
+
+    /** The size of the list that was asked for its size last. */
+    private Term lastSize = ZERO;
 
     Library(Machine machine) {
         this.machine = machine;
@@ -69,6 +72,7 @@ final class Library {
                 checked(Term.not(equal(number(b), ZERO)), "ArithmeticException", UNKNOWN);
             case "Objects.checkFromToIndex(int,int,int)" ->
                 checked(isRange(number(a), number(b), number(args.get(2))), "IndexOutOfBoundsException", a);
+            case "Objects.requireNonNull(T)", "Objects.requireNonNull(T,String)" -> machine.each(a, object -> object);
             case "Objects.equals(Object,Object)" -> new Prim(areEqual(a, b));
             case "List.of()", "List.of(E)", "List.of(E,E)", "List.of(E,E,E)" ->
                 args.stream().map(this::single).reduce(EMPTY, sequences::joined);
@@ -206,6 +210,8 @@ final class Library {
                 machine.assume(between(ZERO, size, sequences.size(new Members(server -> Term.TRUE))));
                 yield checked(fits(size, 32), "set of 2^31 elements", new Prim(size));
             }
+            case "isEmpty()" ->
+                new Prim(values.named(values.allServers(s -> Term.not(set.has().apply(s)))));
             case "contains(Object)" -> new Prim(set.has().apply(server(a)));
             case "add(E)" -> {
                 Term added = server(a);
@@ -261,7 +267,7 @@ final class Library {
         Seq all = elements(list);
         return switch (Source.signature(method)) {
             case "clone()" -> fresh(all);
-            case "size()" -> new Prim(all.size());
+            case "size()" -> size(list);
             case "isEmpty()" -> new Prim(equal(all.size(), ZERO));
             case "get(int)" -> get(list, number(a));
             case "contains(Object)" -> new Prim(sequences.members(all).has().apply(server(a)));
@@ -321,6 +327,11 @@ final class Library {
         throw new Refusal("a subList of a view", "take it of the list itself");
     }
 
+    Value size(Value list) {
+        lastSize = elements(list).size();
+        return new Prim(lastSize);
+    }
+
     Value newArray(Term size) {
         return checked(isReservable(size), "negative or huge size", fresh(new Seq(size, k -> new Prim(ZERO))));
     }
@@ -351,7 +362,7 @@ final class Library {
         };
         int most = values.bound(all.size());
         if (most > FEW) {
-            new Loop(machine, number -> atMost(number, all.size()), round).run();
+            new Loop(machine, number -> atMost(number, all.size()), round).run(true);
         }
         for (int k = 1; most <= FEW && k <= most; k++) {
             Term number = Term.number(k);
@@ -393,7 +404,7 @@ final class Library {
         return Term.and(atMost(ZERO, from), between(from, to, size));
     }
 
-    private static Term isReservable(Term size) {
-        return between(ZERO, size, MOST_RESERVED);
+    private Term isReservable(Term size) {
+        return Term.and(atMost(ZERO, size), atMost(size, plus(lastSize, ALWAYS_RESERVABLE)));
     }
 }

@@ -33,14 +33,15 @@ record Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body
      */
     record Invariant(Function<Term, Map<Cell, Value>> cells, Function<Term, Term> holds) {}
 
-    void run() {
+    void run(boolean unrolls) {
         for (int round = 1; ; round++) {
             Term number = Term.number(round);
             Term goesOn = test(number);
+            boolean isSure = unrolls && goesOn.equals(Term.TRUE);
             // A trial of an outer loop needs no exact result.
-            if (goesOn.equals(Term.FALSE) || (machine.values.isTrial && !goesOn.equals(Term.TRUE))) {
+            if (goesOn.equals(Term.FALSE) || (machine.values.isTrial && !isSure)) {
                 return;
-            } else if (!goesOn.equals(Term.TRUE)) {
+            } else if (!isSure) {
                 induction(number, new Guess(this, number).invariant());
                 return;
             } else if (round > MOST_UNROLLED) {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The state of a run on symbols. Both arms of each choice are executed, and their stores merged. A run yields {@link
@@ -65,8 +66,9 @@ final class Machine {
     Map<Cell, Value> store = new LinkedHashMap<>();
     String place = "";
 
-    /** Demands what must hold where the code throws an exception of this class. By default, it must not. */
-    Consumer<String> onThrow = exception -> check(Term.FALSE, "no " + exception);
+    /** Demands what must hold where the code throws an exception of this class; null if it must not throw. */
+    @Nullable
+    Consumer<String> onThrow;
 
     /** See {@link Check}. */
     int forgotten;
@@ -167,10 +169,11 @@ final class Machine {
 
     /** Throws an exception. Nothing catches it, so all that follows is about the runs that do not get here. */
     void throwing(String exception) {
-        if (isForAll) {
-            check(Term.FALSE, "no " + exception);
+        Consumer<String> demands = onThrow;
+        if (isForAll || demands == null) {
+            demand(Term.FALSE, "no " + exception);
         } else if (!values.isTrial) {
-            onThrow.accept(exception);
+            demands.accept(exception);
         }
         throw dead();
     }

@@ -42,7 +42,7 @@ record Operators(Machine machine) {
         if (operator.equals("DIVIDE") || operator.equals("REMAINDER")) {
             machine.check(Term.not(equal(machine.term(right, Term.INT), ZERO)), "no division by zero");
         }
-        if (left.mayBeUnknown() || right.mayBeUnknown() || operator.matches("AND|OR|XOR|.*_SHIFT")) {
+        if (left.mayBeUnknown() || right.mayBeUnknown() || operator.matches("AND|OR|XOR")) {
             return UNKNOWN;
         }
         Term a = machine.term(left, Term.INT);
@@ -53,6 +53,7 @@ record Operators(Machine machine) {
             case "MULTIPLY" -> fitting(new Prim(times(a, b)), type);
             case "DIVIDE" -> isPositive(b) ? fitting(new Prim(quotient(a, b)), type) : UNKNOWN;
             case "REMAINDER" -> isPositive(b) ? fitting(new Prim(minus(a, times(b, quotient(a, b)))), type) : UNKNOWN;
+            case "LEFT_SHIFT", "RIGHT_SHIFT", "UNSIGNED_RIGHT_SHIFT" -> shift(operator, left, b, type);
             case "LESS_THAN" -> new Prim(less(a, b));
             case "GREATER_THAN" -> new Prim(less(b, a));
             case "LESS_THAN_EQUAL" -> new Prim(atMost(a, b));
@@ -61,6 +62,17 @@ record Operators(Machine machine) {
             case "NOT_EQUAL_TO" -> new Prim(Term.not(equal(a, b)));
             default -> throw unsupported(operator, type);
         };
+    }
+
+    /** A shift by a small constant multiplies or divides by a power of two, if the number is not negative. */
+    private Value shift(String operator, Value number, Term distance, TypeMirror type) {
+        BigInteger bits = Arithmetic.constant(distance);
+        if (bits == null || bits.signum() < 0 || bits.compareTo(BigInteger.valueOf(30)) > 0) {
+            return UNKNOWN;
+        }
+        machine.check(atMost(ZERO, machine.term(number, Term.INT)), "no shift of a negative number");
+        Prim power = new Prim(Term.number(1L << bits.intValue()));
+        return binary(operator.equals("LEFT_SHIFT") ? "MULTIPLY" : "DIVIDE", number, power, type);
     }
 
     private static Term logic(String operator, Term a, Term b, TypeMirror type) {

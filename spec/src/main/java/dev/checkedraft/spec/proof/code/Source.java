@@ -17,7 +17,6 @@ import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.stream.Collectors;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ExecutableElement;
@@ -28,6 +27,7 @@ import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
 import javax.lang.model.util.Elements;
 import javax.lang.model.util.Types;
+import org.checkerframework.checker.nullness.qual.NonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The Java files of a folder, as javac has parsed and typed them. */
@@ -78,7 +78,7 @@ final class Source {
     }
 
     private TreePath path(Tree tree) {
-        return Objects.requireNonNull(paths.get(tree));
+        return present(paths.get(tree));
     }
 
     /** What a tree declares or names; null if it does neither. */
@@ -88,7 +88,7 @@ final class Source {
     }
 
     Element element(Tree tree) {
-        return Objects.requireNonNull(named(tree));
+        return present(named(tree));
     }
 
     TypeMirror type(Tree tree) {
@@ -119,6 +119,14 @@ final class Source {
             }
         });
         return used;
+    }
+
+    /** Something that javac provides wherever it is asked for here. */
+    static <T> @NonNull T present(@Nullable T part) {
+        if (part == null) {
+            throw new IllegalStateException("a part of javac's tree is missing");
+        }
+        return part;
     }
 
     static boolean isStatic(Element element) {

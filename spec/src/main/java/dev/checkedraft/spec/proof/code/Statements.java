@@ -71,7 +71,7 @@ final class Statements {
             cases(choice.getExpression(), choice.getCases(), frame.breaks);
         } else if (tree instanceof WhileLoopTree loop) {
             loop(loop.getCondition(), loop.getStatement(), List.of());
-        } else if (tree instanceof ForLoopTree loop && loop.getCondition() != null) {
+        } else if (tree instanceof ForLoopTree loop) {
             loop.getInitializer().forEach(this::run);
             loop(loop.getCondition(), loop.getStatement(), loop.getUpdate());
         } else if (tree instanceof EnhancedForLoopTree loop) {
@@ -87,12 +87,12 @@ final class Statements {
         } else if (tree instanceof ThrowTree error
                 && error.getExpression() instanceof NewClassTree creation
                 && creation.getEnclosingExpression() == null) {
-            creation.getArguments().forEach(expressions::message);
+            creation.getArguments().forEach(expressions::text);
             machine.throwing(source.type(creation).toString());
         } else {
             throw new Refusal(
                     "this statement (" + tree.getKind() + ")",
-                    "use if, switch, while and for with a test, break and continue without a label, return, throw new");
+                    "use if, switch, while, for, break and continue without a label, return, throw new");
         }
     }
 
@@ -100,12 +100,14 @@ final class Statements {
         return tree == null ? otherwise : expressions.value(tree);
     }
 
-    private void loop(ExpressionTree test, StatementTree body, List<? extends StatementTree> updates) {
+    private void loop(@Nullable ExpressionTree test, StatementTree body, List<? extends StatementTree> updates) {
         Consumer<Term> round = number -> {
             frame.within(frame.continues, end -> run(body));
             updates.forEach(this::run);
         };
-        frame.within(frame.breaks, end -> new Loop(machine, number -> expressions.condition(test), round).run());
+        Loop loop = new Loop(machine, number -> test == null ? Term.TRUE : expressions.condition(test), round);
+        boolean isEndless = test == null || source.text(test).matches("\\(?true\\)?");
+        frame.within(frame.breaks, end -> loop.run(!isEndless));
     }
 
     private void forEach(EnhancedForLoopTree loop) {

@@ -7,7 +7,6 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
@@ -68,17 +67,10 @@ final class Subset {
                 || (type instanceof ArrayType array && array.getComponentType().getKind() == TypeKind.LONG);
     }
 
-    /** Whether only code of the JDK runs when a value of this type is turned into text. */
-    boolean isPrintable(TypeMirror type) {
-        return !(type instanceof DeclaredType declared)
-                || (source.ownClass(type) == null
-                        && declared.getTypeArguments().stream().allMatch(this::isPrintable));
-    }
-
     /** Checks all declarations, also of code that no call runs: it must have no way to a node. */
     void checkDeclarations() {
         for (TypeElement type : source.classes) {
-            ClassTree tree = (ClassTree) Objects.requireNonNull(source.declaration(type));
+            ClassTree tree = (ClassTree) Source.present(source.declaration(type));
             at(tree, () -> checkClass(type));
             tree.getMembers().forEach(member -> at(member, () -> checkMember(type, member)));
         }

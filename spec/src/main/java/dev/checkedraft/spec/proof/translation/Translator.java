@@ -18,7 +18,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -90,7 +89,11 @@ public class Translator {
 
     /** The value of a variable after the step. */
     public Translation variable(String name) {
-        Translation value = after.get(name);
+        return variable(Moment.AFTER, name);
+    }
+
+    private Translation variable(Moment moment, String name) {
+        Translation value = of(moment).get(name);
         if (value == null) {
             throw new UntranslatableException(name + " is no variable");
         }
@@ -99,7 +102,7 @@ public class Translator {
 
     /** The value of a variable before the step. */
     public Translation before(String name) {
-        return Objects.requireNonNull(before.get(name), name);
+        return variable(Moment.BEFORE, name);
     }
 
     private Map<String, Translation> of(Moment moment) {

@@ -5,13 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.Symbols;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -19,9 +23,8 @@ import java.util.stream.Stream;
 /**
  * The core's sources with some changes.
  *
- * @param calls the calls that are tried first
  */
-record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> edits) {
+record EditedCore(String what, Outcome expect, List<Edit> edits) {
     static final Path SPEC = Path.of("").toAbsolutePath();
     static final Path CORE = SPEC.resolve("../impl/src/main/java/dev/checkedraft/core");
 
@@ -41,7 +44,7 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
         UNPROVED
     }
 
-    /** Replaces each occurrence of a text. */
+    /** Replaces each occurrence of a text. If the text is empty, it creates a file. */
     record Edit(String file, String find, String replace) {}
 
     /** @param why the refusal, or the first obligation that is not proved */
@@ -55,7 +58,8 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
         }
         for (Edit edit : edits) {
             Path file = directory.resolve(edit.file);
-            String text = Files.readString(file);
+            Files.createDirectories(file.getParent());
+            String text = edit.find.isEmpty() ? "" : Files.readString(file);
             assertTrue(text.contains(edit.find), () -> edit.file + " no longer contains " + edit.find);
             Files.writeString(file, text.replace(edit.find, edit.replace));
         }
@@ -65,9 +69,14 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
     /** Proves the edited core, up to the first obligation that fails. */
     Result prove(Path directory) throws IOException {
         try {
-            CodeProof proof = CodeProof.read(SPEC, write(directory), 0);
-            Set<String> names = new LinkedHashSet<>(calls);
-            Lists.join(proof.plan.contracts(), proof.plan.calls()).forEach(call -> names.add(call.name()));
+            CodeProof proof = Unchanged.PROOF.of(write(directory));
+            Set<String> names = new LinkedHashSet<>();
+            List<Call> all = Lists.join(proof.plan.contracts(), proof.plan.calls());
+            // The calls that the edit affects go first.
+            all.stream()
+                    .filter(call -> !Unchanged.RUNS.contains(run(proof, call)))
+                    .forEach(call -> names.add(call.name()));
+            all.forEach(call -> names.add(call.name()));
             List<Obligation> hard = new ArrayList<>();
             for (String name : names) {
                 List<Obligation> fresh = proof.obligations(name::equals).stream()
@@ -102,6 +111,34 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
             String why = String.valueOf(e.getMessage());
             assertTrue(!why.contains("does not compile"), why);
             return new Result(Outcome.REFUSED, why);
+        }
+    }
+
+    /** A checksum of the formulas of a call. */
+    private static int run(CodeProof proof, Call call) {
+        CodeSpec module = new CodeSpec(proof.spec.tree, proof.spec.state());
+        Machine machine = new Machine(new Values(module.tla()));
+        proof.execute(call, module, machine, run -> {});
+        Symbols symbols = module.tla().symbols;
+        return Objects.hash(
+                machine.facts,
+                machine.checks.stream().map(Machine.Check::goal).toList(),
+                symbols.declarations().keySet().stream().map(symbols::named).toList());
+    }
+
+    /** The proof of the unchanged core, whose specs are read only once. */
+    private static final class Unchanged {
+        static final CodeProof PROOF = read();
+        static final List<Integer> RUNS = Lists.join(PROOF.plan.contracts(), PROOF.plan.calls()).stream()
+                .map(call -> run(PROOF, call))
+                .toList();
+
+        private static CodeProof read() {
+            try {
+                return CodeProof.read(SPEC, CORE, 0);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
         }
     }
 

@@ -48,7 +48,7 @@ class EditedCoresTest {
                             .filter(bug -> !NOT_SAFETY.contains(bug.breaks))
                             .filter(bug -> bug.edits.stream()
                                     .noneMatch(edit -> edit.file().contains("/")))
-                            .forEach(bug -> all.add(new EditedCore(bug.id, Outcome.UNPROVED, List.of(), bug.edits)));
+                            .forEach(bug -> all.add(new EditedCore(bug.id, Outcome.UNPROVED, bug.edits)));
                 }
             }
         }
