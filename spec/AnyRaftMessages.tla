@@ -114,6 +114,8 @@ KeepsCommit ==
     /\ \A m \in Sent("CommitIndex") : MayApply(m.commitTerm, m.commitIndex)
     /\ Rules!LeadersKeep
 
+KeepsDisks == \A s \in Server, t \in Led : \A k \in DOMAIN termLog[t] : Rules!MustKeep(s, t, k) => Holds(s, t, k)
+
 ----------------------------------------------------------------------------
 \* An observer of messages learns of a leader only some time after its election. That is no reason for a
 \* false alarm: "Up to date" holds even if only the leaders of the terms in `replacing` count as in between.
@@ -137,6 +139,6 @@ ReplacingIsObserved ==
            \/ \E j \in Server : RemoveExtra(i, j, Len(log'[i]), TRUE) \/ RemoveExtra(i, j, Len(log'[i]), FALSE)]_vars
 
 THEOREM RulesSpec =>
-    /\ [](KeepsVote /\ KeepsLeader /\ KeepsLog /\ KeepsUpToDate /\ KeepsCommit)
+    /\ [](KeepsVote /\ KeepsLeader /\ KeepsLog /\ KeepsUpToDate /\ KeepsCommit /\ KeepsDisks)
     /\ []UpToDateAsObserved /\ ReplacingIsObserved
 =============================================================================

@@ -137,6 +137,10 @@ ChosenInTerm(t, k) == Written(t, k) /\ IsCommitQuorum(Initial, Holders(t, k))
 Chosen(t, k) == ChosenInTerm(t, k) \/ HeldByAll(t, k)
 MayApply(t, k) == \E u \in Led, n \in Index : Chosen(u, n) /\ k <= n /\ TermAt(u, k) = t
 
+\* Rule "Up to date", for disks. A server can only keep that rule if it remembers what it has acknowledged. So it keeps
+\* the entry of term t at index k, in its log and on its disk, until a later leader lacks that entry.
+MustKeep(s, t, k) == Written(t, k) /\ Acked(s, t, k) /\ \A u \in Led : ~Lacks(u, t, k)
+
 ----------------------------------------------------------------------------
 \* What follows from the rules.
 
@@ -146,6 +150,14 @@ LeaderCompleteness ==
     \A t \in Led, k \in Index : Chosen(t, k) => \A l \in led : l.term > t => TermAt(l.term, k) = TermAt(t, k)
 
 StateMachineSafety == \A t, u \in Term, k \in Index : MayApply(t, k) /\ MayApply(u, k) => t = u
+
+\* A quorum must keep each entry that is chosen in its term.
+ChosenIsKept == \A t \in Led, k \in Index : ChosenInTerm(t, k) => \A s \in Holders(t, k) : MustKeep(s, t, k)
+
+\* An acknowledgement up to an entry that may already be applied could only help to choose what may be applied, too.
+\* So it need not be a step, and then binds nobody: a server may acknowledge a snapshot before that is on its disk.
+AppliedNeedsNoAck ==
+    \A t \in Led, k, j \in Index : j <= k /\ MayApply(TermAt(t, k), k) => MayApply(TermAt(t, j), j)
 
 \* What is chosen stays so, and no leader's log changes: StateMachineSafety also holds across time.
 ChosenStays == \A t \in Led, k \in Index : Chosen(t, k) => Chosen(t, k)'

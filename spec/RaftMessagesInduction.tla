@@ -75,8 +75,11 @@ ChosenAgree ==
     \A t, u \in Led, k, n \in Index : Chosen(t, k) /\ Chosen(u, n) =>
         \A j \in Index : j <= k /\ j <= n => TermAt(t, j) = TermAt(u, j)
 
+\* Two logs with one entry are equal up to it.
+SamePrefix == \A t, u \in Led, k, j \in Index : j <= k /\ TermAt(t, k) = TermAt(u, k) => TermAt(t, j) = TermAt(u, j)
+
 \* Of every step.
 AcksStay == \A j \in Server, t \in Led, k \in Index : Acked(j, t, k) => Acked(j, t, k)'
 
-THEOREM Spec => [](ElectionSafety /\ LeaderCompleteness /\ StateMachineSafety) /\ ChosenIsForever
+THEOREM Spec => [](ElectionSafety /\ LeaderCompleteness /\ StateMachineSafety /\ ChosenIsKept /\ AppliedNeedsNoAck) /\ ChosenIsForever
 =============================================================================
