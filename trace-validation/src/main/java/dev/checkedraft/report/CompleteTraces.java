@@ -119,7 +119,7 @@ public final class CompleteTraces {
                     inputs.add(TraceInput.open(Path.of(file)));
                 }
                 return ignored.isEmpty() && inputs.stream().allMatch(TraceInput::isMessageLog)
-                        ? checkMessages(name, inputs, began)
+                        ? checkMessages(name, inputs, share, began)
                         : validate(files, readers(inputs), share, isOnlyRun, began);
             } finally {
                 for (TraceInput input : inputs) {
@@ -131,8 +131,9 @@ public final class CompleteTraces {
         }
     }
 
-    private TraceReport checkMessages(String name, List<TraceInput> inputs, long began) throws IOException {
-        MessageLogRules rules = MessageFiles.read(inputs);
+    private TraceReport checkMessages(String name, List<TraceInput> inputs, ValidatorOptions share, long began)
+            throws IOException {
+        MessageLogRules rules = MessageFiles.read(inputs, share.bytes());
         return TraceReport.ofMessages(
                 name, rules.messages(), new Grading(rules.verdict(true), known), secondsSince(began));
     }

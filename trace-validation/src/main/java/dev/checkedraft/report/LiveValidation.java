@@ -179,8 +179,8 @@ public final class LiveValidation {
         }
     }
 
-    private static void readMessages(Run run, MessageLogReader reader) throws IOException {
-        MessageLogRules rules = new MessageLogRules(reader.header());
+    private void readMessages(Run run, MessageLogReader reader) throws IOException {
+        MessageLogRules rules = new MessageLogRules(reader.header(), options.bytes());
         synchronized (run) {
             run.messages = rules;
         }

@@ -20,19 +20,19 @@ final class MessageFiles {
 
     private MessageFiles() {}
 
-    static MessageLogRules read(List<TraceInput> inputs) throws IOException {
+    static MessageLogRules read(List<TraceInput> inputs, long bytes) throws IOException {
         List<MessageLogReader> readers = new ArrayList<>();
         for (TraceInput input : inputs) {
             readers.add(input.messages());
         }
         MessageLogHeader header = readers.get(0).header();
-        MessageLogRules rules = new MessageLogRules(header);
+        MessageLogRules rules = new MessageLogRules(header, bytes);
         for (MessageLogReader reader : readers) {
             if (!reader.header().equals(header)) {
                 throw new IOException(reader.where() + ": expected the same header as in the other logs of this run");
             }
             List<Line> next = batch(reader);
-            while (!next.isEmpty()) {
+            while (!next.isEmpty() && !rules.isFull()) {
                 List<Line> batch = next;
                 CompletableFuture<?> collected = CompletableFuture.runAsync(
                         () -> batch.forEach(line -> rules.add(line.message, line.where, line.time)));

@@ -41,7 +41,11 @@ final class VoterHints extends Hints {
         boolean hasCommitted = commitIndex() > 0
                 && commitIndex() <= logLength()
                 && Entries.get(at("log"), commitIndex()).term() == term();
-        if (pending > commitIndex()) {
+        if (pending > commitIndex()
+                ? appended.equals(Entries.get(at("log"), pending).voters())
+                : votersBefore().contains(appended)) {
+            cause(node + " only repeats its voters, which is safe: write this entry as a no-op, with Propose");
+        } else if (pending > commitIndex()) {
             cause("a leader changes the voters only once the previous change is committed, but that is at index "
                     + pending + ", and the commitIndex of " + node + " is " + commitIndex());
         } else if (spec.membership().onAppend() && !hasCommitted) {

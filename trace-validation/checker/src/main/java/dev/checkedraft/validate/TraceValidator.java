@@ -8,6 +8,7 @@ import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
 import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
@@ -55,6 +56,7 @@ public final class TraceValidator {
     private final SpecEvaluator spec;
     private final TlcValues cluster;
     private final UnknownValues unknownValues;
+    private final RepeatedVoters repeatedVoters = new RepeatedVoters();
     private final int likely;
     private Replay replay;
 
@@ -256,10 +258,16 @@ public final class TraceValidator {
         return feed(values(event), where);
     }
 
-    private boolean feed(EventValues values, TraceLocation where) {
+    private boolean feed(EventValues given, TraceLocation where) {
         if (isDecided) {
             return false;
         }
+        Membership membership = header.membership();
+        if (membership != null && given.event.action() == TraceAction.CHANGE_VOTERS && !options.strict()) {
+            repeatedVoters.note(given.event, membership, server(given.event.node()));
+        }
+        EventValues values =
+                repeatedVoters.exist() ? new EventValues(repeatedVoters.asNoOps(given.event), cluster) : given;
         if (!retry.add(values, where)) {
             replay.releaseMarksBefore(null);
         }

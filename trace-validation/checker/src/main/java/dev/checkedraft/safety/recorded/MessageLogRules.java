@@ -18,7 +18,11 @@ import java.util.Set;
 
 /** Checks a log of sent messages against the five rules. The order between servers does not matter. */
 public final class MessageLogRules {
+    /** The memory that a term needs at most, with all its promises and their check, for each three servers. */
+    private static final long BYTES_PER_TERM = 8 << 10;
+
     private final MessageLogHeader header;
+    private final long mostTerms;
     private final RecordedPromises promises;
     private final RuleTranslator translator;
 
@@ -44,14 +48,19 @@ public final class MessageLogRules {
     private long lines;
     private long lowestCommit = Long.MAX_VALUE;
 
-    public MessageLogRules(MessageLogHeader header) {
+    /** @param bytes the memory for the terms of the log. Lines after that is used up are not checked */
+    public MessageLogRules(MessageLogHeader header, long bytes) {
         this.header = header;
+        mostTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
         promises = new RecordedPromises(header.servers(), Set.of());
         translator = new RuleTranslator(promises, true);
     }
 
     /** @param time empty if the line has none */
     public void add(ReportedMessage message, TraceLocation where, String time) {
+        if (isFull()) {
+            return;
+        }
         lines++;
         if (message.refuses()
                 || (message.isResponse()
@@ -73,6 +82,11 @@ public final class MessageLogRules {
         promises.request(message, message.term());
     }
 
+    /** Whether the log has more terms than the memory allows. */
+    public boolean isFull() {
+        return promises.size() > mostTerms;
+    }
+
     /** The number of messages so far. */
     public long messages() {
         return lines;
@@ -84,6 +98,14 @@ public final class MessageLogRules {
      * @param hasEnded false if more messages may follow, so that the log is not yet as complete as its header says
      */
     public RuleVerdict verdict(boolean hasEnded) {
+        return isFull()
+                ? verdictSoFar(false)
+                        .without("the messages after the first " + mostTerms
+                                + " terms, which fill this heap: give the JVM more, as in RAFT_JAVA_OPTS=-Xmx4g")
+                : verdictSoFar(hasEnded);
+    }
+
+    private RuleVerdict verdictSoFar(boolean hasEnded) {
         boolean changesVoters = promises.values.hasConfiguration();
         Completeness complete = hasEnded && !changesVoters ? header.complete() : Completeness.UNKNOWN;
         Coverage coverage = coverage(

@@ -99,6 +99,11 @@ final class RecordedPromises implements Promises {
         return recent;
     }
 
+    /** The number of terms. Those with only one request for votes are much smaller than others. */
+    long size() {
+        return terms.size() + loneRequests.size() / 16;
+    }
+
     /** The length of the log with which the first candidate asks for votes. A cluster may start with these entries. */
     long firstLength() {
         return firstLength;

@@ -19,6 +19,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -163,6 +165,17 @@ class MessageLogRulesTest {
         violation(MessageLogs.check(MessageLogs.text(four, complete, messages(leads))));
         assertTrue(MessageLogs.check(MessageLogs.text(four, complete, messages("c votes 1 a; " + leads)))
                 .isKept());
+    }
+
+    /** The tests have memory for 512 terms. */
+    @Test
+    void logWithMoreTermsThanMemoryIsUndecided() throws IOException {
+        String votes = IntStream.rangeClosed(1, 600)
+                .mapToObj(term -> "b votes " + term + " a")
+                .collect(Collectors.joining(";"));
+        assertFalse(check("-", messages(votes).subList(0, 500)).isUndecided());
+        assertTrue(check("-", messages(votes)).isUndecided());
+        violation(check("-", messages("b votes 1 c;" + votes)));
     }
 
     /** The log of the last leader has an entry of each term, so its entries are looked up through all earlier leaders. */

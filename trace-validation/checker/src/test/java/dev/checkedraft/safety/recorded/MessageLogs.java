@@ -97,7 +97,7 @@ public final class MessageLogs {
     static RuleVerdict check(byte[] log) throws IOException {
         try (TraceInput input = new TraceInput(new ByteArrayInputStream(log), "m", TraceLimits.DEFAULT)) {
             MessageLogReader reader = input.messages();
-            MessageLogRules rules = new MessageLogRules(reader.header());
+            MessageLogRules rules = new MessageLogRules(reader.header(), 1 << 22);
             for (ReportedMessage message = reader.next(); message != null; message = reader.next()) {
                 rules.add(message, reader.where(), reader.time());
             }

@@ -1,0 +1,84 @@
+package dev.checkedraft.validate;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Treats an entry that repeats the last voters of its leader's log as a no-op, where the spec allows no change of voters
+ * yet. Such an entry changes no quorum. Some Rafts begin each term with one.
+ */
+final class RepeatedVoters {
+    /** These entries, by their terms and indexes. */
+    private final Map<List<Long>, Voters> repeats = new HashMap<>();
+
+    /** Whether the event that was noted last appends such an entry. */
+    private boolean isRepeat;
+
+    /** @param leader the server of the event before it; null if its state is not known */
+    void note(TraceEvent event, Membership membership, @Nullable ServerView leader) {
+        Voters voters = event.voters();
+        if (leader != null && voters != null && voters.equals(leader.voters(membership.voters()))) {
+            int commit = leader.commitIndex();
+            if (leader.votersIndex() > commit
+                    || commit > leader.lastIndex()
+                    || leader.termAt(commit) != leader.currentTerm()) {
+                repeats.put(List.of(leader.currentTerm(), leader.lastIndex() + 1L), voters);
+                isRepeat = true;
+            }
+        }
+    }
+
+    boolean exist() {
+        return !repeats.isEmpty();
+    }
+
+    /** The event with no-ops in place of these entries. */
+    TraceEvent asNoOps(TraceEvent event) {
+        Map<String, Object> msg = event.msg();
+        if (msg != null
+                && msg.get("entries") instanceof List<?> entries
+                && msg.get("prevLogIndex") instanceof Long previous) {
+            msg = new LinkedHashMap<>(msg);
+            msg.put("entries", asNoOps(previous + 1, entries));
+        }
+        Map<String, Object> state = new LinkedHashMap<>(event.state());
+        if (state.get("log") instanceof LogChange log) {
+            state.put("log", new LogChange(log.from(), asNoOps(log.from(), log.entries())));
+        }
+        boolean proposes = isRepeat;
+        isRepeat = false;
+        return proposes
+                ? new TraceEvent(TraceAction.PROPOSE, event.node(), null, null, Entry.NO_OP, state, event.unknown())
+                : new TraceEvent(
+                        event.action(),
+                        event.node(),
+                        msg,
+                        event.sent(),
+                        event.value(),
+                        event.voters(),
+                        state,
+                        event.unknown(),
+                        event.index());
+    }
+
+    private List<Entry> asNoOps(long from, List<?> entries) {
+        List<Entry> all = new ArrayList<>();
+        for (Object element : entries) {
+            if (element instanceof Entry entry) {
+                Voters repeated = repeats.get(List.of(entry.term(), from + all.size()));
+                all.add(repeated != null && repeated.equals(entry.voters()) ? Entry.noOp(entry.term()) : entry);
+            }
+        }
+        return all;
+    }
+}
