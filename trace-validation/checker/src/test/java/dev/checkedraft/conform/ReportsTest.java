@@ -9,6 +9,8 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.words.CaseFile;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -109,12 +111,14 @@ class ReportsTest {
 
     /** Rules that figure 2 of the paper leaves open, and many ports get wrong at first. */
     @Test
-    void reportExplainsRulesBeyondThePaper() throws InterruptedException {
+    void reportExplainsRulesBeyondThePaper() throws IOException, InterruptedException {
+        CaseFile words = CaseFile.named("ports");
         ConformReport alone = replay(
                 Schedule.parse("nodes 1\ntimeout n1\n"), answer -> answer.replace("\"Leader\"", "\"Candidate\""));
-        assertTrue(
-                alone.details().get(0).startsWith("likely: n1 is the only server, so it is a majority by itself"),
-                alone.details()::toString);
+        words.assertCase(
+                "the only server stays a candidate",
+                alone.replayable().text(),
+                alone.details().get(0));
         Schedule refused = Schedule.parse("""
             nodes 2
             timeout n1
@@ -133,7 +137,8 @@ class ReportsTest {
         assertEquals(
                 "does not conform: deviates: step 9: n2 HandleAppendEntries: sent.matchIndex: spec 1, trace 0",
                 index.text());
-        assertTrue(index.details().get(0).startsWith("likely: matchIndex in a response is"), index.details()::toString);
+        words.assertCase(
+                "a refusal has matchIndex 0", refused.text(), index.details().get(0));
         ConformReport polite = check(
                 1,
                 answer -> answer.contains("stranger")

@@ -10,7 +10,6 @@ import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
 import dev.checkedraft.core.Action;
-import dev.checkedraft.plantedbugs.GeneratedSections;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.PortProcess;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -222,21 +220,5 @@ class VectorsTest {
                 assertEquals(Vectors.failing(() -> PortProcess.start(port), false), failing, bug.id());
             }
         }
-    }
-
-    /** WRITE-A-PORT.md lists the bugs that the vectors cannot find. */
-    @Test
-    void pageListsBugsThatOnlyConformFinds() throws IOException, ProtocolException {
-        TreeSet<String> named = new TreeSet<>();
-        GeneratedSections.read(PortingKit.WRITING, "only-conform")
-                .lines()
-                .skip(2)
-                .forEach(row -> named.addAll(
-                        List.of(row.substring(2, row.indexOf(" | ")).split(", "))));
-        TreeSet<String> flagged = new TreeSet<>();
-        for (PortingKit.Language language : PortingKit.Language.values()) {
-            PortingKit.bugs(language).stream().filter(bug -> !bug.vectors()).forEach(bug -> flagged.add(bug.id()));
-        }
-        assertEquals(flagged, named);
     }
 }

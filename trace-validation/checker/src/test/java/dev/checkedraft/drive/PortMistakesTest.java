@@ -2,15 +2,17 @@ package dev.checkedraft.drive;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.words.CaseFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Checks that a report blames the port of an existing Raft only if its answers leave room for that. */
@@ -31,7 +33,7 @@ class PortMistakesTest {
         """.formatted(REQUEST);
 
     /** The text of the first finding, and whether it blames the port. */
-    private static void assertReport(String text, boolean blamesPort, String trace) throws IOException {
+    private static void assertReport(String title, boolean blamesPort, String trace) throws IOException {
         RunFindings findings = new RunFindings(Set.of(), failure -> true);
         SpecChecker checker = new SpecChecker(SpecChecker.Spec.ANY_RAFT, findings);
         byte[] bytes = trace.replace('\'', '"').getBytes(UTF_8);
@@ -44,21 +46,29 @@ class PortMistakesTest {
         }
         Failure first = findings.all().get(0);
         String report = first.text() + "\n" + String.join("\n", first.details());
-        assertTrue(report.contains(text) && !report.contains("no such message"), report);
+        assertFalse(report.contains("no such message"), report);
+        CaseFile.named("port-mistakes")
+                .assertCase(
+                        title,
+                        trace,
+                        first.text()
+                                + first.details().stream()
+                                        .filter(line -> line.startsWith("likely") || line.contains("check your port"))
+                                        .map(line -> "\n" + line)
+                                        .collect(Collectors.joining()));
         assertEquals(blamesPort, report.contains("check your port"), report);
     }
 
     @Test
     void oldTermInImmediateResponseIsTheRaftsFault() throws IOException {
-        assertReport(
-                "the response carries term 0, the term from before the update", false, ASKS + """
+        assertReport("an immediate response has the old term", false, ASKS + """
             {'event':'HandleRequestVote','node':'b',%s,'sent':{'term':0,'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
             """.formatted(REQUEST));
     }
 
     @Test
     void responseWithoutTermIsBlamedOnItsSender() throws IOException {
-        assertReport("b sent it with term 0, and is in term 1", false, LEADS + """
+        assertReport("a response has no term", false, LEADS + """
             {'event':'HandleAppendEntriesResponse','node':'a','msg':{'term':0,'from':'b','success':false,'matchIndex':0}}
             """);
     }
@@ -66,13 +76,16 @@ class PortMistakesTest {
     @Test
     void lateVoteMayBeThePortsFaultOnlyIfRequestIsUnanswered() throws IOException {
         String votes = "{'event':'Ignore','node':'b','state':{'currentTerm':1,'votedFor':'a'}}";
-        assertReport("votedFor", false, ASKS + votes);
-        assertReport("before the vote", true, ASKS + "{'event':'Ignore','node':'b'," + REQUEST + "}\n" + votes);
+        assertReport("a vote without a request", false, ASKS + votes);
+        assertReport(
+                "a late vote for an unanswered request",
+                true,
+                ASKS + "{'event':'Ignore','node':'b'," + REQUEST + "}\n" + votes);
     }
 
     @Test
     void entriesThatAreRemovedAtStartAreTheRaftsFault() throws IOException {
-        assertReport("b changes the log on its disk while it starts", false, LEADS + """
+        assertReport("entries are removed at a start", false, LEADS + """
             {'event':'Restart','node':'b'}
             {'event':'Ignore','node':'b','state':{'log':{'length':0}}}
             """);
@@ -80,7 +93,7 @@ class PortMistakesTest {
 
     @Test
     void leaderMayHaveEntriesInMemory() throws IOException {
-        assertReport("a leader may send entries before it writes them", true, LEADS + """
+        assertReport("a leader sends entries that it has not reported", true, LEADS + """
             {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':1,'prevLogTerm':1,'entries':[{'term':1,'value':'x'}],'leaderCommit':0}}
             """);
     }

@@ -102,7 +102,7 @@ class ExplainedTracesTest {
                 words);
     }
 
-    private static String reasonAndHints(Explanation why) {
+    static String reasonAndHints(Explanation why) {
         List<String> hints =
                 why.causes().stream().map(cause -> "likely: " + cause).toList();
         boolean hintIsReason = !hints.isEmpty() && why.causes().get(0).startsWith(why.why());

@@ -17,6 +17,7 @@ import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceMessage;
+import dev.checkedraft.words.CaseFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -52,7 +53,7 @@ class ReportedTracesTest {
                 }));
     }
 
-    private static void check(SampleTrace trace, Verdict verdict, List<String> row) {
+    private static void check(SampleTrace trace, Verdict verdict, List<String> row) throws IOException {
         long line;
         String grade = "unsafe";
         String text;
@@ -64,10 +65,11 @@ class ReportedTracesTest {
                     assertInstanceOf(Verdict.Diverged.class, verdict).divergence();
             line = divergence.where().line();
             grade = grade(trace, line);
-            text = Explanation.of(divergence).text(false);
+            text = ExplainedTracesTest.reasonAndHints(Explanation.of(divergence));
         }
         assertEquals(row.subList(1, 3), List.of(String.valueOf(line), grade), text);
-        assertTrue(text.contains(row.get(3)) && !text.contains("--strict"), text);
+        assertFalse(text.contains("--strict"), text);
+        CaseFile.named("reported").assertCase(trace.name(), "line " + line, text);
         assertFalse(trace.name().endsWith(".ok") && grade.equals("unsafe"), text);
     }
 

@@ -1,5 +1,6 @@
 package dev.checkedraft.replay;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,6 +9,7 @@ import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.TraceValidator;
+import dev.checkedraft.words.CaseFile;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,6 +99,18 @@ public final class TraceText {
     /** Asserts that the last line is refused, for a reason that contains this text. */
     public void assertRefusedAtEnd(String reason) throws IOException {
         assertRefusedAt((int) text.lines().count(), reason);
+    }
+
+    /** Asserts that the last line is refused, with the hints that this case has in a file of {@code words}. */
+    public void assertHints(String file, String title) throws IOException {
+        Divergence divergence =
+                assertInstanceOf(Verdict.Diverged.class, verdict()).divergence();
+        assertEquals(text.lines().count(), divergence.where().line());
+        CaseFile.named(file)
+                .assertCase(
+                        title,
+                        text,
+                        String.join("\n", Explanation.of(divergence).causes()));
     }
 
     public void assertRefusedAt(int line, String reason) throws IOException {

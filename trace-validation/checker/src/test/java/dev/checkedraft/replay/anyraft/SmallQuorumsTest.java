@@ -32,7 +32,7 @@ class SmallQuorumsTest {
     void commitsMustMeetFormerElectionsUntilTheChangeIsCommitted() throws IOException {
         adding("appended")
                 .replicates("a", 1, "d", 2, 2)
-                .assertRefusedAtEnd("voters {a,b,c} can elect a leader without a, d");
+                .assertHints("former-voters", "a commit misses an election quorum");
         adding("appended")
                 .replicates("a", 1, "b", 2, 2)
                 .event("Propose", "a", "'state':{'commitIndex':2}")
@@ -66,7 +66,7 @@ class SmallQuorumsTest {
                 .replicates("a", 1, "b", 1, 1)
                 .event("ChangeVoters", "a", "'voters':" + THREE + ",'state':{'commitIndex':1}")
                 .replicates("a", 1, "b", 2, 2);
-        removing.elects("b", 2, 3, "c").assertRefusedAtEnd("voters {a,b,c,d} can commit an entry without b, c");
+        removing.elects("b", 2, 3, "c").assertHints("former-voters", "an election misses a commit quorum");
         removing.elects("b", 2, 3, "c", "a").assertAccepted();
         removing.elects("a", 2, 3, "c").assertAccepted();
     }
