@@ -61,7 +61,7 @@ public interface RaftServer {
         return false;
     }
 
-    /** The options that it supports, such as members or reads. TEST-A-RAFT.md lists them. */
+    /** The options that it supports, such as members or reads. ADAPTERS.md lists them. */
     default List<String> abilities() {
         return List.of();
     }

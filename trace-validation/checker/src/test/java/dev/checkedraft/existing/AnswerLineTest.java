@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Reads answers of version 3 of the protocol as TEST-A-RAFT.md describes them, and rejects others with the location of the
+ * Reads answers of version 3 of the protocol as ADAPTERS.md describes them, and rejects others with the location of the
  * error.
  */
 class AnswerLineTest {

@@ -19,7 +19,7 @@ import dev.checkedraft.safety.rules.Grade;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests what TEST-A-RAFT.md says about learners, snapshots in chunks, and a commit index on disk. */
+/** Tests what ADAPTERS.md says about learners, snapshots in chunks, and a commit index on disk. */
 class ProtocolFeaturesTest {
     /** The core replicates its log to all servers, whether they vote or not. */
     private static class WithLearners extends SlowServer {
