@@ -12,9 +12,11 @@ import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
 import dev.checkedraft.core.Reconfiguration;
 import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.core.Voters;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -146,13 +148,12 @@ public final class Snapshots {
         if (outgoing.isSending(peer, core.currentTerm(), core.matchIndex(peer))) {
             return outgoing.resend(peer, tick);
         }
-        InstallSnapshot needed = Compaction.snapshotFor(core, peer, machine.applied());
-        if (needed == null) {
+        if (!core.isLeader() || core.nextIndex(peer) > core.snapshot().index()) {
             outgoing.end(peer);
             return digests.isOutvoted(peer) ? repair(peer, tick) : null;
         }
         // Others should not get rows that a majority does not have.
-        return betterLeader() == null ? begin(needed, 0, false, tick) : null;
+        return betterLeader() == null ? begin(appliedState(peer), 0, false, tick) : null;
     }
 
     private @Nullable SnapshotMessage answer(StateRequests.Accepted request, String peer, long tick) {
@@ -212,11 +213,20 @@ public final class Snapshots {
 
     /** A snapshot of all applied entries; null if the voters are changing. */
     private @Nullable InstallSnapshot currentState(String peer) {
+        return Reconfiguration.votersIndex(core) > machine.applied() ? null : appliedState(peer);
+    }
+
+    /**
+     * A snapshot of all applied entries. {@link Compaction#snapshotFor} would refuse it after a restart: the saved state
+     * machine may be ahead of what the core knows to be committed, and the leader may need this follower to commit.
+     */
+    private InstallSnapshot appliedState(String peer) {
         long index = machine.applied();
-        if (Reconfiguration.votersIndex(core) > index) {
-            return null;
+        Voters voters = core.snapshot().voters();
+        for (Entry entry : entries(core.snapshot().index(), index)) {
+            voters = Objects.requireNonNullElse(entry.voters(), voters);
         }
-        Snapshot snapshot = new Snapshot(index, core.termAt(index), core.voters());
+        Snapshot snapshot = new Snapshot(index, core.termAt(index), voters);
         return new InstallSnapshot(core.currentTerm(), core.id(), peer, snapshot, core.commitIndex());
     }
 
