@@ -10,7 +10,6 @@ import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.drive.ReportedFields;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.safety.rules.Grade;
@@ -89,11 +88,11 @@ class ReadsAtFollowersTest {
         }
 
         private long number(String field) {
-            return ReportedFields.number(state().map(), field);
+            return state().map().get(field) instanceof Long number ? number : 0;
         }
 
         private boolean leads() {
-            return ReportedFields.leads(state());
+            return "Leader".equals(state().map().get("role"));
         }
 
         @Override
