@@ -4,6 +4,7 @@ import dev.checkedraft.cause.Cause;
 import dev.checkedraft.cause.Loss;
 import dev.checkedraft.conform.ConformReport.Place;
 import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.drive.RunHistory.Moment;
 import dev.checkedraft.drive.RunMonitor;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
@@ -47,9 +48,17 @@ final class Account {
                 .filter(other -> other.grade() == Grade.DEVIATES)
                 .filter(other -> found == null
                         || run.setup().voters() > 0
-                        || (other.step() <= found.step() && isAt(run, other, found.node())))
+                        || (other.step() <= lastSignOf(found, run) && isAt(run, other, found.node())))
                 .toList();
         milder.addAll(deviations.subList(Math.max(0, deviations.size() - MOST_DEVIATIONS), deviations.size()));
+    }
+
+    /** What a crash has lost only shows in the restart after it. */
+    private static int lastSignOf(Cause cause, RunResult run) {
+        List<Moment> own = run.history().upTo(run.steps().size()).stream()
+                .filter(moment -> moment.node == cause.node() && moment.step() >= cause.step())
+                .toList();
+        return own.size() > 1 && own.get(0).crashes() ? own.get(1).step() : cause.step();
     }
 
     private static boolean isAt(RunResult run, Failure failure, int node) {

@@ -39,12 +39,12 @@ record Deviation(
                             ? place
                             : sent -> "step " + checker.history().stepOf(handled),
                     sent -> isSnapshot ? String.valueOf(handled) : sent.text()));
-            details.addAll(explanation.alternatives(place, Explanation.ALTERNATIVES));
+            details.addAll(explanation.alternatives(place));
         }
         details.addAll(advice.last());
         String text = event.node() + " " + event.action().label() + (isSnapshot ? ", of a snapshot: " : ": ")
                 + (reason == null ? explanation.why() : reason);
-        List<String> states = reason == null ? explanation.states(false) : List.of();
+        List<String> states = reason == null ? explanation.states() : List.of();
         return new Failure(
                 Failure.Kind.DIVERGED, Grade.DEVIATES, step, event.action(), explanation.name(), text, details, states);
     }

@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** What each node of a run got and did, as its own answers say. It decides no verdict: reports explain findings with it. */
@@ -115,6 +117,9 @@ public final class RunHistory {
     /** The log of each node after its last moment. */
     private final Map<Integer, List<Entry>> logs = new HashMap<>();
 
+    private final Set<String> writtenFiles = new TreeSet<>();
+    private final Set<String> syncedFiles = new TreeSet<>();
+
     private Moment current = new Moment(0, 0, null, null);
     /** The node of the current moment; null if that has ended. */
     private @Nullable DrivenNode acting = null;
@@ -138,15 +143,28 @@ public final class RunHistory {
         current.applied.add(new Applied(index, "", true));
     }
 
-    public void wrote() {
+    /** @param file null if the record names none */
+    public void wrote(@Nullable String file) {
+        if (file != null) {
+            writtenFiles.add(file);
+        }
         current.writes = true;
         current.endsUnsynced = true;
     }
 
-    /** @param all whether all records are durable now */
-    public void synced(boolean all) {
+    /**
+     * @param file null for all files
+     * @param all whether all records are durable now
+     */
+    public void synced(@Nullable String file, boolean all) {
+        syncedFiles.addAll(file == null ? writtenFiles : Set.of(file));
         current.syncs = true;
         current.endsUnsynced = !all;
+    }
+
+    /** The files that servers have written to, and that none has synced. */
+    public List<String> filesNeverSynced() {
+        return writtenFiles.stream().filter(file -> !syncedFiles.contains(file)).toList();
     }
 
     public void handledEarlier() {

@@ -393,10 +393,10 @@ final class ExistingNode extends DrivenNode {
             }
             run.counts.describedLogs += Step.changesLog(deed) ? 1 : 0;
             disk.carryOut(deed);
-            if (deed instanceof Written) {
-                run.history.wrote();
-            } else if (deed instanceof Deeds.Synced) {
-                run.history.synced(disk.isSynced());
+            if (deed instanceof Written written) {
+                run.history.wrote(written.file);
+            } else if (deed instanceof Deeds.Synced synced) {
+                run.history.synced(synced.file(), disk.isSynced());
             }
         }
     }

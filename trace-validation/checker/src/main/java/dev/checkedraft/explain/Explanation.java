@@ -35,7 +35,7 @@ public final class Explanation {
     public static final int LINES = 20;
 
     /** The most reasons that are shown besides the most likely one, unless verbose. */
-    public static final int ALTERNATIVES = 4;
+    private static final int ALTERNATIVES = 4;
 
     private static final String NOT_ALLOWED = "the spec does not allow this event in this state";
 
@@ -333,14 +333,22 @@ public final class Explanation {
     }
 
     /** The states before the event, one a line. */
-    public List<String> states(boolean verbose) {
+    public List<String> states() {
+        return states(false);
+    }
+
+    private List<String> states(boolean verbose) {
         List<String> lines = new ArrayList<>();
         state(verbose).forEach((server, state) -> lines.add("before, " + server + ": " + state));
         return lines;
     }
 
     /** The less likely reasons, one a line. After the most that are shown, a line counts the rest. */
-    public List<String> alternatives(Function<SentMessage, String> place, int most) {
+    public List<String> alternatives(Function<SentMessage, String> place) {
+        return alternatives(place, ALTERNATIVES);
+    }
+
+    private List<String> alternatives(Function<SentMessage, String> place, int most) {
         List<String> others = reasons.stream()
                 .map(reason -> alternative(reason, place))
                 .distinct()

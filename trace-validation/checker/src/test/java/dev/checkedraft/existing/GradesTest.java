@@ -178,10 +178,12 @@ class GradesTest {
     void crashCannotUndoAnAppliedValue() {
         ConformReport report = run(
                 "nodes 1\ntimeout n1\npropose n1 x\ncrash n1\nrestart n1\n", () -> new HabitServer(Habit.NEVER_SYNCS));
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
+        assertEquals(Grade.UNSAFE, report.grade());
         assertEquals(
-                "does not conform: unsafe: step 3: n1 has counted its own copy of index 2 of term 1 before it was synced, and"
-                        + " loses it in a crash",
-                report.text());
+                "unsafe: step 3: n1 has counted its own copy of index 2 of term 1 before it was synced, and loses it in a crash",
+                report.findings().get(0).text());
+        assertTrue(report.text().contains("check the adapter"), "the server has never synced");
         assertTrue(names(report).toString().contains("Restart: currentTerm"), names(report)::toString);
     }
 

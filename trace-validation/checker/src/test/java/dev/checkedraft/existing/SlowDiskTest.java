@@ -168,6 +168,7 @@ class SlowDiskTest {
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict());
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
         assertTrue(report.lines().toString().contains(failure), report.lines()::toString);
+        assertEquals(file.equals("wal"), report.text().contains("the file wal"), report::text);
     }
 
     @Test
