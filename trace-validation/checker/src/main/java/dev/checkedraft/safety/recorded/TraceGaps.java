@@ -34,14 +34,11 @@ final class TraceGaps {
             TraceAction.LEAD,
             TraceAction.RESTART);
 
-    /** The fields by which a message is recognized. A request may be reported once for all receivers. */
+    /**
+     * The fields by which a message is recognized. A request may be reported once for all receivers, and the response to
+     * entries that a follower has passed on may go to their leader. So only votes have a receiver.
+     */
     private record Key(TraceMessage kind, String from, long term, String to, long index, long number) {
-        /** Whether it was sent after the trace began. A response was, if its request was. */
-        boolean followsBeginning(Map<String, Long> firstTerms) {
-            Long first = firstTerms.get(from);
-            return first != null && term > Math.min(first, firstTerms.getOrDefault(to, first));
-        }
-
         /** Null if one of these fields is unknown. */
         static @Nullable Key of(ReportedMessage message) {
             long index = switch (message.kind()) {
@@ -63,9 +60,18 @@ final class TraceGaps {
                     message.kind(),
                     message.from(),
                     message.term(),
-                    message.isResponse() ? message.to() : "",
+                    message.isResponse() && message.isOfElection() ? message.to() : "",
                     index,
                     number);
+        }
+    }
+
+    private record Handled(ReportedMessage message, Source source) {
+        /** Whether it was sent after the trace began. A response was, if its request was. */
+        boolean followsBeginning(Map<String, Long> firstTerms) {
+            Long first = firstTerms.get(message.from());
+            String asker = message.isResponse() ? message.to() : message.from();
+            return first != null && message.term() > Math.min(first, firstTerms.getOrDefault(asker, first));
         }
     }
 
@@ -73,7 +79,7 @@ final class TraceGaps {
 
     private final Set<Key> sent = new HashSet<>();
     /** The messages that were handled, but not sent so far. With several files, their sending may follow. */
-    private final Map<Key, Source> unsent = new LinkedHashMap<>();
+    private final Map<Key, Handled> unsent = new LinkedHashMap<>();
     /** The servers that may have sent messages of a kind without reporting all fields. */
     private final Set<Sender> vague = new HashSet<>();
 
@@ -115,8 +121,8 @@ final class TraceGaps {
             sent.add(outKey);
             unsent.remove(outKey);
         }
-        if (inKey != null && !sent.contains(inKey) && unsent.size() < MEMORY) {
-            unsent.putIfAbsent(inKey, source);
+        if (in != null && inKey != null && !sent.contains(inKey) && unsent.size() < MEMORY) {
+            unsent.putIfAbsent(inKey, new Handled(in, source));
         }
     }
 
@@ -216,13 +222,12 @@ final class TraceGaps {
     Line first(Map<String, Long> firstTerms) {
         return first != null
                 ? first
-                : unsent.entrySet().stream()
-                        .filter(handled -> !vague.contains(new Sender(handled.getKey().from, handled.getKey().kind)))
-                        .filter(handled -> handled.getKey().followsBeginning(firstTerms))
+                : unsent.values().stream()
+                        .filter(handled -> !vague.contains(new Sender(handled.message.from(), handled.message.kind())))
+                        .filter(handled -> handled.followsBeginning(firstTerms))
                         .findFirst()
-                        .map(handled -> handled.getValue()
-                                .says("no event of " + handled.getKey().from + " has sent this "
-                                        + handled.getKey().kind.label()))
+                        .map(handled -> handled.source.says("no event of " + handled.message.from() + " has sent this "
+                                + handled.message.kind().label()))
                         .orElse(null);
     }
 }
