@@ -4,8 +4,8 @@
 (* reachable state of RaftSnapshotsInduction, and the Java objects that    *)
 (* Node describes. proof/RaftCode.json says which method each call X is.   *)
 (* If Assumed and XGiven hold, the constructors of XArguments keep what    *)
-(* they get, and throw only if XWellFormed is false. No argument is null.  *)
-(* The call ends, and:                                                     *)
+(* they get. They throw if XWellFormed is false, and otherwise only if     *)
+(* XOrdered is. No argument is null. The call ends, and:                   *)
 (*                                                                         *)
 (* - Either it throws an InvalidInputException, IllegalArgumentException   *)
 (*   or IndexOutOfBoundsException by a statement of its own, and has       *)
@@ -14,7 +14,7 @@
 (*   there is an XStep, the spec has a next state of which XStep holds,    *)
 (*   and, if XGenuine, Node and Kept. Otherwise it has changed nothing.    *)
 (*                                                                         *)
-(* XGiven, XWellFormed, XAccepted and XGenuine are TRUE by default.        *)
+(* A condition that is not defined, such as XGiven, is TRUE.               *)
 (*                                                                         *)
 (* An object is written as a record, and null as Nil or with the field     *)
 (* isNull. A field that is not written may hold anything. A list that      *)
@@ -273,23 +273,26 @@ HasMessage(ready, type, to) ==
         k \in 1..ready.messages.size /\ ready.messages.at[k].class = type /\ ready.messages.at[k].to = to
 
 ----------------------------------------------------------------------------
-\* Messages. The argument is any that the constructor accepts; it is genuine if a server of the spec has sent it.
+\* Messages. The argument has any numbers, also negative ones; it is genuine if a server of the spec has sent it.
 
-Arrives(type) == msg.type = type /\ msg \in AnyMessage /\ msg.term < Large
+Arrives(type) == msg.type = type /\ msg.term < Large
 IsGenuine     == msg \in messages
 IsAddressed   == msg.to = self /\ msg.from \in Peers
 
 HasHeader == msg.term >= 1 /\ msg.from # msg.to
-IsPosition(index, term, most) == (index = 0 <=> term = 0) /\ term <= most
+HasEntries == \A k \in DOMAIN msg.entries :
+                  msg.entries[k].term >= 1 /\ msg.entries[k].value \in Value \cup {NoOp} \cup Configurations
+IsPosition(index, term, most) == index >= 0 /\ term \in 0..most /\ (index = 0 <=> term = 0)
 
 VoteWellFormed     == HasHeader /\ IsPosition(msg.lastLogIndex, msg.lastLogTerm, msg.term - 1)
 VotedWellFormed    == HasHeader
-AppendedWellFormed == HasHeader
-InstallWellFormed  == HasHeader /\ Raft!LastTerm(msg.entries) <= msg.term
+AppendedWellFormed == HasHeader /\ msg.matchIndex >= 0
+InstallWellFormed  ==
+    HasHeader /\ IsPosition(Len(msg.entries), Raft!LastTerm(msg.entries), msg.term) /\ msg.leaderCommit >= 0
 AppendWellFormed   ==
-    /\ HasHeader /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, msg.term)
+    /\ HasHeader /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, msg.term) /\ msg.leaderCommit >= 0
     /\ \A k \in DOMAIN msg.entries : msg.entries[k].term \in msg.prevLogTerm..msg.term
-    /\ \A a, b \in DOMAIN msg.entries : a < b => msg.entries[a].term <= msg.entries[b].term
+AppendOrdered      == \A a, b \in DOMAIN msg.entries : a < b => msg.entries[a].term <= msg.entries[b].term
 
 VoteGiven     == Arrives("RequestVote")
 VoteArguments == <<[class |-> "RequestVote", term |-> msg.term, from |-> msg.from, to |-> msg.to,
@@ -311,7 +314,7 @@ IsNoRival == msg.term = currentTerm[self] => role[self] # Raft!Leader
 KeepsCommitted(index, term) ==
     msg.term >= currentTerm[self] /\ index \in compacted[self]..SurelyCommitted(self) => Raft!TermAt(log[self], index) = term
 
-AppendGiven     == Arrives("AppendEntries") /\ Len(msg.entries) < Half /\ msg.prevLogIndex < Large
+AppendGiven     == Arrives("AppendEntries") /\ HasEntries /\ Len(msg.entries) < Half /\ msg.prevLogIndex < Large
 AppendArguments == <<[class |-> "AppendEntries", term |-> msg.term, from |-> msg.from, to |-> msg.to,
                       prevLogIndex |-> msg.prevLogIndex, prevLogTerm |-> msg.prevLogTerm,
                       entries |-> JavaEntries(msg.entries, 0), leaderCommit |-> msg.leaderCommit]>>
@@ -335,7 +338,7 @@ AppendedStep(ready) ==
     /\ Tells(ready, "Action.HANDLE_APPEND_ENTRIES_RESPONSE")
 
 \* HandleAppendEntries and then, if the snapshot is installed, Adopt.
-InstallGiven     == Arrives("AppendEntries") /\ Len(msg.entries) < Large
+InstallGiven     == Arrives("AppendEntries") /\ HasEntries /\ Len(msg.entries) < Large
 InstallArguments == <<[term |-> msg.term, from |-> msg.from, to |-> msg.to, leaderCommit |-> msg.leaderCommit,
                        snapshot |-> JavaSnapshot(msg.entries, Len(msg.entries))]>>
 InstallGenuine   == IsGenuine /\ IsSnapshot(msg)
@@ -442,9 +445,13 @@ NextIndexAccepted  == peer \in Peers
 NextIndexResult    == IF role[self] = Raft!Leader THEN nextIndex[peer] ELSE 0
 
 \* The first argument is the object.
-IsNoOpGiven     == upTo >= 1
-IsNoOpArguments == <<JavaEntry([term |-> upTo, value |-> proposed])>>
-IsNoOpResult    == proposed \in Configurations \/ proposed = NoOp
+IsNoOpArguments  == <<JavaEntry([term |-> upTo, value |-> proposed])>>
+IsNoOpWellFormed == upTo >= 1
+IsNoOpResult     == proposed \in Configurations \/ proposed = NoOp
+
+NewSnapshotArguments == <<upTo, msg.term, JavaVoters(Initial)>>
+NewSnapshotAccepted  == IsPosition(upTo, msg.term, msg.term)
+NewSnapshotReturns(snapshot) == NewSnapshotAccepted /\ snapshot.index = upTo /\ snapshot.term = msg.term
 
 WholeLogGiven     == compacted[self] = 0
 WholeLogArguments == <<Disk.hardState, Disk.log>>
@@ -472,7 +479,7 @@ InstallHints(node) == <<log'[self][LastConfigAt(msg.entries, Len(msg.entries))]>
 
 ----------------------------------------------------------------------------
 \* The methods of Voters that count. They change nothing, throw nothing, and return a result of which this holds. Each
-\* is proved once, for all configurations and arguments, and the calls above use only that.
+\* is proved once, for all configurations and arguments, and the calls above use only that. A Collection is a set.
 
 IsConfig(config) == config \in Configs
 

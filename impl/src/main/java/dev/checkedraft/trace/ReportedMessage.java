@@ -35,7 +35,7 @@ public record ReportedMessage(
         return kind == null ? null : of(kind, fields);
     }
 
-    /** @param given null if no field is known */
+    /** Reads the fields of a message of this kind, which are null if none is known. */
     public static ReportedMessage of(TraceMessage kind, @Nullable Map<String, Object> given) {
         Map<String, Object> fields = given == null ? Map.of() : given;
         boolean isRequestVote = kind == TraceMessage.REQUEST_VOTE;

@@ -118,13 +118,16 @@ final class CallProof {
         Iterator<Translation> given = spec.tree().knows(operator)
                 ? ((Translation.Tuple) spec.value(operator)).parts().iterator()
                 : List.<Translation>of().iterator();
-        machine.onThrow = exception -> machine.check(
-                Term.not(spec.optional(call.name() + "WellFormed")), "no well-formed argument is refused");
+        Term isWellFormed = spec.optional(call.name() + "WellFormed");
+        Term isValid = Term.and(isWellFormed, spec.optional(call.name() + "Ordered"));
+        machine.onThrow = exception -> machine.check(Term.not(isValid), "no well-formed argument is refused");
         List<Value> arguments = new ArrayList<>();
         for (TypeMirror type : types) {
             arguments.add(source.types.isSameType(type, nodes) ? node : bridge.toJava(given.next(), type));
             construct(arguments.get(arguments.size() - 1));
         }
+        machine.demand(isWellFormed, "each ill-formed argument is refused");
+        machine.assume(isWellFormed);
         return arguments;
     }
 
@@ -152,7 +155,7 @@ final class CallProof {
                 List<Value> given = rec.fields().values().stream()
                         .map(field -> field instanceof Seq ? new Ref(machine.allocate(field)) : field)
                         .toList();
-                Value constructed = executor.call(UNKNOWN, canonical, given);
+                Value constructed = machine.purely("a constructor", () -> executor.call(UNKNOWN, canonical, given));
                 machine.place = Source.name(canonical);
                 demandSame(constructed, rec, Term.TRUE, "the constructor keeps its argument");
             }

@@ -5,7 +5,6 @@ import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -53,8 +52,12 @@ final class Coverage {
             if (type.getNestingKind() == NestingKind.TOP_LEVEL) {
                 addPublic(type, new HashSet<>());
             }
-            List<Element> running = new ArrayList<>(ElementFilter.fieldsIn(type.getEnclosedElements()));
-            running.removeIf(field -> !Source.isStatic(field) || isInert((VariableElement) field));
+            // A logger that is declared after another static field is still null while that one is initialized.
+            List<Element> running = ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
+                    .filter(field -> Source.isStatic(field) && !isInert(field))
+                    .dropWhile(new Subset(source)::isLogger)
+                    .map(Element.class::cast)
+                    .toList();
             if (!running.isEmpty()) {
                 unexecuted.put(Source.name(type) + ".<clinit>", running);
             }
@@ -92,7 +95,6 @@ final class Coverage {
 
     private boolean isInert(VariableElement field) {
         return field.getConstantValue() != null
-                || new Subset(source).isLogger(field)
                 || (field.getKind() == ElementKind.ENUM_CONSTANT && isPlainEnum(field.getEnclosingElement()));
     }
 
@@ -161,6 +163,10 @@ final class Coverage {
                 : "";
         if (tree == null || !texts.add(Source.name(element) + parameters + " " + text(element))) {
             return;
+        }
+        if (element.getKind() == ElementKind.CONSTRUCTOR && element.getEnclosingElement() instanceof TypeElement type) {
+            // It runs their initializers.
+            Source.fields(type).forEach(field -> collect(field, texts));
         }
         for (Element used : source.used(tree)) {
             boolean isProvedConstructor = used.getKind() == ElementKind.CONSTRUCTOR

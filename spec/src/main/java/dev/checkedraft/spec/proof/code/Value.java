@@ -10,6 +10,7 @@ import java.util.function.Predicate;
 import javax.lang.model.element.TypeElement;
 
 /** What a Java variable holds, in terms of the symbols that stand for the input. */
+@SuppressWarnings("ClassInitializationDeadlock") // only the thread that generates obligations uses values
 sealed interface Value {
     Value NULL = Special.NULL;
     Value NEVER = Special.NEVER;
