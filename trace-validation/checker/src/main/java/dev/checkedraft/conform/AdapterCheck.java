@@ -128,7 +128,8 @@ final class AdapterCheck {
             List<String> files = run.history().filesNeverSynced();
             if (disk == null && !files.isEmpty()) {
                 return new Doubt(
-                        "no server has reported a sync of the file " + files.get(0) + ", so each crash loses its writes",
+                        "no server has reported a sync of the file " + files.get(0)
+                                + ", so each crash loses its writes",
                         "Report a sync with that file's name where the Raft waits for it.");
             }
             return disk != null

@@ -55,7 +55,8 @@ final class Agreement {
             }
             rec.fields().forEach((name, field) -> parts.add(of(field, store, field(real, name))));
         } else if (value instanceof Seq seq) {
-            List<?> list = real instanceof long[] array ? Arrays.stream(array).boxed().toList() : (List<?>) real;
+            List<?> list =
+                    real instanceof long[] array ? Arrays.stream(array).boxed().toList() : (List<?>) real;
             parts.add(is(seq.size(), list.size()));
             for (int k = 0; k < list.size(); k++) {
                 parts.add(of(seq.at(Term.number(k + 1)), store, list.get(k)));
@@ -98,7 +99,9 @@ final class Agreement {
 
     /** The formula that the constants so far differ, as their objects do. */
     Term constantsDiffer() {
-        return constants.size() < 2 ? Term.TRUE : new Term.Apply("distinct", List.copyOf(constants.values()), Term.BOOL);
+        return constants.size() < 2
+                ? Term.TRUE
+                : new Term.Apply("distinct", List.copyOf(constants.values()), Term.BOOL);
     }
 
     static Object field(Object object, String name) {

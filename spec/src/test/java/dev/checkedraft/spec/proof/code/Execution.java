@@ -57,7 +57,8 @@ final class Execution {
 
     private List<Check> atEachEnd(Function<Ending, Term> claim) {
         return endings.stream()
-                .map(end -> new Check("", "", Term.or(end.elsewhere.goal(), claim.apply(end)), end.elsewhere.facts(), 0))
+                .map(end ->
+                        new Check("", "", Term.or(end.elsewhere.goal(), claim.apply(end)), end.elsewhere.facts(), 0))
                 .toList();
     }
 

@@ -82,7 +82,8 @@ final class GeneratedPrograms {
                 .limit(count)
                 .toList();
         if (!Files.exists(directory.resolve("Programs.class"))) {
-            StringBuilder text = new StringBuilder(Files.readString(JavaGrammar.RESOURCES.resolve("Programs.java.txt")));
+            StringBuilder text =
+                    new StringBuilder(Files.readString(JavaGrammar.RESOURCES.resolve("Programs.java.txt")));
             text.setLength(text.lastIndexOf("}"));
             for (int k = 0; k < count; k++) {
                 text.append("static Result p" + k + programs.get(k).text() + "\n");
@@ -138,7 +139,8 @@ final class GeneratedPrograms {
                 Function<Ending, Term> outcome = end -> Term.and(
                         agreement.of(end.result(), end.store(), result),
                         agreement.of(symbols.get(0), end.store(), arguments.get(0)));
-                String exception = result instanceof Throwable ? result.getClass().getName() : Execution.RETURNS;
+                String exception =
+                        result instanceof Throwable ? result.getClass().getName() : Execution.RETURNS;
                 Verdict verdict;
                 if (isProved.test(execution.endsNever(exception, outcome))) {
                     verdict = Verdict.WRONG;
