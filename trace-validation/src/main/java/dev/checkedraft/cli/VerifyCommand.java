@@ -150,12 +150,13 @@ final class VerifyCommand implements Callable<Integer> {
             }
             return holds;
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof Refusal || e.getCause() instanceof IOException) {
-                summary.notProved(String.valueOf(e.getCause().getMessage()));
-                System.out.println("proof    not proved: " + e.getCause().getMessage());
+            Throwable cause = e.getCause();
+            if (cause instanceof Refusal || cause instanceof IOException) {
+                summary.notProved(String.valueOf(cause.getMessage()));
+                System.out.println("proof    not proved: " + cause.getMessage());
                 return false;
             }
-            throw new IllegalStateException(e.getCause());
+            throw new IllegalStateException(cause);
         } finally {
             writer.shutdownNow();
         }

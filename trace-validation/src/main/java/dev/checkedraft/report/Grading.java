@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -50,7 +51,7 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
     private List<Violation> others() {
         Violation failing = failing();
         return verdict.violations().stream()
-                .filter(other -> known != null && !other.equals(failing))
+                .filter(other -> known != null && !Objects.equals(other, failing))
                 .toList();
     }
 

@@ -143,7 +143,7 @@ public final class RunHistory {
         current.applied.add(new Applied(index, "", true));
     }
 
-    /** @param file null if the record names none */
+    /** Notes a write; {@code file} is null if the record names none. */
     public void wrote(@Nullable String file) {
         if (file != null) {
             writtenFiles.add(file);

@@ -113,7 +113,7 @@ public final class RunMonitor {
         }
     }
 
-    /** @param before its log before the crash */
+    /** Notes a crash; {@code before} is the server's log before it. */
     public void crashed(DrivenNode node, List<Entry> before) {
         if (rules != null) {
             rules.crashed(node, before);

@@ -72,7 +72,7 @@ final class Source {
                         classes.add((TypeElement) element(tree));
                     }
                 }
-                return super.scan(tree, none);
+                return super.scan(tree, null);
             }
         }.scan(new TreePath(unit), null);
     }

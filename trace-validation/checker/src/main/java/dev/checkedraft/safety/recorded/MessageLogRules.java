@@ -56,7 +56,7 @@ public final class MessageLogRules {
         translator = new RuleTranslator(promises, true);
     }
 
-    /** @param time empty if the line has none */
+    /** Checks the next message; {@code time} is empty if the line has none. */
     public void add(ReportedMessage message, TraceLocation where, String time) {
         if (isFull()) {
             return;

@@ -32,7 +32,7 @@ public final class Checked {
     /** The counts by reason. */
     private final Map<Subject, Map<String, Long>> counts = new EnumMap<>(Subject.class);
 
-    /** @param whyNot completes "because", or is {@link #FULLY} */
+    /** Adds to a count; {@code whyNot} completes "because", or is {@link #FULLY}. */
     public void count(Subject subject, long number, String whyNot) {
         if (number > 0) {
             counts.computeIfAbsent(subject, first -> new TreeMap<>()).merge(whyNot, number, Long::sum);
