@@ -53,11 +53,10 @@ final class Coverage {
                 addPublic(type, new HashSet<>());
             }
             // A logger that is declared after another static field is still null while that one is initialized.
-            List<Element> running = ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
+            List<Element> running = List.copyOf(ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
                     .filter(field -> Source.isStatic(field) && !isInert(field))
                     .dropWhile(new Subset(source)::isLogger)
-                    .map(Element.class::cast)
-                    .toList();
+                    .toList());
             if (!running.isEmpty()) {
                 unexecuted.put(Source.name(type) + ".<clinit>", running);
             }

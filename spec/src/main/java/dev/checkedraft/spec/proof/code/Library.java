@@ -256,7 +256,7 @@ final class Library {
                 one -> machine.content(one) instanceof Members set ? set : sequences.members(elements(one)));
         machine.check(Term.bool(members instanceof Members), "not reached");
         // Refuses other strings now, since the set may never be looked at.
-        ((Members) members).has().apply(values.symbols.variable("server", Kinds.SERVER));
+        Term unused = ((Members) members).has().apply(values.symbols.variable("server", Kinds.SERVER));
         return (Members) members;
     }
 
@@ -279,7 +279,9 @@ final class Library {
             }
             case "forEach(Consumer)" ->
                 machine.each(a, action -> {
-                    forEach(list, element -> ((Lambda) action).body().apply(List.of(element)));
+                    forEach(list, element -> {
+                        Value unused = ((Lambda) action).body().apply(List.of(element));
+                    });
                     return UNKNOWN;
                 });
             case "add(E)" -> change(list, sequences.joined(all, single(a)), new Prim(Term.TRUE));

@@ -66,7 +66,7 @@ final class Values {
     /** A value that has a property. There must be one, whatever the free variables of the property are. */
     Term defined(String name, String sort, Function<Term, Term> property) {
         Term meaning = property.apply(Term.apply("?" + name, sort));
-        return symbols.named(name, List.copyOf(meaning.free()), sort, meaning, property::apply);
+        return symbols.named(name, List.copyOf(meaning.free()), sort, meaning, property);
     }
 
     /** The string with these letters; it differs from all others. */
