@@ -23,7 +23,7 @@ final class Past {
     final boolean knowsLogs;
 
     private final Map<Integer, List<Event>> byNode = new HashMap<>();
-    private final Map<NetworkMessage, Event> senders = new IdentityHashMap<>();
+    private final IdentityHashMap<NetworkMessage, Event> senders = new IdentityHashMap<>();
     /** For each term, the last event in which a server has acted as its leader. */
     private final Map<Long, Event> leaders = new HashMap<>();
 

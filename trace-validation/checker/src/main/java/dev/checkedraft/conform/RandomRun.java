@@ -63,6 +63,7 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
     }
 
     /** Draws a number below a bound, independently for each aspect. The first runs take the numbers in turn. */
+    @SuppressWarnings("EnumOrdinal") // any distinct numbers will do
     private int draw(Aspect aspect, int bound) {
         return number <= RUNS_IN_TURN
                 ? number % bound

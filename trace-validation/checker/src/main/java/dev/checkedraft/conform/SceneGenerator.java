@@ -30,6 +30,7 @@ final class SceneGenerator {
     private final List<Kind> kinds = new ArrayList<>();
     private final List<Integer> formerLeaders = new ArrayList<>();
 
+    @SuppressWarnings("nullness:method.invocation") // change reads only rng, which is set first
     SceneGenerator(Rng rng, Setup setup, boolean hasSnapshots) {
         this.rng = rng;
         // Only with short messages can a leader replicate old entries without its own.

@@ -36,6 +36,7 @@ import java.util.stream.IntStream;
  * different logs much more often than independent random steps do.
  */
 final class Story {
+    @SuppressWarnings("UnnecessaryLambda") // the name says when a wait ends
     private static final BooleanSupplier NEVER = () -> false;
 
     private final ClusterRun run;

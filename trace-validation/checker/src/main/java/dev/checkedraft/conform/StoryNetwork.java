@@ -47,7 +47,7 @@ final class StoryNetwork {
         int deeds = rng.oneOf(1, 1, 1, 2, 2, 3, 4);
         boolean crashes = crashing.contains(node) && rng.chance(0.7) && crashing.remove(node);
         // Ports know only one of the two kinds of crashes, and existing Rafts only the other.
-        boolean applies = crashes && run.level == Level.ALL
+        boolean applies = (crashes && run.level == Level.ALL)
                 ? run.step(new CrashWithin(input, deeds, rng.chance(0.75) ? deeds : 0))
                         || run.step(new CrashDuring(input, deeds - 1))
                 : run.step(input);

@@ -40,7 +40,7 @@ final class UnusualFaults {
     /** A request is late if a timer of its sender has expired since it was sent, and has made it send again. */
     private static OptionalInt firstLateRequest(List<Moment> moments) {
         Map<Integer, Integer> timers = new HashMap<>();
-        Map<NetworkMessage, Integer> timersBefore = new IdentityHashMap<>();
+        IdentityHashMap<NetworkMessage, Integer> timersBefore = new IdentityHashMap<>();
         for (Moment moment : moments) {
             NetworkMessage got = moment.received;
             if (got != null
@@ -51,7 +51,8 @@ final class UnusualFaults {
             boolean isTimer = moment.decision instanceof Decision.Tick
                     || moment.decision instanceof Decision.Timeout
                     || moment.decision instanceof Decision.Heartbeat;
-            int count = timers.merge(moment.node, isTimer && !moment.sent.isEmpty() ? 1 : 0, Integer::sum);
+            int count = timers.getOrDefault(moment.node, 0) + (isTimer && !moment.sent.isEmpty() ? 1 : 0);
+            timers.put(moment.node, count);
             moment.sent.forEach(message -> timersBefore.put(message, count));
         }
         return OptionalInt.empty();

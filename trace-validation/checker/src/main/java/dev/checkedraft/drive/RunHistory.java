@@ -153,6 +153,8 @@ public final class RunHistory {
     }
 
     /**
+     * Notes a sync.
+     *
      * @param file null for all files
      * @param all whether all records are durable now
      */

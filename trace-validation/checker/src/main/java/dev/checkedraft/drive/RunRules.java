@@ -29,7 +29,10 @@ final class RunRules implements Promises {
     private final boolean hasStates;
     private final boolean changesVoters;
     private final RuleMonitor monitor;
+
+    @SuppressWarnings({"nullness:assignment", "nullness:argument"}) // its constructor does not use the promises
     private final RuleTranslator translator = new RuleTranslator(this, false);
+
     private final Consumer<String> contradictions;
 
     private final Map<Position, String> values = new HashMap<>();
@@ -124,7 +127,9 @@ final class RunRules implements Promises {
         changesVoters = quorums == null;
         monitor = new RuleMonitor(
                 quorums, changesVoters ? "the voters may change" : "the votes are not described", violations);
-        servers = nodes.stream().map(Server::new).toList();
+        @SuppressWarnings("nullness:methodref.receiver.bound") // a new server reads only its node
+        List<Server> all = nodes.stream().map(Server::new).toList();
+        servers = all;
     }
 
     /** A first log is committed as far as all voters have it, or a server says so. Beyond that, its holders may count. */

@@ -39,6 +39,7 @@ import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceHeader;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -144,7 +145,7 @@ final class ExistingNode extends DrivenNode {
         Config config = run.setup().config(number);
         StateFields started = call(its -> its.start(config, run.enabledOptions(), disk.records(), actions));
         state = ReportedState.of(started);
-        fields = started.map().keySet();
+        fields = new LinkedHashSet<String>(started.map().keySet());
         return started;
     }
 
@@ -484,15 +485,17 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected boolean leads() {
-        if (guessed == null || !state.role().isEmpty()) {
+        GuessedState guess = guessed;
+        if (guess == null || !state.role().isEmpty()) {
             return isUp() && state.leads();
         }
-        return guessed.leads() && isUp();
+        return guess.leads() && isUp();
     }
 
     @Override
     protected long currentTerm() {
-        return guessed == null || state.currentTerm() != ReportedMessage.UNKNOWN ? state.currentTerm() : guessed.term();
+        GuessedState guess = guessed;
+        return guess == null || state.currentTerm() != ReportedMessage.UNKNOWN ? state.currentTerm() : guess.term();
     }
 
     @Override
@@ -512,9 +515,10 @@ final class ExistingNode extends DrivenNode {
 
     @Override
     protected long commitIndex() {
-        return guessed == null || state.commitIndex() != ReportedMessage.UNKNOWN
+        GuessedState guess = guessed;
+        return guess == null || state.commitIndex() != ReportedMessage.UNKNOWN
                 ? state.commitIndex()
-                : guessed.lastApplied();
+                : guess.lastApplied();
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.trace.TraceEvent;
+import java.util.Objects;
 import tlc2.value.impl.LogValue;
 
 /** Hints on changes of the voters. */
@@ -42,7 +43,7 @@ final class VoterHints extends Hints {
                 && commitIndex() <= logLength()
                 && Entries.get(at("log"), commitIndex()).term() == term();
         if (pending > commitIndex()
-                ? appended.equals(Entries.get(at("log"), pending).voters())
+                ? Objects.equals(appended, Entries.get(at("log"), pending).voters())
                 : votersBefore().contains(appended)) {
             cause(node + " only repeats its voters, which is safe: write this entry as a no-op, with Propose");
         } else if (pending > commitIndex()) {

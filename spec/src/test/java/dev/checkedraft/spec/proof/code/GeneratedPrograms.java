@@ -144,7 +144,7 @@ final class GeneratedPrograms {
                 Verdict verdict;
                 if (isProved.test(execution.endsNever(exception, outcome))) {
                     verdict = Verdict.WRONG;
-                } else if (result instanceof Throwable && !isOfThrowStatement((Throwable) result)) {
+                } else if (result instanceof Throwable thrown && !isOfThrowStatement(thrown)) {
                     verdict = Verdict.CAUGHT;
                 } else {
                     boolean isExact = tellsExact && isProved.test(execution.endsOnly(exception, outcome));

@@ -101,7 +101,7 @@ final class RecordedPromises implements Promises {
 
     /** The number of terms. Those with only one request for votes are much smaller than others. */
     long size() {
-        return terms.size() + loneRequests.size() / 16;
+        return terms.size() + loneRequests.size() / 16L;
     }
 
     /** The length of the log with which the first candidate asks for votes. A cluster may start with these entries. */

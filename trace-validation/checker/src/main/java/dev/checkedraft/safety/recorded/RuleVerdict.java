@@ -15,6 +15,8 @@ import java.util.stream.Stream;
  */
 public record RuleVerdict(List<Violation> violations, List<String> unchecked, boolean isUndecided, Checked checked) {
     /**
+     * A line that breaks a rule.
+     *
      * @param shownBy the other lines that show it, in their order
      * @param condition what would make it no violation; empty if nothing would
      */
