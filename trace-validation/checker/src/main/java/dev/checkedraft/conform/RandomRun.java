@@ -87,7 +87,7 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
     boolean hasShortStories(boolean isPort) {
         return number > RUNS_IN_TURN
                 && options.level() != Level.ELECTION
-                && draw(Aspect.SHORT_STORIES, 100) < (isPort ? 12 : 40);
+                && draw(Aspect.SHORT_STORIES, 100) < (isPort ? 12 : 50);
     }
 
     /** A cluster with the usual names, empty logs, and the requested size or mostly three nodes. */
@@ -216,9 +216,11 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
         boolean hasMembers = setup.voters() > 0;
         boolean hasOptions = !Set.of(Extra.MEMBERS).containsAll(options.extras());
         int kind = draw(Aspect.KIND, 40);
+        // A server that is alone may report a commit before its disk is ready, which only a crash would make a finding.
+        boolean isAlone = setup.nodes() == 1 && options.nodes() == 0;
         if (isPort && kind % 20 == FIRST_BY_CLOCK) {
             return new ClockSteps();
-        } else if (isPort ? hasOptions && kind % 4 == 3 : !hasMembers && kind % 10 == 4) {
+        } else if (isPort ? hasOptions && kind % 4 == 3 : !hasMembers && (kind % 10 == 4 || isAlone)) {
             return new PartitionSteps(
                     seed(), isPort ? 4 : 2, !isPort && setup.options().contains(Extra.SNAPSHOTS.label()));
         } else if (hasMembers && (isPort ? kind % (hasOptions ? 4 : 8) == 1 : kind >= 35)) {

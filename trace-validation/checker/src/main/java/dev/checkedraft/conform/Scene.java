@@ -67,8 +67,10 @@ record Scene(List<Integer> servers, Election election, Request request, Near nea
         UNHEARD,
         /** The same, but at the end of the scene, the responses arrive, and then what the leader has sent meanwhile. */
         DELAYED,
-        /** The farthest server catches up until it crashes within an input. */
+        /** The farthest server catches up, but crashes within most inputs. */
         INTERRUPTED,
+        /** The leader compacts its log, and then the farthest server catches up. */
+        SNAPSHOT,
         /** They catch up, and all servers learn what is committed. */
         EVERYTHING
     }

@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Draws the scenes of one story. A story has only some kinds of faults, and mostly one kind of change, since one may undo
@@ -27,6 +28,9 @@ final class SceneGenerator {
     private final Rng rng;
     private final boolean hasMembers;
     private final Request usualChange;
+    /** Who compacts in this story; null if that varies. A leader's snapshot hides how a follower treats its own. */
+    private final @Nullable Target compacting;
+
     private final List<Kind> kinds = new ArrayList<>();
     private final List<Integer> formerLeaders = new ArrayList<>();
 
@@ -37,6 +41,7 @@ final class SceneGenerator {
         this.isContended = rng.chance(setup.maxEntries() <= 2 ? 0.5 : 0.2);
         this.hasMembers = setup.voters() > 0;
         this.usualChange = setup.voters() < setup.nodes() && rng.chance(0.35) ? Request.ADD_NEAREST : change();
+        this.compacting = rng.chance(0.4) ? null : rng.chance(0.6) ? Target.FOLLOWERS : Target.LEADER;
         for (Kind kind : Kind.values()) {
             boolean compacts = hasSnapshots && (!isContended || rng.chance(0.4));
             if (kind == Kind.COMPACT ? compacts : rng.chance(isContended ? 0.3 : 0.5)) {
@@ -61,8 +66,30 @@ final class SceneGenerator {
         Request request = hasMembers && rng.chance(0.6)
                 ? (rng.chance(0.7) ? usualChange : change())
                 : draw(Request.values(), 15, 50, 35);
-        Far far = isContended ? draw(Far.values(), 80, 12, 3, 3, 2) : draw(Far.values(), 22, 30, 18, 16, 14);
+        Far far = isContended
+                ? draw(Far.values(), 80, 12, 3, 3, 1, 1)
+                : request.isChange()
+                        ? draw(Far.values(), 20, 12, 8, 30, 20, 10)
+                        : draw(Far.values(), 20, 32, 22, 8, 6, 12);
+        if (far == Far.DELAYED && !request.isChange() && rng.chance(0.6)) {
+            // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
+            faults.add(new Fault(Kind.COMPACT, Moment.FAR, Target.LEADER));
+            return new Scene(servers, election, Request.VALUES, Near.PARTIAL_COMMIT, far, faults);
+        }
         return new Scene(servers, election, request, near(servers.get(0)), far, faults);
+    }
+
+    /** A leader commits one more value, often with other servers than before. Faults may then hit those that hold it. */
+    Scene lastCommit(Scene last) {
+        List<Integer> servers = new ArrayList<>(last.servers());
+        if (rng.chance(0.6)) {
+            Collections.reverse(servers.subList(1, servers.size()));
+        }
+        List<Fault> faults = kinds.stream()
+                .filter(kind -> kind != Kind.CRASH_WITHIN && rng.chance(0.6))
+                .map(kind -> new Fault(kind, Moment.FAR, Target.NEAR))
+                .toList();
+        return new Scene(servers, Election.RESUMED, Request.VALUE, Near.LAST_COMMIT, Far.NOTHING, faults);
     }
 
     private Near near(int leader) {
@@ -104,7 +131,7 @@ final class SceneGenerator {
     }
 
     private Request change() {
-        return draw(Request.values(), 0, 0, 0, 25, 32, 12, 31);
+        return draw(Request.values(), 0, 0, 0, 22, 30, 18, 30);
     }
 
     private Moment moment(Kind kind) {
@@ -123,7 +150,8 @@ final class SceneGenerator {
                 kind,
                 moment,
                 switch (kind) {
-                    case CRASH_WITHIN, COMPACT -> draw(all, 33, 5, 5, 35, 22);
+                    case CRASH_WITHIN, COMPACT ->
+                        kind == Kind.COMPACT && compacting != null ? compacting : draw(all, 33, 5, 5, 35, 22);
                     case RESTART -> isEarly ? draw(all, 10, 0, 0, 70, 20) : draw(all, 20, 10, 10, 30, 30);
                     case LATE_MESSAGES, REPEATED_MESSAGES ->
                         isEarly ? draw(all, 70, 10, 5, 10, 5) : draw(all, 15, 30, 20, 20, 15);

@@ -172,6 +172,9 @@ final class Shrinker {
 
     /** Runs a candidate. If it fails, makes it the best run and returns the steps that applied; otherwise null. */
     private @Nullable LinkedSchedule attempt(Runner runner, LinkedSchedule candidate) {
+        if (!cluster.allows(candidate.setup())) {
+            return null;
+        }
         try {
             RunResult result = runner.run(candidate);
             if (!fails(result)) {

@@ -60,11 +60,11 @@ final class Story {
         this.elections = new StoryElections(run, network, rng);
         this.generator = new SceneGenerator(rng, run.setup(), run.hasOption(Extra.SNAPSHOTS));
         this.nodes = IntStream.rangeClosed(1, run.setup().nodes()).boxed().toList();
-        this.hasReads = run.hasOption(Extra.READS) && rng.chance(0.45);
+        this.hasReads = run.hasOption(Extra.READS) && rng.chance(0.55);
         this.sendsSlices = sendsSlices;
         List<Integer> servers = Scene.shuffled(rng, nodes);
         List<Integer> voters = numbers(run.setup().firstVoters().sets().get(0));
-        if (rng.chance(0.55)) {
+        if (rng.chance(0.7)) {
             servers.sort(Comparator.comparing(voters::contains)); // new voters will be near
         }
         int first = Scene.any(rng, run.leaders().isEmpty() || rng.chance(0.5) ? voters : run.leaders());
@@ -87,14 +87,18 @@ final class Story {
         nodes.forEach(node -> run.step(new Restart(node)));
         for (int k = 0; k < scenes; k++) {
             play(k == 0 ? scene : generator.scene(generator.serversAfter(scene)));
+            List<Integer> apart = elections.apartFromRival(scene.leader());
+            if (!apart.isEmpty()) {
+                lead(Scene.plain(apart, Election.RESUMED));
+            }
             if (run.candidateWithoutLastValue() > 0) {
                 takeOver();
             }
         }
         // A value that as few servers as possible hold is the easiest to lose.
         List<Integer> next = generator.serversAfter(scene);
-        if (leads() && rng.chance(generator.isContended ? 0.15 : 0.4)) {
-            play(Scene.plain(scene.servers(), Election.RESUMED));
+        if (leads() && rng.chance(generator.isContended ? 0.15 : 0.55)) {
+            play(generator.lastCommit(scene));
         }
         if (run.candidateWithoutLastValue() == 0 && rng.chance(generator.isContended ? 0.35 : 0.6)) {
             play(Scene.plain(next, Election.NEW));
@@ -179,18 +183,24 @@ final class Story {
     private void request(Request request) {
         int leader = scene.leader();
         // Only two changes in a row can lead to quorums that do not overlap.
-        for (int changes = !request.isChange() ? 0 : rng.chance(0.6) ? 2 : 1; changes > 0; changes--) {
-            // Most Rafts refuse a change until they have committed their log, and joint consensus must end first.
-            for (int k = 0; k < 2 && !changeVoters(request); k++) {
-                reachNear(Near.LAST_COMMIT, 0);
-                if (run.voters(leader).size() > 1 && network.give(new ChangeVoters(leader, nearestVoters()))) {
-                    reachNear(Near.LAST_COMMIT, 0);
-                }
+        for (int changes = !request.isChange() ? 0 : rng.chance(0.75) ? 2 : 1; changes > 0; changes--) {
+            // A refusal does not always show: some Rafts append an empty entry in place of the change.
+            if (rng.chance(0.7) || !changeVoters(request)) {
+                prepareChange();
+                changeVoters(request);
             }
         }
         int values = request == Request.NOTHING ? 0 : request == Request.VALUES ? 2 + rng.below(3) : 1;
         for (int k = 0; k < values && leads(); k++) {
             network.give(new Propose(leader, "w" + run.checker.step())); // equal values would hide a loss
+        }
+    }
+
+    /** Most Rafts refuse a change until they have committed their log, and joint consensus must end first. */
+    private void prepareChange() {
+        reachNear(Near.LAST_COMMIT, 0);
+        if (run.voters(scene.leader()).size() > 1 && network.give(new ChangeVoters(scene.leader(), nearestVoters()))) {
+            reachNear(Near.LAST_COMMIT, 0);
         }
     }
 
@@ -296,11 +306,15 @@ final class Story {
                 network.deliverRequests(leader, rng.chance(0.5) ? far : List.of(farthest));
             }
             case INTERRUPTED -> {
-                int last = run.lastIndex(farthest);
-                for (int k = 0; k < 3 && run.lastIndex(farthest) == last; k++) {
-                    network.crashSoon(farthest);
+                for (int k = rng.oneOf(2, 8, 8); k > 0 && !(knowsLogs() && run.haveSameLog(leader, farthest)); k--) {
+                    network.crashSoon(farthest, 1);
                     catchUp(List.of(leader, farthest), () -> !network.crashesSoon(farthest));
                 }
+            }
+            case SNAPSHOT -> {
+                network.give(new Compact(leader));
+                network.holdBack();
+                catchUp(List.of(leader, farthest), NEVER);
             }
             case EVERYTHING -> {
                 far.forEach(node -> catchUp(List.of(leader, node), NEVER));
@@ -371,7 +385,7 @@ final class Story {
             servers.forEach(node -> network.give(new Compact(node)));
         }
         switch (fault.kind()) {
-            case CRASH_WITHIN -> servers.forEach(network::crashSoon);
+            case CRASH_WITHIN -> servers.forEach(node -> network.crashSoon(node, 0.7));
             case COMPACT -> {
                 if (servers.contains(scene.leader())) {
                     network.give(new Heartbeat(scene.leader())); // its snapshot is now in flight

@@ -2,6 +2,7 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.conform.Scene.Election;
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.port.Extra;
@@ -11,6 +12,8 @@ import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -70,6 +73,34 @@ final class StoryElections {
         List<String> voters = run.voters(candidate).get(0);
         return 2 * run.likelyVoters(candidate).size() > voters.size()
                 && run.voters(candidate).stream().anyMatch(set -> set.contains(NodeIds.name(candidate)));
+    }
+
+    /**
+     * Looks for a quorum of a leader such that the remaining servers are likely to elect one of themselves, which takes a
+     * server with wrong voters. Returns the leader, that quorum and then the others; empty if there is none.
+     */
+    List<Integer> apartFromRival(int leader) {
+        int nodes = run.setup().nodes();
+        for (int rival = 1; rival <= nodes && run.leads(leader); rival++) {
+            List<Integer> likely = run.voters(rival).equals(run.voters(leader)) ? List.of() : run.likelyVoters(rival);
+            for (int mask = 1; mask < 1 << likely.size(); mask++) {
+                List<Integer> its = BitSet.valueOf(new long[] {mask}).stream()
+                        .mapToObj(likely::get)
+                        .toList();
+                List<Integer> all = new ArrayList<>(NodeIds.members((2 << nodes) - 2));
+                all.removeAll(its);
+                if (its.contains(rival) && all.contains(leader) && isQuorum(its, rival) && isQuorum(all, leader)) {
+                    all.addAll(its);
+                    return Scene.withFirst(leader, all);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private boolean isQuorum(List<Integer> servers, int of) {
+        return new Voters(run.voters(of))
+                .isQuorum(servers.stream().map(NodeIds::name).toList());
     }
 
     /** The rival of a contested election asks for votes, and hears the answers. */

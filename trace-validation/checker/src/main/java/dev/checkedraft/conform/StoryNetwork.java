@@ -12,9 +12,9 @@ import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -28,8 +28,8 @@ final class StoryNetwork {
 
     private final ClusterRun run;
     private final Rng rng;
-    /** The servers that are to crash within one of their next inputs. */
-    private final Set<Integer> crashing = new HashSet<>();
+    /** The servers that are to crash within one of their next inputs, and the chance of that for each input. */
+    private final Map<Integer, Double> crashing = new HashMap<>();
     /** For each message, its sender's term at the end of that step. */
     private final List<Long> terms = new ArrayList<>();
     /** Messages that are older than this are held back. */
@@ -44,11 +44,11 @@ final class StoryNetwork {
     /** Gives an input to a server, and returns whether it applied. A server that crashes or stops is restarted. */
     boolean give(Input input) {
         int node = input.node();
-        int deeds = rng.oneOf(1, 1, 1, 2, 2, 3, 4);
-        boolean crashes = crashing.contains(node) && rng.chance(0.7) && crashing.remove(node);
+        int deeds = rng.oneOf(1, 1, 1, 1, 1, 2, 2, 3, 4);
+        boolean crashes = rng.chance(crashing.getOrDefault(node, 0.0)) && crashing.remove(node) != null;
         // Ports know only one of the two kinds of crashes, and existing Rafts only the other.
         boolean applies = (crashes && run.level == Level.ALL)
-                ? run.step(new CrashWithin(input, deeds, rng.chance(0.75) ? deeds : 0))
+                ? run.step(new CrashWithin(input, deeds, rng.chance(0.85) ? deeds : 0))
                         || run.step(new CrashDuring(input, deeds - 1))
                 : run.step(input);
         if (!run.isUp(node)) {
@@ -66,12 +66,12 @@ final class StoryNetwork {
         run.step(new Restart(node));
     }
 
-    void crashSoon(int node) {
-        crashing.add(node);
+    void crashSoon(int node, double chance) {
+        crashing.put(node, chance);
     }
 
     boolean crashesSoon(int node) {
-        return crashing.contains(node);
+        return crashing.containsKey(node);
     }
 
     /** Begins a scene: holds back all messages in flight. */
@@ -120,9 +120,13 @@ final class StoryNetwork {
         return next;
     }
 
-    /** Delivers messages, but not the answers to them. */
+    /** Delivers messages, but not the answers to them. Stops once one has endangered a value, which the next might undo. */
     void deliver(List<NetworkMessage> messages) {
-        messages.stream().limit(MOST_DELIVERIES).forEach(message -> give(new Deliver(message.ref())));
+        boolean wasSafe = run.candidateWithoutLastValue() == 0;
+        messages.stream()
+                .limit(MOST_DELIVERIES)
+                .takeWhile(message -> !wasSafe || run.candidateWithoutLastValue() == 0)
+                .forEach(message -> give(new Deliver(message.ref())));
     }
 
     /** Some of all messages so far, oldest first. */

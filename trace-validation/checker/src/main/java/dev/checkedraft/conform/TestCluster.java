@@ -37,9 +37,6 @@ final class TestCluster implements AutoCloseable {
     /** Waiting in vain for an answer does. */
     private static final int COST_OF_WAITING = 50_000;
 
-    /** The inputs of the further stories of a run, for each step that it was asked for. */
-    private static final int STORY_INPUTS_PER_STEP = 3;
-
     private static final int IDLE_TICKS_PER_INPUT = 10;
 
     /** The clusters whose processes are killed when this JVM exits. */
@@ -99,7 +96,7 @@ final class TestCluster implements AutoCloseable {
 
     /**
      * Plays the further stories of a run, if it has any, without the check of steps, up to the first one with a finding
-     * that is not known. They depend only on the seed and the number of the run.
+     * that is not known. They end after as many inputs as a run has steps, and depend only on the seed and the number of the run.
      */
     List<RunResult> stories(RandomRun plan) throws InterruptedException {
         List<RunResult> results = new ArrayList<>();
@@ -107,7 +104,7 @@ final class TestCluster implements AutoCloseable {
         boolean isCheap = !(adapter instanceof ExistingAdapter existing)
                 || existing.capabilities().reuse();
         Rng rng = new Rng(plan.seed());
-        long left = plan.hasShortStories(isExact()) && isCheap ? (long) options.steps() * STORY_INPUTS_PER_STEP : 0;
+        long left = plan.hasShortStories(isExact()) && isCheap ? options.steps() : 0;
         while (left > 0) {
             Setup setup = setupOfStory(rng);
             long seed = rng.below(Integer.MAX_VALUE);
@@ -155,6 +152,14 @@ final class TestCluster implements AutoCloseable {
         return adapter instanceof ExistingAdapter existing
                 ? plan.setup(existing.capabilities())
                 : plan.setup(plan.isHigh() ? protocol() : Answer.PROTOCOL);
+    }
+
+    /** Whether the Raft is meant for a cluster of this size. */
+    boolean allows(Setup setup) {
+        return setup.nodes() > 1
+                || options.nodes() == 1
+                || !(adapter instanceof ExistingAdapter existing
+                        && existing.capabilities().with().contains(PortCapabilities.NOT_ALONE));
     }
 
     /** See {@link Adapter#isExact}. */

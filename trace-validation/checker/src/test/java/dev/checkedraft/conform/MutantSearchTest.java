@@ -37,7 +37,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("search") // a test for each mutant
 class MutantSearchTest {
-    private static final Path SOURCES = PortingKit.MODULE.resolve("checker/src/test/java/dev/checkedraft/conform/mutants");
+    private static final Path SOURCES =
+            PortingKit.MODULE.resolve("checker/src/test/java/dev/checkedraft/conform/mutants");
     private static final Path HARMFUL = PortingKit.MODULE.resolve("checker/src/test/resources/harmful-mutants.txt");
     /** Marks a mutant that does harm only if members change, which an adapter without descriptions cannot ask for. */
     private static final String NEEDS_MEMBERS = "(members) ";

@@ -32,7 +32,8 @@ class RandomRunTest {
                     setup.maxEntries(),
                     plan.withoutStory(setup, false).getClass()));
         }
-        assertEquals(5 * 3 * 2, combinations.size());
+        // A server that is alone only gets runs without crashes.
+        assertEquals(4 * 3 * 2 + 3, combinations.size());
     }
 
     @Test

@@ -44,7 +44,6 @@ class SlowServer implements RaftServer {
     private final List<Ready> pending = new ArrayList<>();
 
     private int ticksToWait = 0;
-    private long applied = 0;
 
     /**
      * @param slowest the most ticks that a write takes
@@ -190,20 +189,17 @@ class SlowServer implements RaftServer {
                 .forEach(message -> did.sent(pack(message), describe(message)));
         long index = ready.committedFrom();
         for (Entry entry : ready.committed()) {
-            applied = index++;
-            did.applied(applied, entry.value());
+            did.applied(index++, entry.value());
         }
     }
 
     @Override
     public StateFields state() {
-        // A server that is alone commits at once, but may only say so when its disk is ready.
-        boolean isAlone = node.config().peers().isEmpty();
         StateFields state = new StateFields()
                 .currentTerm(node.currentTerm())
                 .votedFor(node.votedFor())
                 .role(node.role())
-                .commitIndex(isAlone ? applied : node.commitIndex());
+                .commitIndex(node.commitIndex());
         return node.isLeader()
                 ? state.matchIndex(node.config().peers().stream().collect(Collectors.toMap(to -> to, node::matchIndex)))
                 : state;
