@@ -57,6 +57,8 @@ func (s *server) reportSave() {
 func (s *server) saveText(now record, isDescribed, isCompacted bool) string {
 	end := indexOf(now.Snapshot)
 	switch {
+	case end == 0 && len(now.Snapshot) > 0 && !bytes.Equal(now.Snapshot, s.saved.Snapshot):
+		return "its state, and a snapshot that lacks the bytes which were passed to Snapshot"
 	case isCompacted && end != s.stored.base:
 		return fmt.Sprintf("the saved log begins after index %d, but the saved snapshot ends at index %d", s.stored.base, end)
 	case len(now.Snapshot) == 0 && len(s.saved.Snapshot) > 0:

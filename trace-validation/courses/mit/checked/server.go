@@ -1,7 +1,9 @@
 package main
 
 import (
+	"bytes"
 	"encoding/json"
+	"fmt"
 	"log"
 	"math/rand"
 	"reflect"
@@ -198,7 +200,7 @@ func (s *server) takeSnapshot() {
 		}
 	})
 	defer watch.Stop()
-	invoke(s.rf.MethodByName("Snapshot"), s.applied, []byte(strconv.Itoa(s.applied)))
+	invoke(s.rf.MethodByName("Snapshot"), s.applied, fmt.Appendf(nil, "<applied %d>", s.applied))
 }
 
 // Stop goes on reading applyCh as long as the clock runs, since the Raft may hold its lock while it sends there.
@@ -210,9 +212,11 @@ func (s *server) Stop() {
 	}
 }
 
-// indexOf returns the last index that a snapshot covers; 0 if there is no snapshot.
+// indexOf returns the last index that a snapshot covers; 0 if there is no snapshot. Some Rafts save it within data of their own.
 func indexOf(snapshot []byte) int {
-	index, _ := strconv.Atoi(string(snapshot))
+	_, rest, _ := bytes.Cut(snapshot, []byte("<applied "))
+	digits, _, _ := bytes.Cut(rest, []byte(">"))
+	index, _ := strconv.Atoi(string(digits))
 	return index
 }
 

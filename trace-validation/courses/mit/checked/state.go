@@ -30,6 +30,7 @@ type layout struct {
 
 func (l layout) read(rf reflect.Value) (base int, log []entry) {
 	own, at := field(rf, "log"), l.Fresh
+	own = own.Slice(0, own.Len()) // another goroutine may replace the log while its entries are read
 	if l.Path != nil {
 		at = numberAt(rf, l.Path)
 	} else if own.Len() > 0 && known.Snapshots {

@@ -36,6 +36,7 @@ public record Cause(int node, int step, String text, String rule) {
         LogMissteps logs = new LogMissteps(past, missteps::add);
         CommitMissteps commits = new CommitMissteps(past, missteps::add);
         MemberMissteps members = new MemberMissteps(past, missteps::add);
+        Skips skips = new Skips(past, missteps::add);
         for (Moment moment : moments) {
             Event event = past.add(moment);
             elections.examine(event);
@@ -44,6 +45,7 @@ public record Cause(int node, int step, String text, String rule) {
                 commits.examine(event);
                 members.examine(event);
             }
+            skips.examine(event);
         }
         return missteps.stream()
                 .filter(misstep -> loss == null || misstep.endangers().test(loss.index()))

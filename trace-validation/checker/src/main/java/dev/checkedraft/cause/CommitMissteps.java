@@ -75,8 +75,9 @@ final class CommitMissteps {
                             ? ofFollower
                             : new Misstep(
                                     event,
-                                    commits + ", which only " + String.join(", ", holders) + past.outOf(event)
-                                            + " ever had" + evidence(event, ledTerm, holders),
+                                    commits + ", which has only reached " + String.join(", ", holders)
+                                            + past.outOf(event) + Past.notAVoter(event)
+                                            + evidence(event, ledTerm, holders),
                                     "A leader commits what more than half of the voters have acknowledged in its current term. It resets"
                                             + " matchIndex when it is elected, and raises it only to the last index of a request that has succeeded (5.3).",
                                     committed + 1,
@@ -208,11 +209,9 @@ final class CommitMissteps {
     private void applies(Event event, Applied value) {
         long index = value.index();
         Long last = applied.put(event.node, index);
-        String rule =
-                "A server applies the committed entries of its log one by one, beginning after the snapshot that its"
-                        + " state machine has loaded. It saves a snapshot together with the log that follows it (5.3, 7).";
+        String rule = Skips.RULE;
         if (value.isSkipped()) {
-            found.accept(new Misstep(event, "skips index " + index + past.background(event), rule, index, index));
+            return;
         } else if (index > event.log.snapshotEnd()
                 && event.log.knows(index)
                 && !event.log.entries().get((int) index - 1).value().equals(value.value())) {

@@ -140,7 +140,7 @@ final class ElectionMissteps {
         } else {
             found.accept(new Misstep(
                     lapse,
-                    "forgets its " + vote + occasion(lapse) + again,
+                    "forgets its " + vote + lapse.occasion() + again,
                     ONE_VOTE + " So votedFor is only reset when the term rises, not when the role changes."));
         }
     }
@@ -173,21 +173,8 @@ final class ElectionMissteps {
                 : "goes back from term " + fall.before.term() + " to";
         return new Misstep(
                 fall,
-                what + " term " + fall.after.term() + occasion(fall) + then,
+                what + " term " + fall.after.term() + fall.occasion() + then,
                 "A server adopts every higher term that it sees, and its term never falls (5.1).");
-    }
-
-    private static String occasion(Event event) {
-        ReportedMessage got = event.got;
-        if (!event.before.leads() && event.after.leads()) {
-            return " when it becomes leader";
-        } else if (got == null) {
-            return "";
-        }
-        String message = got.isFromLeader()
-                ? Event.nameOf(got)
-                : got.from() + "'s " + got.kind().label();
-        return " when it handles " + message + " of term " + got.term();
     }
 
     /** A server must not act on a request of a term that it has left. */
@@ -214,14 +201,29 @@ final class ElectionMissteps {
         }
     }
 
+    /** The only voter needs no message to be elected, but it needs a term of its own. */
+    private void leadsWithoutElection(Event event, long term) {
+        leaders.stream()
+                .filter(other -> other.term == term && !other.server.equals(event.name))
+                .map(InTerm::server)
+                .min(String::compareTo)
+                .ifPresent(other -> found.accept(new Misstep(
+                        event,
+                        "is the only voter, and begins to lead without an election, in term " + term + ", which "
+                                + other + " has won",
+                        "Even the only voter starts a new term, and votes for itself, before it leads (5.2).")));
+    }
+
     private void leads(Event event, long term) {
         Set<String> voters = new TreeSet<>(Set.of(event.name));
         List<String> others = new ArrayList<>();
         Vote own = votes.get(new InTerm(event.name, term));
+        boolean hasAsked = own != null && own.candidate.equals(event.name);
         for (Event earlier : past.of(event.node)) {
             NetworkMessage received = earlier.moment.received;
             ReportedMessage response = received == null ? null : received.is;
-            if (received != null && response == null && own != null && earlier.step() > own.event.step()) {
+            boolean isInElection = own == null ? votes.isEmpty() : earlier.step() > own.event.step();
+            if (received != null && response == null && isInElection) {
                 return; // a message without a description may be a vote
             } else if (response == null || response.kind() != TraceMessage.REQUEST_VOTE_RESPONSE) {
                 continue;
@@ -240,14 +242,15 @@ final class ElectionMissteps {
             }
         }
         if (Past.isQuorum(event, voters)) {
+            if (!hasAsked) {
+                leadsWithoutElection(event, term);
+            }
             return;
         }
-        if (own == null
-                || !own.candidate.equals(event.name)
-                || (event.after.isReported() && !event.after.leads() && !event.crashes())) {
+        if (!hasAsked || (event.after.isReported() && !event.after.leads() && !event.crashes())) {
             found.accept(new Misstep(
                     event,
-                    "acts as leader of term " + term + occasion(event) + ", although it has not won that term",
+                    "acts as leader of term " + term + event.occasion() + ", although it has not won that term",
                     "Only the winner of a term's election leads in it. A leader that adopts a higher term is a follower,"
                             + " and sends no more entries (5.1, 5.2)."));
             return;
@@ -259,8 +262,8 @@ final class ElectionMissteps {
         found.accept(new Misstep(
                 event,
                 "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
-                        + past.outOf(event) + besides,
-                "A candidate needs more than half of the voters. It counts each once, and only votes that were granted in"
+                        + past.outOf(event) + Past.notAVoter(event) + besides,
+                "A candidate needs more than half of the voters. It counts only voters, each once, and only votes that were granted in"
                         + " its current term (5.2)."));
     }
 }

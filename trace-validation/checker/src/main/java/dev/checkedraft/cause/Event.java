@@ -70,7 +70,22 @@ final class Event {
     }
 
     boolean compacts() {
-        return moment.decision instanceof Decision.Compact;
+        Decision decision = moment.decision;
+        return (decision instanceof Decision.CrashWithin crash ? crash.input() : decision) instanceof Decision.Compact;
+    }
+
+    /** Says on what input the server acts, with a space before it; empty for a timer. */
+    String occasion() {
+        ReportedMessage message = got;
+        if (!before.leads() && after.leads()) {
+            return " when it becomes leader";
+        } else if (message == null) {
+            return restarts() ? " at its restart" : compacts() ? " when it compacts its log" : "";
+        }
+        String kind = message.isFromLeader()
+                ? nameOf(message)
+                : message.from() + "'s " + message.kind().label();
+        return " when it handles " + kind + " of term " + message.term();
     }
 
     /** The AppendEntries, heartbeat or snapshot that arrived; null if none did. */

@@ -2,9 +2,12 @@ package dev.checkedraft.cause;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.port.PortText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
+import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -50,6 +53,26 @@ record Log(List<Entry> entries, long snapshotEnd) {
     /** Whether it has a client's value at an index. */
     boolean hasValue(long index) {
         return knows(index) && !entries.get((int) index - 1).value().isEmpty();
+    }
+
+    /** Null unless the entry at an index is a change of the voters. */
+    @Nullable
+    Voters votersAt(long index) {
+        return index < 1 || index > last() ? null : entries.get((int) index - 1).voters();
+    }
+
+    /** The index of the last change of the voters; 0 if there is none. */
+    long lastChange() {
+        return lastIndex(index -> votersAt(index) != null);
+    }
+
+    /** The index of the last change to these voters; 0 if there is none. */
+    long indexOf(Voters voters) {
+        return lastIndex(index -> voters.equals(votersAt(index)));
+    }
+
+    private long lastIndex(LongPredicate fits) {
+        return LongStream.rangeClosed(1, last()).filter(fits).max().orElse(0);
     }
 
     /** For example, {@code v1@2 at index 3}. */

@@ -4,7 +4,9 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceMessage;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
@@ -20,7 +22,8 @@ final class LogMissteps {
 
     private final Past past;
     private final Consumer<Misstep> found;
-    private final Map<Integer, Relied> relied = new HashMap<>();
+    /** For each server, each rise of that index, in order. */
+    private final Map<Integer, List<Relied>> relied = new HashMap<>();
 
     LogMissteps(Past past, Consumer<Misstep> found) {
         this.past = past;
@@ -38,6 +41,7 @@ final class LogMissteps {
         }
         if (event.changesLog()) {
             removes(event);
+            gains(event);
         }
         for (ReportedMessage message : event.sent) {
             if (message.kind() == TraceMessage.APPEND_ENTRIES && !event.crashes()) {
@@ -50,9 +54,9 @@ final class LogMissteps {
     }
 
     private void rely(Event event, long index, String how) {
-        Relied before = relied.get(event.node);
-        if (index > (before == null ? 0 : before.index)) {
-            relied.put(event.node, new Relied(index, event, how));
+        List<Relied> all = relied.computeIfAbsent(event.node, first -> new ArrayList<>());
+        if (index > (all.isEmpty() ? 0 : all.get(all.size() - 1).index)) {
+            all.add(new Relied(index, event, how));
         }
     }
 
@@ -136,6 +140,47 @@ final class LogMissteps {
         }
     }
 
+    /** Each new entry must come from the leader of its term, and follow those of earlier terms. */
+    private void gains(Event event) {
+        Log log = event.log;
+        for (long index = log.snapshotEnd() + 1; index <= log.last() && event.step() > 0; index++) {
+            long own = index;
+            long term = log.termAt(index);
+            Event leader = past.leaderOf(term);
+            if (!event.logBefore.lacks(index, term)) {
+                continue;
+            } else if (log.knows(index - 1) && term < log.termAt(index - 1)) {
+                Event had = past.last(event.node, earlier -> !earlier.equals(event) && !earlier.log.lacks(own, term));
+                found.accept(new Misstep(
+                        event,
+                        "puts " + log.describe(index) + " after " + log.describe(index - 1) + event.occasion()
+                                + (had == null ? "" : ". It had removed that entry after step " + had.step())
+                                + past.background(event),
+                        "The terms in a log never fall, and a removed entry only returns from a leader (5.3)."));
+                return;
+            } else if (leader != null
+                    && leader.node != event.node
+                    && event.fromLeader() == null
+                    && event.after.isReported()
+                    && event.ledTerm() == 0
+                    && past.last(leader.node, earlier -> has(earlier.log, own, log))
+                            == null) {
+                found.accept(new Misstep(
+                        event,
+                        "appends " + log.describe(index) + " of its own" + event.occasion() + ", although "
+                                + leader.name + " is the leader of term " + term,
+                        "Only a term's leader creates entries of that term. What a leader has begun must check that"
+                                + " the server still leads (5.3)."));
+                return;
+            }
+        }
+    }
+
+    private static boolean has(Log log, long index, Log other) {
+        return index <= log.snapshotEnd()
+                || (log.knows(index) && isSame(log, index, other.entries().get((int) index - 1)));
+    }
+
     /** Entries that others rely on may only go if the current leader lacks them. */
     private void removes(Event event) {
         Log before = event.logBefore;
@@ -143,20 +188,56 @@ final class LogMissteps {
         while (first <= before.last() && !event.log.lacks(first, before.termAt(first))) {
             first++;
         }
-        Relied promised = relied.get(event.node);
-        if (promised == null || first > Math.min(promised.index, before.last())) {
+        long gone = first;
+        List<Relied> all = relied.getOrDefault(event.node, List.of());
+        List<Relied> broken = all.stream().filter(each -> each.index >= gone).toList();
+        if (broken.isEmpty() || first > before.last()) {
             return;
         }
-        relied.put(event.node, new Relied(first - 1, promised.since, promised.how));
-        String lost = before.describe(first)
-                + (first < promised.index ? " and the entries up to index " + promised.index : "");
+        all.removeAll(broken);
+        rely(broken.get(0).since, first - 1, broken.get(0).how);
+        if (event.crashes()) {
+            // The crash only shows the mistake. The first promise that covers the lost index has made it.
+            broken.forEach(promised -> found.accept(beforeSync(promised, event, gone)));
+        } else {
+            removes(event, first, broken.get(broken.size() - 1));
+        }
+    }
+
+    private Misstep beforeSync(Relied promised, Event crash, long first) {
+        Event event = promised.since;
+        Event stored = past.last(
+                event.node,
+                earlier -> earlier.step() <= event.step()
+                        && earlier.logBefore.lacks(promised.index, event.log.termAt(promised.index)));
+        String since = stored == null || stored.equals(event)
+                ? ""
+                : ", which it has had since step " + stored.step() + ",";
+        return new Misstep(
+                event,
+                "has " + promised.how + " index " + promised.index + since + event.occasion()
+                        + ", although that is not on its disk yet. Its crash in step " + crash.step() + " loses "
+                        + range(crash.logBefore, first, promised.index),
+                "A server saves and syncs an entry before it acknowledges or counts it, also one that it already has in"
+                        + " memory (figure 2).",
+                first,
+                promised.index);
+    }
+
+    private static String range(Log log, long first, long last) {
+        return log.describe(first) + (first < last ? " and the entries up to index " + last : "");
+    }
+
+    private void removes(Event event, long first, Relied promised) {
+        Log before = event.logBefore;
+        String lost = range(before, first, promised.index);
         String although = ", which it " + promised.how + " in step " + promised.since.step();
         ReportedMessage request = event.fromLeader();
         Event leader = past.leaderOf(request == null ? event.after.term() : request.term());
         String text;
         String rule;
-        if (event.crashes() || event.restarts()) {
-            text = "loses " + lost + although + ", in " + (event.crashes() ? "a crash" : "its restart");
+        if (event.restarts()) {
+            text = "loses " + lost + although + ", in its restart";
             rule =
                     "A server saves and syncs an entry before it acknowledges or counts it, and reads it at its start (figure 2).";
         } else if (leader != null

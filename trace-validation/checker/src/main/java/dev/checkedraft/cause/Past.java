@@ -1,5 +1,6 @@
 package dev.checkedraft.cause;
 
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.RunHistory.Moment;
 import dev.checkedraft.schedule.Setup;
@@ -19,6 +20,8 @@ final class Past {
     /** Whether the voters may change. */
     final boolean hasMembers;
 
+    final Voters firstVoters;
+
     /** Whether the servers describe their logs. */
     final boolean knowsLogs;
 
@@ -30,6 +33,7 @@ final class Past {
     Past(Setup setup, boolean knowsLogs) {
         this.servers = setup.nodes();
         this.hasMembers = setup.voters() > 0;
+        this.firstVoters = setup.firstVoters();
         this.knowsLogs = knowsLogs;
     }
 
@@ -51,7 +55,12 @@ final class Past {
 
     /** Completes a list of servers that are too few. */
     String outOf(Event event) {
-        return hasMembers ? " (its voters are " + event.before.voters() + ")" : " of " + servers + " servers";
+        return hasMembers ? ", while its voters are " + event.before.voters() : " of " + servers + " servers";
+    }
+
+    /** A sentence on a server that may have counted itself, although it must not; empty for a voter. */
+    static String notAVoter(Event event) {
+        return event.before.voters().include(event.name) ? "" : ". It is no voter itself, so it must not count itself";
     }
 
     List<Event> of(int node) {
