@@ -26,8 +26,8 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Checks the adapter of an existing Raft before a finding is blamed on the Raft. Any Raft elects a leader, applies proposals
- * and comes back with what it has synced, if there is no other fault. A test without a finding needs no such check.
+ * Checks the adapter of an existing Raft before a test passes, or blames the Raft. Any Raft elects a leader, applies proposals
+ * and comes back with what it has synced, if there is no other fault.
  */
 final class AdapterCheck {
     /**
@@ -54,22 +54,46 @@ final class AdapterCheck {
                 .orElse(Integer.MAX_VALUE);
     }
 
-    /** Makes the fixed run. Returns null if neither that nor the finding's own run casts doubt on the adapter. */
-    static @Nullable Doubt of(FailedRun failed, TestCluster cluster, ConformOptions options)
+    /**
+     * Makes the fixed run, in the processes that the test has started.
+     *
+     * @param findings those of the random runs
+     * @return null for a port, and if the servers cannot be driven
+     */
+    static @Nullable AdapterCheck of(List<FailedRun> findings, TestCluster cluster, ConformOptions options)
             throws InterruptedException {
-        Failure failure = failed.failure();
-        if (!isExisting(failed) || failure.grade() == null || failure.kind() == Failure.Kind.LATE) {
-            return inRun(failed);
+        boolean isOver = findings.stream()
+                .map(FailedRun::failure)
+                .anyMatch(failure -> failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED);
+        if (cluster.isExact() || isOver) {
+            return null;
         }
         Setup setup = Setup.of(options.nodes() == 0 ? 3 : options.nodes(), options.seed());
-        RunResult run = cluster.executeWithoutSteps(setup, servers -> basics(servers, options.level()));
-        Failure basic = run.failure();
-        if (basic != null && basic.isAtLeast(Grade.STALLS) && options.failsAt(basic.grade())) {
-            return new AdapterCheck(run).diagnose(basic);
-        }
+        return new AdapterCheck(cluster.executeWithoutSteps(setup, servers -> basics(servers, options.level())));
+    }
+
+    /** The fixed run, if it has gone wrong; else null. */
+    @Nullable
+    RunResult failedRun() {
+        Failure failure = run.failure();
+        return failure != null && failure.isAtLeast(Grade.STALLS) ? run : null;
+    }
+
+    /** Returns null if the fixed run casts no doubt on the adapter. */
+    @Nullable
+    Doubt doubt() {
+        Failure failure = run.failure();
+        return failure != null && failedRun() != null ? diagnose(failure) : null;
+    }
+
+    /** Returns null if neither the fixed run nor that of a finding casts doubt on the adapter. */
+    @Nullable
+    Doubt about(FailedRun failed) {
+        Doubt basic = failed.failure().grade() == null ? null : doubt();
         // The finding's run may be too short to show that the adapter does report syncs.
-        return inRun(
-                failed, Stream.concat(moments(run), moments(failed.result())).toList());
+        return basic != null
+                ? basic
+                : inRun(failed, Stream.concat(moments(run), moments(failed.result())).toList());
     }
 
     /** Looks only at the run of a finding. Returns null if that casts no doubt on the adapter. */

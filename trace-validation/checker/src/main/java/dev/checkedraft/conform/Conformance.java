@@ -51,6 +51,8 @@ public final class Conformance {
 
     private final FailureLog failures;
     private volatile Reports reports;
+    /** Null until the adapter is checked, and for a port. */
+    private volatile @Nullable AdapterCheck adapterCheck = null;
 
     private final AtomicInteger nextRun = new AtomicInteger(1);
 
@@ -237,10 +239,12 @@ public final class Conformance {
         stopped.countDown();
         clusters.forEach(TestCluster::kill);
         String note = "The test was stopped before this schedule could be shortened.";
-        List<FailedRun> findings = failures.findings().stream()
+        List<RunResult> harms = new ArrayList<>();
+        clusters.forEach(cluster -> harms.addAll(cluster.harms()));
+        List<FailedRun> findings = failures.findingsWithWorst(harms).stream()
                 .map(failed -> failed.withNote(note))
                 .toList();
-        return reports.of(findings, runTotals::stopped).withDetails(failures.lines());
+        return reports.of(findings, adapterCheck, runTotals::stopped).withDetails(failures.lines());
     }
 
     private TestCluster cluster(Pipe.Launcher nodes) {
@@ -362,7 +366,7 @@ public final class Conformance {
             if (searchesAfterReplay && !findings.isEmpty()) {
                 findings = new Investigation(second, options, eventListener).withSearch(findings, List.of());
             }
-            return reports.of(findings, () -> reports.replayed(schedule, result, replay.notes()))
+            return reports.of(findings, null, () -> reports.replayed(schedule, result, replay.notes()))
                     .withDetails(found.knownLines());
         }
     }
@@ -370,10 +374,16 @@ public final class Conformance {
     /** @param passed the report if no finding fails the test */
     private ConformReport investigated(TestCluster cluster, Supplier<ConformReport> passed)
             throws InterruptedException {
+        AdapterCheck check = AdapterCheck.of(failures.findings(), cluster, options);
+        adapterCheck = check;
+        RunResult basics = check == null ? null : check.failedRun();
+        if (basics != null && !isStopped(basics) && !reports.fails(failures.findings())) {
+            failures.add(0, basics);
+        }
         List<FailedRun> findings = failures.findings();
         if (!findings.isEmpty()) {
             findings = new Investigation(cluster, options, eventListener).of(findings);
         }
-        return reports.afterCheck(findings, cluster, passed).withDetails(failures.lines());
+        return reports.of(findings, check, passed).withDetails(failures.lines());
     }
 }

@@ -30,18 +30,22 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
      * The report of a test.
      *
      * @param findings the worst first
+     * @param check null if the adapter was not checked with a run of its own
      * @param passed the report if none of them fails the test
      */
-    ConformReport of(List<FailedRun> findings, Supplier<ConformReport> passed) {
+    ConformReport of(List<FailedRun> findings, @Nullable AdapterCheck check, Supplier<ConformReport> passed) {
         FailedRun first = failing(findings);
-        return of(findings, first == null ? null : AdapterCheck.inRun(first), passed);
+        if (first != null) {
+            return described(findings, check == null ? AdapterCheck.inRun(first) : check.about(first), passed);
+        }
+        // A test that accepts a stall must still say that it may have checked nothing.
+        Doubt doubt = check == null ? null : check.doubt();
+        return described(findings, null, passed)
+                .withDetails(doubt == null ? List.of() : List.of(CHECK_ADAPTER + doubt.fact() + ". " + doubt.advice()));
     }
 
-    /** Like {@link #of(List, Supplier)}, but first checks the adapter with a run of its own, if the test fails. */
-    ConformReport afterCheck(List<FailedRun> findings, TestCluster cluster, Supplier<ConformReport> passed)
-            throws InterruptedException {
-        FailedRun first = failing(findings);
-        return of(findings, first == null ? null : AdapterCheck.of(first, cluster, options), passed);
+    boolean fails(List<FailedRun> findings) {
+        return failing(findings) != null;
     }
 
     private @Nullable FailedRun failing(List<FailedRun> findings) {
@@ -51,7 +55,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 .orElse(null);
     }
 
-    private ConformReport of(List<FailedRun> findings, @Nullable Doubt doubt, Supplier<ConformReport> passed) {
+    private ConformReport described(List<FailedRun> findings, @Nullable Doubt doubt, Supplier<ConformReport> passed) {
         FailedRun first = failing(findings);
         Account account = first == null ? null : new Account(first);
         List<Finding> described = new ArrayList<>();

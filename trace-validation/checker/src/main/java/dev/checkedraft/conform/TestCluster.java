@@ -15,11 +15,13 @@ import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.SharedProcess;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -52,6 +54,9 @@ final class TestCluster implements AutoCloseable {
     private volatile @Nullable Shared shared;
 
     private long inputs = 0;
+
+    /** By the name of the finding, the shortest run that is unsafe or loses data. */
+    private final Map<String, RunResult> harms = new ConcurrentHashMap<>();
 
     /** A process that several runs share, and the servers in it. */
     record Shared(SharedProcess process, Adapter servers) {}
@@ -216,7 +221,20 @@ final class TestCluster implements AutoCloseable {
         boolean waited = result.findings().all().stream()
                 .anyMatch(failure -> failure.kind() == Failure.Kind.LATE || failure.kind() == Failure.Kind.SLOW);
         inputs += cost(result) + (waited ? COST_OF_WAITING : 0);
+        for (Failure failure : result.findings().all()) {
+            if (failure.isAtLeast(Grade.UNSAFE)) {
+                harms.merge(
+                        failure.name(),
+                        result,
+                        (old, now) -> now.steps().size() < old.steps().size() ? now : old);
+            }
+        }
         return result;
+    }
+
+    /** The runs so far that are unsafe or lose data, for a test that is stopped. Another thread may call this. */
+    List<RunResult> harms() {
+        return List.copyOf(harms.values());
     }
 
     /** The inputs of a run. Ticks that send nothing count little, so that a Raft that needs many gets as many runs. */

@@ -45,7 +45,22 @@ class AdapterCheckWordsTest {
         check(title);
     }
 
-    private ConformReport check(String title) throws IOException, InterruptedException {
+    /** The only run is too short for a crash. */
+    @Test
+    void shortTestDoesNotPassWithAnAdapterThatIgnoresItsDisk() throws IOException, InterruptedException {
+        ConformReport report = report("the disk is ignored", OPTIONS.withRuns(1, 1));
+        assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report::text);
+        assertEquals(0, report.run());
+        assertTrue(report.text().contains("check the adapter"), report::text);
+    }
+
+    @Test
+    void testThatAcceptsStallsMentionsAnAdapterThatAppliesNothing() throws IOException, InterruptedException {
+        ConformReport report = report("no apply", OPTIONS.withRuns(1, 20).withFailOn(Grade.UNSAFE));
+        assertTrue(report.details().toString().contains("check the adapter"), report.lines()::toString);
+    }
+
+    private ConformReport report(String title, ConformOptions options) throws IOException, InterruptedException {
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         CaseFile cases = CaseFile.named("adapters");
         boolean isOfRaft = title.startsWith("the Raft");
@@ -60,12 +75,17 @@ class AdapterCheckWordsTest {
         }
         List<String> command =
                 List.of(PortingKit.PYTHON, folder.resolve("smallest.py").toString());
-        ConformReport report = new Conformance(() -> PortProcess.start(command), OPTIONS).check(totals -> {});
+        return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
+    }
+
+    private ConformReport check(String title) throws IOException, InterruptedException {
+        boolean isOfRaft = title.startsWith("the Raft");
+        ConformReport report = report(title, OPTIONS);
         assertEquals(ConformReport.Verdict.DOES_NOT_CONFORM, report.verdict(), report::text);
         assertEquals(!isOfRaft, report.text().contains("check the adapter"), report::text);
         // Which run has the finding depends on the search, so only what the check itself says is compared.
         String headline = report.grade() == null ? "" : report.text() + "\n";
-        cases.assertOutput(title, isOfRaft ? "" : headline + report.details().get(0));
+        CaseFile.named("adapters").assertOutput(title, isOfRaft ? "" : headline + report.details().get(0));
         return report;
     }
 }

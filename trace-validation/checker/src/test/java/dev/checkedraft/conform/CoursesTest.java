@@ -2,7 +2,6 @@ package dev.checkedraft.conform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.port.Extra;
@@ -97,7 +96,7 @@ class CoursesTest {
     void tinyKvRaftThatInstallsSnapshotOfItsOwnEntriesLosesData() throws IOException, InterruptedException {
         tinyKv();
         edit("if !l.has(at.Index, at.Term) {", "if at.Index > l.committed {");
-        assertScenesWithSnapshotsLoseData("-project", "2C");
+        assertLosesDataWithSnapshots("-project", "2C");
     }
 
     @Test
@@ -126,7 +125,7 @@ class CoursesTest {
                     return
                 }
                 for _, entry := range args.Entries {""");
-        assertScenesWithSnapshotsLoseData("-snapshots");
+        assertLosesDataWithSnapshots("-snapshots");
     }
 
     /** The follower installs a snapshot that it has already, and drops the entries after it. */
@@ -135,7 +134,7 @@ class CoursesTest {
         mit();
         edit("index <= rf.commitIndex {", "index < rf.Offset {");
         edit("else if index <= rf.last()", "else if index > rf.Offset && index <= rf.last()");
-        assertScenesWithSnapshotsLoseData("-snapshots");
+        assertLosesDataWithSnapshots("-snapshots");
     }
 
     /** The tester's files are beside the solution, which uses one of their constants, and has added to the Persister. */
@@ -260,6 +259,15 @@ class CoursesTest {
                 recover 300
                 """);
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+    }
+
+    @Test
+    void mitRaftThatSavesItsSnapshotWithAHeaderConforms() throws IOException, InterruptedException {
+        mit();
+        edit("rf.persister.Save(state, rf.snapshot)", "rf.persister.Save(state, append([]byte(\"header\"), rf.snapshot...))");
+        edit("persister.ReadSnapshot()", "[]byte(strings.TrimPrefix(string(persister.ReadSnapshot()), \"header\"))");
+        edit("\"6.5840/labrpc\"", "\"6.5840/labrpc\"\n\"strings\"");
+        check(OPTIONS, "-snapshots").mustConform();
     }
 
     /** Each Raft is correct. It has a field that only agrees with the adapter's guess as long as the probe lasts. */
@@ -446,19 +454,13 @@ class CoursesTest {
         return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
     }
 
-    /** Makes only runs that consist of scenes, until one loses data. */
-    private void assertScenesWithSnapshotsLoseData(String... arguments) throws IOException, InterruptedException {
-        List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments))
-                .toList();
-        for (int run = 27; run < 100; run += 10) {
-            ConformOptions options = OPTIONS.withRuns(run, 300).withNodes(3).withExtras(Set.of(Extra.SNAPSHOTS));
-            ConformReport report =
-                    new Conformance(() -> PortProcess.start(command), options).checkFrom(run, totals -> {});
-            if (report.grade() == Grade.LOSES_DATA) {
-                return;
-            }
-        }
-        fail("no scene has lost data");
+    private void assertLosesDataWithSnapshots(String... arguments) throws IOException, InterruptedException {
+        ConformOptions options = OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(10))
+                .withRuns(100, 200)
+                .withNodes(3)
+                .withExtras(Set.of(Extra.SNAPSHOTS));
+        ConformReport report = check(options, arguments);
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
     private String explain(String... arguments) throws IOException, InterruptedException {

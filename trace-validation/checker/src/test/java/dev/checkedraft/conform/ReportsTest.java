@@ -2,24 +2,30 @@ package dev.checkedraft.conform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.PortException;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.words.CaseFile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Checks the text of reports. Each port is the Java core with changed answers. */
 class ReportsTest {
@@ -237,6 +243,32 @@ class ReportsTest {
         assertTrue(
                 report.details().contains("The machine may be busy; use --deadline to give each answer more time."),
                 report.details()::toString);
+    }
+
+    /** The runs only show a deviation. The test is stopped when it begins to shorten what the search has found. */
+    @Test
+    @Tag("planted") // searches
+    void stoppedTestReportsWhatItsSearchHasFound(@TempDir Path folder) throws Exception {
+        PortingKit.Language python = PortingKit.Language.PYTHON;
+        assumeTrue(python.isHere(), "python3 is not installed");
+        PortingKit.Bug bug = PortingKit.bugs(python).stream()
+                .filter(each -> each.id().equals("vote-forgotten"))
+                .findFirst()
+                .orElseThrow();
+        Path port = PortingKit.broken(python, bug, folder);
+        List<ConformReport> reports = new ArrayList<>();
+        try (Interpreter interpreter = new Interpreter(python)) {
+            Conformance conformance =
+                    new Conformance(() -> interpreter.launch(port), ConformOptions.DEFAULT.withWorkers(1));
+            conformance.listen(line -> {
+                if (line.contains("shorter schedule")) {
+                    reports.add(conformance.stop());
+                    throw new CancellationException();
+                }
+            });
+            assertThrows(CancellationException.class, () -> conformance.check(totals -> {}));
+        }
+        assertEquals(Grade.LOSES_DATA, reports.get(0).grade(), reports.get(0)::text);
     }
 
     @Test
