@@ -42,7 +42,9 @@ public final class DecisionText {
                             : ", and crashes after sending " + crash.sent());
         } else if (decision instanceof CrashWithin crash) {
             return of(crash.input(), packet) + ", and crashes"
-                    + (crash.kept() == 0 ? "" : ", after which the disk keeps " + crash.kept() + " of the unsynced writes");
+                    + (crash.kept() == 0
+                            ? ""
+                            : ", after which the disk keeps " + crash.kept() + " of the unsynced writes");
         } else if (decision instanceof Deliver deliver && packet != null) {
             return NodeIds.name(deliver.message().to()) + " gets " + packet;
         } else if (decision instanceof Drop drop && packet != null) {

@@ -12,8 +12,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param text a sentence that begins with the server's name
  * @param rule what the server must do instead
+ * @param shown the step in which the server's state first shows the mistake
  */
-public record Cause(int node, int step, String text, String rule) {
+public record Cause(int node, int step, String text, String rule, int shown) {
     /** A longer run is not examined, since the time grows with the square of its length. */
     private static final int MOST_MOMENTS = 20_000;
 
@@ -54,7 +55,8 @@ public record Cause(int node, int step, String text, String rule) {
                         misstep.event().node,
                         misstep.event().step(),
                         misstep.event().name + " " + misstep.text(),
-                        misstep.rule()))
+                        misstep.rule(),
+                        misstep.shown().step()))
                 .orElse(null);
     }
 }

@@ -163,8 +163,7 @@ final class LogMissteps {
                     && event.fromLeader() == null
                     && event.after.isReported()
                     && event.ledTerm() == 0
-                    && past.last(leader.node, earlier -> has(earlier.log, own, log))
-                            == null) {
+                    && past.last(leader.node, earlier -> has(earlier.log, own, log)) == null) {
                 found.accept(new Misstep(
                         event,
                         "appends " + log.describe(index) + " of its own" + event.occasion() + ", although "
@@ -210,9 +209,8 @@ final class LogMissteps {
                 event.node,
                 earlier -> earlier.step() <= event.step()
                         && earlier.logBefore.lacks(promised.index, event.log.termAt(promised.index)));
-        String since = stored == null || stored.equals(event)
-                ? ""
-                : ", which it has had since step " + stored.step() + ",";
+        String since =
+                stored == null || stored.equals(event) ? "" : ", which it has had since step " + stored.step() + ",";
         return new Misstep(
                 event,
                 "has " + promised.how + " index " + promised.index + since + event.occasion()
@@ -220,8 +218,8 @@ final class LogMissteps {
                         + range(crash.logBefore, first, promised.index),
                 "A server saves and syncs an entry before it acknowledges or counts it, also one that it already has in"
                         + " memory (figure 2).",
-                first,
-                promised.index);
+                index -> first <= index && index <= promised.index,
+                crash);
     }
 
     private static String range(Log log, long first, long last) {

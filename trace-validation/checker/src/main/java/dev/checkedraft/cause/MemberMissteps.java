@@ -154,6 +154,8 @@ final class MemberMissteps {
         long index = log.lastChange();
         return index == 0
                 ? ""
-                : used.equals(log.votersAt(index)) ? " of index " + index : " (its log has " + log.describe(index) + ")";
+                : used.equals(log.votersAt(index))
+                        ? " of index " + index
+                        : " (its log has " + log.describe(index) + ")";
     }
 }

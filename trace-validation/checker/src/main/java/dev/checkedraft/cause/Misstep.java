@@ -8,8 +8,13 @@ import java.util.function.LongPredicate;
  * @param text continues a sentence after the server's name
  * @param rule what a server must do instead
  * @param endangers tells for an index whether this can lose the entry there. It is asked at the end of the run
+ * @param shown the event of the same server in which its state first shows the misstep
  */
-record Misstep(Event event, String text, String rule, LongPredicate endangers) {
+record Misstep(Event event, String text, String rule, LongPredicate endangers, Event shown) {
+    Misstep(Event event, String text, String rule, LongPredicate endangers) {
+        this(event, text, rule, endangers, event);
+    }
+
     /** A misstep that can lose any entry. */
     Misstep(Event event, String text, String rule) {
         this(event, text, rule, index -> true);

@@ -9,8 +9,9 @@ final class Skips {
     static final String RULE = "A server applies the committed entries of its log one by one, beginning after the"
             + " snapshot that its state machine has loaded (5.3, 7).";
 
-    private static final String SAVES = "A server saves its state machine's snapshot before it discards the entries that"
-            + " this covers, or both in one write. Later writes keep the snapshot (7).";
+    private static final String SAVES =
+            "A server saves its state machine's snapshot before it discards the entries that"
+                    + " this covers, or both in one write. Later writes keep the snapshot (7).";
 
     private final Past past;
     private final Consumer<Misstep> found;
@@ -32,8 +33,8 @@ final class Skips {
         if (snapshot == null || restart == null || restart.step() < snapshot.step()) {
             return new Misstep(event, "skips index " + index + past.background(event), RULE, index, index);
         }
-        String skips = " its restart in step " + restart.step() + ", its state machine lacks that snapshot, and skips index "
-                + index + " in step " + event.step();
+        String skips = " its restart in step " + restart.step()
+                + ", its state machine lacks that snapshot, and skips index " + index + " in step " + event.step();
         String text = snapshot.crashes()
                 ? "crashes between two writes" + snapshot.occasion() + ". After" + skips
                 : (snapshot.compacts() ? "compacts its log" : "gets a snapshot") + ". But after" + skips;

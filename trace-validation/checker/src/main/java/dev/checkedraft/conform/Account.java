@@ -56,9 +56,9 @@ final class Account {
     /** What a crash has lost only shows in the restart after it. */
     private static int lastSignOf(Cause cause, RunResult run) {
         List<Moment> own = run.history().upTo(run.steps().size()).stream()
-                .filter(moment -> moment.node == cause.node() && moment.step() >= cause.step())
+                .filter(moment -> moment.node == cause.node() && moment.step() >= cause.shown())
                 .toList();
-        return own.size() > 1 && own.get(0).crashes() ? own.get(1).step() : cause.step();
+        return own.size() > 1 && own.get(0).crashes() ? own.get(1).step() : cause.shown();
     }
 
     private static boolean isAt(RunResult run, Failure failure, int node) {

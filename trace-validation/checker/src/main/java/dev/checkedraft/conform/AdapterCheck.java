@@ -93,7 +93,9 @@ final class AdapterCheck {
         // The finding's run may be too short to show that the adapter does report syncs.
         return basic != null
                 ? basic
-                : inRun(failed, Stream.concat(moments(run), moments(failed.result())).toList());
+                : inRun(
+                        failed,
+                        Stream.concat(moments(run), moments(failed.result())).toList());
     }
 
     /** Looks only at the run of a finding. Returns null if that casts no doubt on the adapter. */

@@ -85,7 +85,8 @@ class AdapterCheckWordsTest {
         assertEquals(!isOfRaft, report.text().contains("check the adapter"), report::text);
         // Which run has the finding depends on the search, so only what the check itself says is compared.
         String headline = report.grade() == null ? "" : report.text() + "\n";
-        CaseFile.named("adapters").assertOutput(title, isOfRaft ? "" : headline + report.details().get(0));
+        CaseFile.named("adapters")
+                .assertOutput(title, isOfRaft ? "" : headline + report.details().get(0));
         return report;
     }
 }

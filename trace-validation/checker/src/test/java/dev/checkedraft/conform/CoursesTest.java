@@ -264,7 +264,9 @@ class CoursesTest {
     @Test
     void mitRaftThatSavesItsSnapshotWithAHeaderConforms() throws IOException, InterruptedException {
         mit();
-        edit("rf.persister.Save(state, rf.snapshot)", "rf.persister.Save(state, append([]byte(\"header\"), rf.snapshot...))");
+        edit(
+                "rf.persister.Save(state, rf.snapshot)",
+                "rf.persister.Save(state, append([]byte(\"header\"), rf.snapshot...))");
         edit("persister.ReadSnapshot()", "[]byte(strings.TrimPrefix(string(persister.ReadSnapshot()), \"header\"))");
         edit("\"6.5840/labrpc\"", "\"6.5840/labrpc\"\n\"strings\"");
         check(OPTIONS, "-snapshots").mustConform();
