@@ -6,6 +6,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.port.PortText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -68,7 +69,7 @@ record Log(List<Entry> entries, long snapshotEnd) {
 
     /** The index of the last change to these voters; 0 if there is none. */
     long indexOf(Voters voters) {
-        return lastIndex(index -> voters.equals(votersAt(index)));
+        return lastIndex(index -> Objects.equals(voters, votersAt(index)));
     }
 
     private long lastIndex(LongPredicate fits) {

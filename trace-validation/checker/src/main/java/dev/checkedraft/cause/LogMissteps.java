@@ -149,7 +149,8 @@ final class LogMissteps {
             Event leader = past.leaderOf(term);
             if (!event.logBefore.lacks(index, term)) {
                 continue;
-            } else if (log.knows(index - 1) && term < log.termAt(index - 1)) {
+            }
+            if (log.knows(index - 1) && term < log.termAt(index - 1)) {
                 Event had = past.last(event.node, earlier -> !earlier.equals(event) && !earlier.log.lacks(own, term));
                 found.accept(new Misstep(
                         event,

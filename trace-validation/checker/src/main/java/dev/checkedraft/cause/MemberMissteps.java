@@ -3,6 +3,7 @@ package dev.checkedraft.cause;
 import dev.checkedraft.core.Voters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -80,7 +81,7 @@ final class MemberMissteps {
     private @Nullable Event appender(Event event) {
         return changes.stream()
                 .filter(change -> change.step() < event.step()
-                        && event.before.voters().equals(change.log.votersAt(change.log.last())))
+                        && Objects.equals(event.before.voters(), change.log.votersAt(change.log.last())))
                 .reduce((earlier, later) -> later)
                 .orElse(null);
     }
@@ -137,7 +138,7 @@ final class MemberMissteps {
         String why;
         if (previous > change.commit) {
             why = "before it has committed " + log.describe(previous);
-        } else if (change.after.voters().equals(voters) && log.termAt(change.commit) < change.after.term()) {
+        } else if (Objects.equals(change.after.voters(), voters) && log.termAt(change.commit) < change.after.term()) {
             // Voters that only take effect once they are committed need not wait for that.
             why = "before it has committed an entry of its term " + change.after.term();
         } else if (voters != null && !change.before.voters().overlap(voters)) {
@@ -154,7 +155,7 @@ final class MemberMissteps {
         long index = log.lastChange();
         return index == 0
                 ? ""
-                : used.equals(log.votersAt(index))
+                : Objects.equals(used, log.votersAt(index))
                         ? " of index " + index
                         : " (its log has " + log.describe(index) + ")";
     }

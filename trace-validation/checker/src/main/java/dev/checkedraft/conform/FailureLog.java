@@ -121,18 +121,19 @@ final class FailureLog {
                 .toList();
     }
 
-    /** The findings, and before them the worst one of some further runs, if that is worse than all of them. */
+    /** The findings, and before them those of some further runs that have a worse grade. */
     synchronized List<FailedRun> findingsWithWorst(List<RunResult> further) {
         List<FailedRun> all = new ArrayList<>(findings());
         int run = all.isEmpty() ? 0 : all.get(0).run;
-        Grade known = all.isEmpty() ? null : all.get(0).failure.grade();
-        further.stream()
-                .flatMap(result -> result.findings().all().stream()
-                        .filter(failure -> failure.isAtLeast(Grade.UNSAFE) && !isKnown(failure))
-                        .filter(failure -> failure.grade() != known && (known == null || failure.isAtLeast(known)))
-                        .map(failure -> new FailedRun(run, failure, result.upTo(failure))))
-                .min(FailedRun.WORST_FIRST)
-                .ifPresent(worst -> all.add(0, worst));
+        for (RunResult result : further) {
+            for (Failure failure : result.findings().all()) {
+                Grade worst = all.isEmpty() ? null : all.get(0).failure.grade();
+                boolean isWorse = worst == null || (failure.isAtLeast(worst) && failure.grade() != worst);
+                if (isWorse && failure.isAtLeast(Grade.UNSAFE) && !isKnown(failure)) {
+                    all.add(0, new FailedRun(run, failure, result.upTo(failure)));
+                }
+            }
+        }
         return all;
     }
 
