@@ -75,7 +75,7 @@ class SessionsTest {
             if (block.group(1) != null) {
                 Files.writeString(folder.resolve(block.group(1)), block.group(2));
             } else {
-                current.append(text, end, block.start(2)).append(currentSession(block.group(2)));
+                current.append(text.substring(end, block.start(2))).append(currentSession(block.group(2)));
                 end = block.end(2);
             }
         }

@@ -160,7 +160,8 @@ final class TraceGaps {
         if (before.length() == UNKNOWN || !before.keeps(step, "log")) {
             return null;
         }
-        long length = longest.merge(before.name(), before.length(), Math::max);
+        long length = Math.max(longest.getOrDefault(before.name(), 0L), before.length());
+        longest.put(before.name(), length);
         LogChange change = step.state().log();
         Position end = TracedServer.end(step.state());
         ReportedMessage in = step.received();

@@ -51,6 +51,8 @@ final class TraceReading {
     }
 
     /**
+     * Reads the next event.
+     *
      * @param wasSent whether the sending of the message that the event handles is in the trace
      * @return false if nothing shows which entry the event's commit index refers to
      */

@@ -41,7 +41,7 @@ public abstract class MutableServer implements RaftServer {
 
     protected record Install(Snapshot snapshot) implements Body {}
 
-    /** @param index the last index that matches; in a refusal, where to try again */
+    /** The index is the last that matches; in a refusal, where to try again. */
     protected record Appended(boolean success, int index) implements Body {}
 
     protected record Heartbeat(int commit) implements Body {}

@@ -2,6 +2,7 @@ package dev.checkedraft.conform.mutants;
 
 import com.sun.source.tree.AssignmentTree;
 import com.sun.source.tree.BinaryTree;
+import com.sun.source.tree.BlockTree;
 import com.sun.source.tree.CompilationUnitTree;
 import com.sun.source.tree.ExpressionStatementTree;
 import com.sun.source.tree.ExpressionTree;
@@ -52,7 +53,7 @@ public final class Mutants {
             TypeKind.INT, List.of("commit", "lastIndex()", "snapshot.index()"),
             TypeKind.LONG, List.of("term", "lastTerm()", "snapshot.term()"));
 
-    /** @param name says what is changed, such as {@code JointRaft.compact: drop sync();} */
+    /** A Raft with one change. Its name says what is changed, such as {@code JointRaft.compact: drop sync();} */
     public record Mutant(String name, int number, Constructor<? extends MutableServer> raft) {
         /** Whether it belongs to the half with which the search may be tuned. */
         public boolean isForTuning() {
@@ -150,7 +151,7 @@ public final class Mutants {
 
         @Override
         public Void visitExpressionStatement(ExpressionStatementTree tree, Void nothing) {
-            if (getCurrentPath().getParentPath().getLeaf().getKind() == Kind.BLOCK) {
+            if (getCurrentPath().getParentPath().getLeaf() instanceof BlockTree) {
                 drop(tree);
             }
             return super.visitExpressionStatement(tree, null);
