@@ -14,7 +14,7 @@ public final class Compaction {
 
     /**
      * Replaces the entries up to an index by a snapshot. The caller must persist the returned snapshot and the state
-     * machine's data at that index in one step.
+     * machine's data at that index in one step, after the Readys so far.
      *
      * @param index the index of an entry that a {@link Ready} has handed out
      */
@@ -30,7 +30,8 @@ public final class Compaction {
     }
 
     /**
-     * The snapshot that a follower needs because entries that it lacks were compacted; null if it needs none.
+     * The snapshot that a follower needs because entries that it lacks were compacted; null if it needs none. Like
+     * any message, send it only once the Readys so far are durable.
      *
      * @param applied the index of the last entry that the state machine has applied
      */

@@ -12,6 +12,7 @@ import dev.checkedraft.spec.proof.translation.ActionPath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,14 +30,17 @@ final class Claims {
     private final @Nullable Plan instantiated;
     /** The claims that are proved elsewhere, by the names that they have in this plan's module. */
     private final Map<String, Claim> taken;
+    /** For each claim about steps that is taken from a module extended, the relation of whose steps it is proved. */
+    private final Map<String, String> provedOf;
 
-    private Claims(Path file, Plan own, @Nullable Plan base, Map<String, Claim> taken) {
+    private Claims(Path file, Plan own, @Nullable Plan base, Map<String, Claim> taken, Map<String, String> provedOf) {
         this.file = file;
         boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
         this.extended = isExtension ? base : null;
         this.instantiated = isExtension ? null : base;
         this.plan = extended == null ? own : own.with(extended);
         this.taken = taken;
+        this.provedOf = provedOf;
     }
 
     /**
@@ -53,12 +57,21 @@ final class Claims {
         }
         Plan base = null;
         Map<String, Claim> taken = new LinkedHashMap<>();
+        Map<String, String> provedOf = new HashMap<>();
         for (Base from : own.inherits()) {
             Claims other = read(folder, from.plan());
             base = other.plan;
-            other.all().forEach(claim -> taken.put(from.as() + claim.name(), claim.in(from.as())));
+            for (Claim claim : other.all()) {
+                if (from.as().isEmpty() && claim.sort() == Sort.STEP) {
+                    provedOf.put(claim.name(), other.provedOf.getOrDefault(claim.name(), other.plan.next()));
+                }
+                // What holds of only some steps of an instance is of no use.
+                if (from.as().isEmpty() || !other.provedOf.containsKey(claim.name())) {
+                    taken.put(from.as() + claim.name(), claim.in(from.as()));
+                }
+            }
         }
-        Claims claims = new Claims(file, own, base, taken);
+        Claims claims = new Claims(file, own, base, taken, provedOf);
         claims.check();
         return claims;
     }
@@ -116,12 +129,11 @@ final class Claims {
         }
     }
 
-    /** What may be used of a step: if it is none of the module extended, nothing is known of steps there. */
+    /** What may be used of a step: what a module extended shows of its steps holds only if this is one of them. */
     Help of(ActionPath step, Help help) {
-        if (extended == null || step.isKnown()) {
-            return help;
-        }
-        List<String> uses = withoutTakenSteps(help.uses());
+        List<String> uses = help.uses().stream()
+                .filter(use -> !provedOf.containsKey(use) || step.passed.contains(provedOf.get(use)))
+                .toList();
         return new Help(help.action(), help.because(), uses, help.hides(), help.hints(), help.cases());
     }
 

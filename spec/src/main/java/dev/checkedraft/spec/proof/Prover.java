@@ -171,7 +171,8 @@ public record Prover(int threads, int limit, int seed) {
             if (verdict == null) {
                 verdict = prove(obligation, context);
             }
-            verdicts.add(verdict.isProved() ? verdict : again(obligation, verdict));
+            boolean isDecided = verdict.isProved() || verdict.result() == Result.CONTRADICTION;
+            verdicts.add(isDecided ? verdict : again(obligation, verdict));
             if (untilLimit && verdicts.get(verdicts.size() - 1).result() == Result.LIMIT) {
                 break;
             }
