@@ -1,10 +1,9 @@
 package dev.checkedraft.trace;
 
-import java.util.Set;
 import java.util.List;
 
 /** The first line of a log of messages. See {@code docs/MESSAGES.md}. */
-public record MessageLogHeader(List<String> servers, Quorums quorums, Completeness complete, Set<String> witnesses) {
+public record MessageLogHeader(List<String> servers, Quorums quorums, Completeness complete) {
     /** The value of the field {@code format}. */
     public static final String FORMAT = "checked-raft-messages";
 

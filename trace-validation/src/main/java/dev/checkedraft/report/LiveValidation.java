@@ -244,9 +244,6 @@ public final class LiveValidation {
             validator = made;
             merger = names.size() == 1 ? null : new Merger(made, names.size());
             rules = isStandardInput() ? new TraceRules(its, false) : null;
-            if (rules != null) {
-                rules.start(new TraceLocation(name, 1));
-            }
         }
 
         /** Validates the next event of a trace; returns false once the run is over. */
@@ -323,10 +320,7 @@ public final class LiveValidation {
                         checked.hasGap(),
                         failsOnlyIfUnsafe);
             }
-            report = options.strict() && all == null ? report.requiringSafety() : report;
-            return checked != null && verdict instanceof Verdict.Accepted
-                    ? report.unlessBroken(new Grading(checked.verdictOnConforming(report.evidence()), null))
-                    : report.counted();
+            return options.strict() && all == null ? report.requiringSafety() : report;
         }
 
         synchronized void end(TraceReport report) {

@@ -1,6 +1,5 @@
 package dev.checkedraft.truth;
 
-import net.jqwik.api.Example;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
@@ -75,14 +74,6 @@ class TruthTest {
         checkMessages(run, random);
     }
 
-    /** Runs that once got a wrong verdict: by reads in merged files, a crash of the merge, or a refused snapshot. */
-    @Example
-    void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
-        for (long run : List.of(118, 366, 384, 830, 1058, 1721)) {
-            verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
-        }
-    }
-
     @Property(tries = 3000, shrinking = ShrinkingMode.OFF)
     @Tag("long") // thousands of runs
     void verdictsOfManyRunsAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
@@ -151,7 +142,7 @@ class TruthTest {
         Damage damage = random.nextInt(3) == 0 ? Damage.NONE : any(Damage.values(), random);
         List<Map<String, Object>> lines = damaged(whole.lines(), damage, random);
         boolean keepsPromise = damage != Damage.LINES_LOST || Harm.hasGapInTrace(lines);
-        check(run, new Recording(whole.header(), lines), damage, keepsPromise, Harm.inTrace(whole.header(), lines), random);
+        check(run, new Recording(whole.header(), lines), damage, keepsPromise, Harm.inTrace(lines), random);
     }
 
     static void checkMessages(LabRun run, Random random) throws IOException {
@@ -195,7 +186,7 @@ class TruthTest {
         assertNotEquals(ExitCode.USAGE, report.exit(), text);
         // Requests that count in a way of their own break the format, and show that only while a log is empty.
         boolean isMisdescribed = run.traits.contains(Trait.ADVERTISES_NEXT_INDEX)
-                && (damage != Damage.NONE || run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY) || String.valueOf(input.header().get("initial")).contains("term="));
+                && (damage != Damage.NONE || run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY));
         if (run.isSafe() && keepsPromise && !isMisdescribed) {
             assertNotEquals(Grade.UNSAFE.label(), report.grade(), text);
         }

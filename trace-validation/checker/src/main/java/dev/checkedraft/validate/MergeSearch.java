@@ -194,13 +194,6 @@ final class MergeSearch {
                 .addAll(traced.state().keySet());
     }
 
-    /** After a divergence, a restart undoes all messages since then, so these stay undoable while it is possible. */
-    private void releaseMarksBefore(Replay.@Nullable Mark mark) {
-        if (divergedReplay == null || replayedBefore > 0) {
-            replay.releaseMarksBefore(mark);
-        }
-    }
-
     /** Restarts the search. */
     private void restart(boolean all) {
         wastedSteps = 0;
@@ -360,7 +353,7 @@ final class MergeSearch {
             storedStates -= oldest.mark.frontier().size();
             alternatives.removeFirst();
             oldest = alternatives.peekFirst();
-            releaseMarksBefore(oldest == null ? null : oldest.mark);
+            replay.releaseMarksBefore(oldest == null ? null : oldest.mark);
         }
     }
 
@@ -454,7 +447,7 @@ final class MergeSearch {
         replay.backtrackTo(alternative.mark);
         delays = alternative.delays;
         if (alternatives.isEmpty()) {
-            releaseMarksBefore(null);
+            replay.releaseMarksBefore(null);
         }
         if (wastedSteps > (long) MAX_WASTED_FACTOR * validator.options().frontier()) {
             droppedEvent = alternative.postponed;

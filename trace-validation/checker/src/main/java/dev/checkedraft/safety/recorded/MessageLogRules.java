@@ -25,7 +25,6 @@ public final class MessageLogRules {
     private final long mostTerms;
     private final RecordedPromises promises;
     private final RuleTranslator translator;
-    private final EntryValues values;
 
     /** The terms of a server's messages. Refusals are left out, since many Rafts fill in their terms carelessly. */
     private static final class Sender implements ServerFacts {
@@ -53,8 +52,7 @@ public final class MessageLogRules {
     public MessageLogRules(MessageLogHeader header, long bytes) {
         this.header = header;
         mostTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
-        promises = new RecordedPromises(header.servers());
-        values = new EntryValues(header.witnesses());
+        promises = new RecordedPromises(header.servers(), Set.of());
         translator = new RuleTranslator(promises, true);
     }
 
@@ -78,9 +76,7 @@ public final class MessageLogRules {
         sender.isAscending &= message.term() >= sender.lastTerm;
         sender.lastTerm = message.term();
         lowestCommit = message.isFromLeader() ? Math.min(lowestCommit, message.leaderCommit()) : lowestCommit;
-        Source source = new Source(where, lines, time);
-        values.add(message.from(), message.to(), message.logIndex() + 1, message.entries(), source);
-        promises.at(source);
+        promises.at(new Source(where, lines, time));
         promises.mayCommitFirst(false, ReportedMessage.UNKNOWN);
         translator.sends(sender, message, null);
         promises.request(message, message.term());
@@ -110,22 +106,21 @@ public final class MessageLogRules {
     }
 
     private RuleVerdict verdictSoFar(boolean hasEnded) {
-        boolean changesVoters = values.hasConfiguration();
+        boolean changesVoters = promises.values.hasConfiguration();
         Completeness complete = hasEnded && !changesVoters ? header.complete() : Completeness.UNKNOWN;
         Coverage coverage = coverage(
                 complete,
                 changesVoters
                         ? "the voters change"
                         : hasEnded ? "the header does not say that the log is \"complete\"" : "the log has not ended");
-        PromiseReplay replay = replay(coverage, false);
+        PromiseReplay replay = PromiseReplay.of(promises, coverage, false);
         List<Violation> violations = replay.violations();
         List<String> doubts = new ArrayList<>(replay.contradictions());
-        doubts.addAll(values.doubts());
         if (complete != Completeness.UNKNOWN) {
             Line gap = replay.gap();
             if (!violations.isEmpty()) {
                 List<Violation> certain =
-                        replay(coverage.withGaps(""), false).violations();
+                        PromiseReplay.of(promises, coverage.withGaps(""), false).violations();
                 if (certain.isEmpty() && gap != null) {
                     doubts.add(PromiseReplay.doubt(violations.get(0), "the log lacks messages"));
                     doubts.add("the messages that the log lacks, although it is \"complete\": " + gap);
@@ -140,7 +135,7 @@ public final class MessageLogRules {
                 }
             } else if (gap != null) {
                 for (Violation violation :
-                        replay(coverage, true).violations()) {
+                        PromiseReplay.of(promises, coverage, true).violations()) {
                     doubts.add(PromiseReplay.doubt(violation, "the log lacks messages") + "; " + gap);
                     break;
                 }
@@ -164,12 +159,6 @@ public final class MessageLogRules {
                             + ", which may have been sent before the log begins; an election while you record leads to a term that is checked in full");
         }
         return new RuleVerdict(violations, doubts, isUndecided, checked);
-    }
-
-    private PromiseReplay replay(Coverage coverage, boolean needsCarrier) {
-        PromiseReplay replay = PromiseReplay.of(promises, coverage, needsCarrier);
-        replay.addUnlessFound(values.difference());
-        return replay;
     }
 
     /** Whether the header says that the log is complete, but the checks that need this could not be made. */

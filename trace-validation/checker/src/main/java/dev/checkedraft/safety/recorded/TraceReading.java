@@ -25,7 +25,7 @@ final class TraceReading {
     TraceReading(TraceHeader header, boolean connectsLines) {
         this.header = header;
         this.connectsLines = connectsLines;
-        promises = new RecordedPromises(header.servers());
+        promises = new RecordedPromises(header.servers(), header.witnesses());
         translator = new RuleTranslator(promises, false);
     }
 
@@ -72,6 +72,10 @@ final class TraceReading {
         if (sent != null) {
             accepted = translator.sends(server, sent, received);
             promises.request(sent, sent.term() == UNKNOWN ? server.term() : sent.term());
+        }
+        LogChange change = state.log();
+        if (change != null) {
+            promises.holds(server.name(), change);
         }
         if (server.leads()) {
             promises.reportsLead(server);
