@@ -28,6 +28,9 @@ import (
 // standIns has the packages that replace standard ones, so that the clock can be simulated.
 var standIns = map[string]string{"sync": "6.5840/checked/conform/sync", "time": "6.5840/checked/conform/time"}
 
+// startsInProbe counts the calls of Make in the probe: a lone server, a cluster of three, and a restart.
+const startsInProbe = 5
+
 var (
 	positions = token.NewFileSet()
 	target    string                // the folder of the copy
@@ -59,10 +62,11 @@ func main() {
 
 	copied[raftDir] = "6.5840/raft"
 	if global := changedGlobal(copyPackage(raftDir, "raft")); global != "" {
-		copyPackage(raftDir, "raft2")
-		copyPackage(raftDir, "raft3")
-		write("checked/globals.go", `package main; import (two "6.5840/raft2"; three "6.5840/raft3")
-			func init() { hasGlobals(two.Make, three.Make) }`)
+		for k := 2; k <= startsInProbe; k++ {
+			copyPackage(raftDir, fmt.Sprint("raft", k))
+			write(fmt.Sprintf("checked/globals%d.go", k), fmt.Sprintf(`package main; import other "6.5840/raft%d"
+				func init() { hasGlobals(other.Make) }`, k))
+		}
 		fmt.Fprintf(os.Stderr, "Your Raft changes the global variable %s, so each server gets a process. That is slower.\n", global)
 	}
 	compile(must(filepath.Abs(os.Args[2])))

@@ -23,11 +23,11 @@ var (
 )
 
 // makers has the function Make, which is called by reflection, because the types in its signature differ between course years.
-// If there are several, each server of the probe has its own.
+// If there are several, each start in the probe has its own, since a stopped Raft may still change its global variables.
 var makers = []any{raft.Make}
 
-// hasGlobals is called by a file that build.go adds, with the functions Make of further copies of the Raft's package.
-func hasGlobals(copies ...any) { makers, *separate = append(makers, copies...), true }
+// hasGlobals is called by a file that build.go adds, with the function Make of a further copy of the Raft's package.
+func hasGlobals(maker any) { makers, *separate = append(makers, maker), true }
 
 var port conform.Port
 

@@ -67,7 +67,8 @@ func (s *server) create(last record, carry func(to int, request *envelope) *enve
 	for to := range s.ids {
 		peers = append(peers, s.clientEnd(to, carry))
 	}
-	maker := reflect.ValueOf(makers[s.me%len(makers)])
+	maker := reflect.ValueOf(makers[0])
+	makers = append(makers[1:], makers[0])
 	args := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(s.me).Convert(maker.Type().In(1))}
 	for k := len(args); k < maker.Type().NumIn() && !(maker.Type().IsVariadic() && k == maker.Type().NumIn()-1); k++ {
 		t := maker.Type().In(k)

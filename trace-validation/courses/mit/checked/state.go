@@ -4,6 +4,7 @@ import (
 	"maps"
 	"reflect"
 	"slices"
+	"testing/synctest"
 )
 
 // view is the durable state of Figure 2, as the Raft has it in memory.
@@ -99,6 +100,7 @@ func (s *server) describeSave() fields {
 // state has what GetState has last returned, with which `conform` finds the leader.
 func (s *server) State() (state fields) {
 	if !s.isReady {
+		synctest.Wait() // an election must not begin while the fields are read
 		attempt(everything, func() { state = s.firstState() })
 		s.becomeReady()
 	}

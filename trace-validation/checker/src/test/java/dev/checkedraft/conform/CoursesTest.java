@@ -96,7 +96,29 @@ class CoursesTest {
     void tinyKvRaftThatInstallsSnapshotOfItsOwnEntriesLosesData() throws IOException, InterruptedException {
         tinyKv();
         edit("if !l.has(at.Index, at.Term) {", "if at.Index > l.committed {");
-        assertLosesDataWithSnapshots("-project", "2C");
+        ConformReport report = replay(List.of("-project", "2C"), """
+                nodes 3
+                with snapshots
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                propose n1 x
+                propose n1 y
+                deliver n1 n2 AppendEntries 2
+                deliver n2 n1 AppendEntriesResponse -1
+                compact n1
+                propose n1 a
+                propose n1 b
+                deliver n1 n3 AppendEntries 3
+                deliver n3 n1 AppendEntriesResponse -1
+                deliver n1 n3 AppendEntries 4
+                timeout n3
+                deliver n3 n2 RequestVote -1
+                deliver n2 n3 RequestVoteResponse -1
+                deliver n3 n2 AppendEntries -1
+                deliver n2 n3 AppendEntriesResponse -1
+                """);
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
     @Test
@@ -125,7 +147,12 @@ class CoursesTest {
                     return
                 }
                 for _, entry := range args.Entries {""");
-        assertLosesDataWithSnapshots("-snapshots");
+        ConformOptions options = OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(10))
+                .withRuns(100, 200)
+                .withNodes(3)
+                .withExtras(Set.of(Extra.SNAPSHOTS));
+        ConformReport report = check(options, "-snapshots");
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
     /** The follower installs a snapshot that it has already, and drops the entries after it. */
@@ -134,7 +161,34 @@ class CoursesTest {
         mit();
         edit("index <= rf.commitIndex {", "index < rf.Offset {");
         edit("else if index <= rf.last()", "else if index > rf.Offset && index <= rf.last()");
-        assertLosesDataWithSnapshots("-snapshots");
+        ConformReport report = replay("""
+                nodes 3
+                with snapshots
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                propose n1 x
+                heartbeat n1
+                deliver n1 n2 AppendEntries -1
+                deliver n2 n1 AppendEntriesResponse -1
+                compact n1
+                heartbeat n1
+                deliver n1 n3 AppendEntries -1
+                deliver n3 n1 AppendEntriesResponse -1
+                propose n1 y
+                heartbeat n1
+                deliver n1 n3 AppendEntries -1
+                deliver n3 n1 AppendEntriesResponse -1
+                deliver n1 n3 AppendEntries -2
+                timeout n3
+                deliver n3 n2 RequestVote -1
+                deliver n2 n3 RequestVoteResponse -1
+                propose n3 z
+                heartbeat n3
+                deliver n3 n2 AppendEntries -1
+                deliver n2 n3 AppendEntriesResponse -1
+                """);
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
     /** The tester's files are beside the solution, which uses one of their constants, and has added to the Persister. */
@@ -217,6 +271,17 @@ class CoursesTest {
         edit("type Entry struct", "var nextIndex []int\ntype Entry struct");
         assertEquals(EVERYTHING, explain());
         check(OPTIONS.withRuns(2, 150)).mustConform();
+    }
+
+    /** A stopped server of the probe goes on changing the variable. */
+    @Test
+    void mitRaftWithItsRoleInAGlobalVariableIsUnderstood() throws IOException, InterruptedException {
+        mit();
+        edit(" role: \"follower\",", "");
+        edit("rf.role", "standing");
+        edit("type Entry struct", "var standing = \"follower\"\ntype Entry struct");
+        String explained = explain("-snapshots");
+        assertTrue(explained.startsWith("The adapter describes messages, but no state"), explained);
     }
 
     @Test
@@ -438,7 +503,12 @@ class CoursesTest {
     }
 
     private ConformReport replay(String schedule) throws IOException, InterruptedException {
-        List<String> command = List.of(build().toString(), "-snapshots");
+        return replay(List.of("-snapshots"), schedule);
+    }
+
+    private ConformReport replay(List<String> arguments, String schedule) throws IOException, InterruptedException {
+        List<String> command =
+                Stream.concat(Stream.of(build().toString()), arguments.stream()).toList();
         return new Conformance(() -> PortProcess.start(command), OPTIONS).replay(Schedule.parse(schedule));
     }
 
@@ -454,15 +524,6 @@ class CoursesTest {
         List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments))
                 .toList();
         return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
-    }
-
-    private void assertLosesDataWithSnapshots(String... arguments) throws IOException, InterruptedException {
-        ConformOptions options = OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(10))
-                .withRuns(100, 200)
-                .withNodes(3)
-                .withExtras(Set.of(Extra.SNAPSHOTS));
-        ConformReport report = check(options, arguments);
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
     private String explain(String... arguments) throws IOException, InterruptedException {
