@@ -208,7 +208,10 @@ final class StepEvents {
      */
     private void traceSend(Step step, ReportedMessage message) {
         boolean isNew = !message.isResponse() || responses.add(message);
-        if (!isNew && message.term() != ReportedState.of(step.after()).currentTerm() && !specChecker.isStrict()) {
+        boolean isOfOtherInput =
+                message.term() != ReportedState.of(step.after()).currentTerm()
+                        || (step.input() != null && !step.isAnsweredBy(message));
+        if (!isNew && isOfOtherInput && !specChecker.isStrict()) {
             // It is not the response to this step's input, even if it goes to the same server.
             return;
         } else if (message.isResponse() && isNew && message.term() < tracedTerm() && !step.isAnsweredBy(message)) {

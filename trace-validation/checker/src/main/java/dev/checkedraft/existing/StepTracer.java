@@ -42,8 +42,8 @@ final class StepTracer {
     /** The last state that the server reported. */
     private StateFields lastState;
 
-    /** Whether a later step of the same answer writes, so that this step's changes may be in memory only. */
-    private boolean writesLater = false;
+    /** Whether a later step of the same answer may have this step's writes or its response. */
+    private boolean endsLater = false;
 
     /** Whether the server is handling a message that the spec does not have, such as a PreVote. */
     private boolean handlesOtherMessage = false;
@@ -95,7 +95,7 @@ final class StepTracer {
             } else if (deed instanceof Stepped || deed instanceof Handles) {
                 StateFields itsState = deed instanceof Stepped stepped ? stepped.state() : lastState;
                 List<Deed> step = deeds.subList(from, k);
-                writesLater = k < lastWrite;
+                endsLater = k < lastWrite || respondsAfterOtherMessage(deeds.subList(k, deeds.size()));
                 boolean waits = deed instanceof Stepped
                         && handles != null
                         && !isStrict
@@ -113,6 +113,12 @@ final class StepTracer {
             }
         }
         handlesOtherMessage = false;
+    }
+
+    private static boolean respondsAfterOtherMessage(List<Deed> deeds) {
+        return deeds.stream()
+                .dropWhile(deed -> !(deed instanceof Handles))
+                .anyMatch(deed -> deed instanceof Sent sent && sent.is != null && sent.is.isResponse());
     }
 
     /** Whether the first step of these actions responds to a request, before it enters any later term. */
@@ -166,7 +172,7 @@ final class StepTracer {
         if (hasVisibleDeed) {
             traceSeenSteps();
         }
-        boolean tracesAll = (disk.isSynced() && !writesLater) || hasVisibleDeed;
+        boolean tracesAll = (disk.isSynced() && !endsLater) || hasVisibleDeed;
         while ((tracesAll ? !untraced.isEmpty() : hasUntracedOnDisk()) && !isStoringVote()) {
             traceNextStep();
         }

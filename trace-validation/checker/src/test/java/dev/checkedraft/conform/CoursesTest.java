@@ -74,6 +74,68 @@ class CoursesTest {
         assertEquals(Grade.DIES, report.grade(), report::text);
     }
 
+    /** With this seed, peers handle several messages before a Ready, which may only have the response to the first. */
+    @Test
+    void tinyKvRaftThatRefusesAndThenIgnoresARequestConforms() throws IOException, InterruptedException {
+        tinyKv();
+        replay(List.of("-project", "3A"), """
+                nodes 3
+                election-timeout 10 20
+                heartbeat-interval 3
+                max-entries 16
+                seed 1000015
+                with transfer snapshots
+                transfer n3 n2
+                tick n3
+                tick n3
+                tick n1
+                compact n3
+                tick n2
+                tick n1
+                tick n1
+                timeout n1
+                deliver n1 n3 RequestVote 1
+                deliver n3 n1 RequestVoteResponse 1
+                deliver n1 n2 AppendEntries 1
+                tick n2
+                tick n3
+                timeout n3
+                deliver n3 n1 RequestVote 1
+                deliver n1 n3 RequestVoteResponse 1
+                tick n1
+                compact n3
+                deliver n3 n2 RequestVote 1
+                timeout n2
+                deliver n1 n3 AppendEntries 1
+                deliver n1 n2 RequestVote 1
+                tick n2
+                deliver n1 n2 AppendEntries 1
+                deliver n3 n1 RequestVoteResponse 1
+                tick n1
+                tick n3
+                tick n3
+                tick n3
+                tick n3
+                tick n3
+                tick n1
+                tick n3
+                timeout n2
+                deliver n2 n1 RequestVote 2
+                deliver n1 n2 RequestVoteResponse 1
+                deliver n2 n3 RequestVote 2
+                timeout n1
+                deliver n1 n3 RequestVote 2
+                timeout n3
+                deliver n3 n1 RequestVote 2
+                timeout n1
+                deliver n1 n3 RequestVote 3
+                deliver n3 n1 RequestVoteResponse 3
+                deliver n1 n3 AppendEntries 2
+                deliver n2 n3 AppendEntries 1
+                deliver n3 n1 AppendEntriesResponse 1
+                """).mustConform();
+    }
+
     @Test
     void tinyKvRaftThatRepeatsAnEntryConforms() throws IOException, InterruptedException {
         tinyKv();

@@ -257,10 +257,12 @@ class ReportsTest {
                 .orElseThrow();
         Path port = PortingKit.broken(python, bug, folder);
         List<ConformReport> reports = new ArrayList<>();
+        List<String> progress = new ArrayList<>();
         try (Interpreter interpreter = new Interpreter(python)) {
             Conformance conformance =
                     new Conformance(() -> interpreter.launch(port), ConformOptions.DEFAULT.withWorkers(1));
             conformance.listen(line -> {
+                progress.add(line);
                 if (line.contains("shorter schedule")) {
                     reports.add(conformance.stop());
                     throw new CancellationException();
@@ -269,6 +271,7 @@ class ReportsTest {
             assertThrows(CancellationException.class, () -> conformance.check(totals -> {}));
         }
         assertEquals(Grade.LOSES_DATA, reports.get(0).grade(), reports.get(0)::text);
+        assertEquals(2, progress.size(), "the loss must come from the search: " + progress);
     }
 
     @Test
