@@ -56,7 +56,7 @@ final class Story {
     Story(ClusterRun run, long seed, boolean sendsSlices) {
         this.run = run;
         this.rng = new Rng(seed);
-        this.network = new StoryNetwork(run, rng);
+        this.network = new StoryNetwork(run, rng, seed % 16 == 0);
         this.elections = new StoryElections(run, network, rng);
         this.generator = new SceneGenerator(rng, run.setup(), run.hasOption(Extra.SNAPSHOTS));
         this.nodes = IntStream.rangeClosed(1, run.setup().nodes()).boxed().toList();

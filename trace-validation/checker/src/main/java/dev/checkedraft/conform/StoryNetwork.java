@@ -28,6 +28,8 @@ final class StoryNetwork {
 
     private final ClusterRun run;
     private final Rng rng;
+    /** Whether a candidate or leader gets each response twice, so that one that counts both needs too few servers. */
+    private final boolean doublesResponses;
     /** The servers that are to crash within one of their next inputs, and the chance of that for each input. */
     private final Map<Integer, Double> crashing = new HashMap<>();
     /** For each message, its sender's term at the end of that step. */
@@ -35,7 +37,8 @@ final class StoryNetwork {
     /** Messages that are older than this are held back. */
     private int firstAge = 0;
 
-    StoryNetwork(ClusterRun run, Rng rng) {
+    StoryNetwork(ClusterRun run, Rng rng, boolean doublesResponses) {
+        this.doublesResponses = doublesResponses;
         this.run = run;
         this.rng = rng;
         run.messages().forEach(message -> terms.add(0L));
@@ -97,6 +100,8 @@ final class StoryNetwork {
             NetworkMessage next = next(first, onlyNewest, group);
             if (next == null || !give(new Deliver(next.ref()))) {
                 break;
+            } else if (doublesResponses && next.to() == group.get(0) && !until.getAsBoolean()) {
+                give(new Deliver(next.ref()));
             }
         }
         return deliveries > 0;
