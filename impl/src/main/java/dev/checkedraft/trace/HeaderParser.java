@@ -52,6 +52,7 @@ final class HeaderParser extends StateParser {
             .key("format", in -> in.string("the format's name"))
             .key("version", HeaderParser::messagesVersion)
             .key("servers", HeaderParser::servers)
+            .key("witnesses", in -> in.names(in.servers.all, "the servers "))
             .key("complete", in -> in.oneOf(COMPLETE, "\"run\" or \"tail\", or no key if messages may be missing"))
             .key("quorums", in -> in.quorums(in.servers.all.size()))
             .key("about", HeaderParser::about);
@@ -92,7 +93,8 @@ final class HeaderParser extends StateParser {
             return new MessageLogHeader(
                     servers.all,
                     header.get("quorums", Quorums.majorities(servers.all.size())),
-                    Completeness.valueOf(header.get("complete", "unknown").toUpperCase(Locale.ROOT)));
+                    Completeness.valueOf(header.get("complete", "unknown").toUpperCase(Locale.ROOT)),
+                    header.get("witnesses", Set.of()));
         });
     }
 

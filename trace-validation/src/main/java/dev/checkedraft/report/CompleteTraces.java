@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -180,6 +181,14 @@ public final class CompleteTraces {
             RuleVerdict verdict = checkRules(files, rules);
             report = report.graded(
                     new Grading(verdict, knownRules(verdict, result.findings())), rules.hasGap(), failsOnlyIfUnsafe);
+        } else if (result.verdict() instanceof Verdict.Accepted
+                && !readers.get(0).header().initial().isEmpty()) {
+            TraceRules rules = new TraceRules(readers.get(0).header(), !ignored.isEmpty());
+            rules.start(new TraceLocation(readers.get(0).name(), 1));
+            read(files, rules::addConforming);
+            report = report.unlessBroken(new Grading(rules.verdictOnConforming(report.evidence()), known));
+        } else {
+            report = report.counted();
         }
         return accepted == null ? report : report.withFindings(result);
     }
@@ -213,22 +222,33 @@ public final class CompleteTraces {
                 : null;
     }
 
-    /** Reads the files of a diverged run again, for the five rules. So a run without a divergence pays nothing. */
+    /** Reads the files of a diverged run again, for the five rules. */
     private RuleVerdict checkRules(List<String> files, TraceRules rules) {
         for (String file : files) {
             if (!Files.isRegularFile(Path.of(file))) {
                 return RuleVerdict.notChecked("the rules, because " + file + " can be read only once: use a file");
             }
+        }
+        try {
+            read(files, rules::add);
+            return rules.verdict();
+        } catch (IOException e) {
+            String rest = "the rest, which cannot be read: " + ErrorText.message(e);
+            return files.size() == 1 ? rules.verdict().without(rest) : RuleVerdict.notChecked(rest);
+        }
+    }
+
+    /** Reads the files of a run once more, except for pipes. */
+    private void read(List<String> files, BiConsumer<TraceEvent, TraceLocation> each) throws IOException {
+        for (String file : files.stream()
+                .filter(name -> Files.isRegularFile(Path.of(name)))
+                .toList()) {
             try (TraceReader reader = withoutIgnored(TraceReader.open(Path.of(file)))) {
                 for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
-                    rules.add(event, new TraceLocation(reader.name(), reader.line()));
+                    each.accept(event, new TraceLocation(reader.name(), reader.line()));
                 }
-            } catch (IOException e) {
-                String rest = "the rest, which cannot be read: " + ErrorText.message(e);
-                return files.size() == 1 ? rules.verdict().without(rest) : RuleVerdict.notChecked(rest);
             }
         }
-        return rules.verdict();
     }
 
     /** Validates a run up to the first event that decides the verdict. */

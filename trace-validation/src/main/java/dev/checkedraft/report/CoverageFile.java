@@ -88,6 +88,12 @@ public final class CoverageFile {
                     file + ": from another version of Raft.tla, with other branches: remove the file first");
         }
         return new Evidence(
-                before.events(), before.safe(), before.byAction(), before.checked(), counts, before.choices());
+                before.events(),
+                before.safe(),
+                before.byAction(),
+                before.checked(),
+                counts,
+                before.choices(),
+                before.shares());
     }
 }

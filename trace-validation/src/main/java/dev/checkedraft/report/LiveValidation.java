@@ -244,6 +244,9 @@ public final class LiveValidation {
             validator = made;
             merger = names.size() == 1 ? null : new Merger(made, names.size());
             rules = isStandardInput() ? new TraceRules(its, false) : null;
+            if (rules != null) {
+                rules.start(new TraceLocation(name, 1));
+            }
         }
 
         /** Validates the next event of a trace; returns false once the run is over. */
@@ -320,7 +323,10 @@ public final class LiveValidation {
                         checked.hasGap(),
                         failsOnlyIfUnsafe);
             }
-            return options.strict() && all == null ? report.requiringSafety() : report;
+            report = options.strict() && all == null ? report.requiringSafety() : report;
+            return checked != null && verdict instanceof Verdict.Accepted
+                    ? report.unlessBroken(new Grading(checked.verdictOnConforming(report.evidence()), null))
+                    : report.counted();
         }
 
         synchronized void end(TraceReport report) {

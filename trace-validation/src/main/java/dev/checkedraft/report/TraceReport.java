@@ -7,6 +7,7 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
@@ -120,6 +121,19 @@ public record TraceReport(
         return plain(name, Kind.ACCEPTED, evidence, line, seconds, Map.of());
     }
 
+    /** This report with the counts of its replay, unless it has those of the five rules. */
+    public TraceReport counted() {
+        Checked checked = Checked.of(evidence);
+        return grading != null || kind == Kind.DIVERGED
+                ? this
+                : with("\n  " + String.join("\n  ", checked.lines()), Map.of("checked", checked.fields()), null, exit);
+    }
+
+    /** This report on an accepted trace; no pass if its facts conflict all the same, because of its initial state. */
+    TraceReport unlessBroken(Grading graded) {
+        return graded.exit(false) == ExitCode.OK ? counted() : ofRules(name, graded, evidence, -1, seconds);
+    }
+
     /** This report; undecided if it accepts a trace although safety was not checked after every event. */
     public TraceReport requiringSafety() {
         if (kind != Kind.ACCEPTED || evidence.safe() == evidence.events()) {
@@ -165,7 +179,12 @@ public record TraceReport(
 
     /** Reports a log of messages. */
     public static TraceReport ofMessages(String name, long messages, Grading grading, double seconds) {
-        Map<String, Object> fields = new LinkedHashMap<>(Map.of("messages", messages));
+        return ofRules(name, grading, Evidence.NONE, messages, seconds);
+    }
+
+    /** Reports what the five rules say about a log of so many messages, or with a negative number about an accepted trace. */
+    private static TraceReport ofRules(String name, Grading grading, Evidence evidence, long messages, double seconds) {
+        Map<String, Object> fields = new LinkedHashMap<>(messages < 0 ? Map.of() : Map.of("messages", messages));
         fields.putAll(grading.fields());
         Kind kind = Kind.ACCEPTED;
         String line = String.format(
@@ -181,11 +200,13 @@ public record TraceReport(
             kind = Kind.UNDECIDED;
             String limit = messages == 0
                     ? "nothing was checked"
-                    : "no rule is certainly broken, but the log does not show that all are kept";
-            line = name + ": undecided after " + Plurals.of(messages, "messages") + ": " + limit;
+                    : "no rule is certainly broken, but the " + (messages < 0 ? "trace" : "log")
+                            + " does not show that all are kept";
+            line = name + ": undecided" + (messages < 0 ? "" : " after " + Plurals.of(messages, "messages")) + ": "
+                    + limit;
             fields.put("limit", limit);
         }
-        return plain(name, kind, Evidence.NONE, line, seconds, fields)
+        return plain(name, kind, evidence, line, seconds, fields)
                 .with(grading.details("  "), Map.of(), null, kind.exit);
     }
 
@@ -201,7 +222,7 @@ public record TraceReport(
             String limit = line + "; but the trace has a gap";
             return hasGap && !graded.verdict().isBroken()
                     ? undecided(name, evidence, limit, seconds).graded(graded, true, false)
-                    : this;
+                    : counted();
         }
         Map<String, Object> fields = new LinkedHashMap<>(Map.of("grade", graded.label()));
         fields.putAll(graded.fields());

@@ -138,7 +138,14 @@ class ValidateCommandTest {
     @Test
     void coverageKeepsChoices() throws IOException {
         Choice choice = new Choice(2, new TraceLocation("C:\\t.ndjson", 7));
-        Evidence one = new Evidence(3, 3, Map.of(), Map.of("log", 3L), Map.of(), Map.of("another reply", choice));
+        Evidence one = new Evidence(
+                3,
+                3,
+                Map.of(),
+                Map.of("log", 3L),
+                Map.of(),
+                Map.of("another reply", choice),
+                Map.of("reads", new Evidence.Share(1, 2)));
         Path coverage = dir.resolve("choices.json");
         CoverageFile.add(coverage, one);
         assertEquals(one.plus(one), CoverageFile.add(coverage, one));

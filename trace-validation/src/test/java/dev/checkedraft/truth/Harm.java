@@ -78,6 +78,13 @@ final class Harm {
         });
     }
 
+    /** Some server has these entries after an index. */
+    private void holds(int after, Object entries) {
+        Map<Integer, Object> log = new HashMap<>();
+        put(log, after, entries);
+        log.forEach((index, entry) -> once(Kind.TWO_VALUES, List.of(index, ((Map<?, ?>) entry).get("term")), entry));
+    }
+
     static Set<Kind> inMessages(List<Map<String, Object>> lines) {
         Harm harm = new Harm();
         Map<Object, Map<Integer, Object>> logs = new HashMap<>();
@@ -85,8 +92,14 @@ final class Harm {
             if (Boolean.TRUE.equals(line.get("voteGranted"))) {
                 harm.once(Kind.TWO_VOTES, List.of(line.get("from"), line.get("term")), line.get("to"));
             } else if (line.containsKey("entries")) {
-                if (!line.get("entries").equals(List.of())) {
-                    harm.once(Kind.TWO_LEADERS, line.get("term"), line.get("from"));
+                harm.once(Kind.TWO_LEADERS, line.get("term"), line.get("from"));
+                harm.holds(number(line, "prevLogIndex"), line.get("entries"));
+                // A leader for which no other server is known to vote has voted for itself.
+                if (lines.stream()
+                        .noneMatch(vote -> Boolean.TRUE.equals(vote.get("voteGranted"))
+                                && vote.get("term").equals(line.get("term"))
+                                && vote.get("to").equals(line.get("from")))) {
+                    harm.once(Kind.TWO_VOTES, List.of(line.get("from"), line.get("term")), line.get("from"));
                 }
                 Map<Integer, Object> log =
                         logs.computeIfAbsent(List.of(line.get("from"), line.get("term")), first -> new HashMap<>());
@@ -97,25 +110,53 @@ final class Harm {
         return harm.kinds;
     }
 
-    static Set<Kind> inTrace(List<Map<String, Object>> lines) {
+    static Set<Kind> inTrace(Map<String, Object> header, List<Map<String, Object>> events) {
         Harm harm = new Harm();
+        List<Map<?, ?>> lines = new ArrayList<>();
+        part(header, "initial").forEach((node, state) -> lines.add(Map.of("node", node, "state", state)));
+        lines.addAll(events);
+        Map<Object, Object> terms = new HashMap<>();
         Map<Object, Map<Integer, Object>> logs = new HashMap<>();
-        for (Map<String, Object> line : lines) {
+        for (Map<?, ?> line : lines) {
             Map<?, ?> state = part(line, "state");
+            Map<?, ?> msg = part(line, "msg");
+            Object term = state.get("currentTerm");
+            // A field that is read late may be from before the step.
+            boolean isOfTerm = term != null
+                    && (term.equals(terms.put(line.get("node"), term))
+                            || List.of().equals(header.get("late"))
+                            || !line.containsKey("event"));
             Map<?, ?> change = part(state, "log");
             Map<Integer, Object> log = logs.computeIfAbsent(line.get("node"), first -> new HashMap<>());
-            if (change.containsKey("length")) {
+            boolean mayHaveChanged = change.isEmpty()
+                    && !((List<?>) header.get("observes")).contains("log")
+                    && List.of("HandleAppendEntries", "Restart").contains(String.valueOf(line.get("event")));
+            if (change.containsKey("length") || mayHaveChanged) {
                 log.clear();
             } else if (!change.isEmpty()) {
                 boolean isAfterGap = number(change, "from") > 1 && !log.containsKey(number(change, "from") - 1);
                 log.keySet().removeIf(index -> isAfterGap || index >= number(change, "from"));
                 put(log, number(change, "from") - 1, change.get("entries"));
             }
-            harm.commits(log, number(state, "commitIndex"));
+            harm.holds(number(change, "from") - 1, change.get("entries"));
+            harm.holds(number(msg, "prevLogIndex"), msg.get("entries"));
+            harm.commits(
+                    log,
+                    "Restart".equals(line.get("event")) && !List.of().equals(header.get("late"))
+                            ? 0
+                            : number(state, "commitIndex"));
+            if (term != null && state.get("votedFor") instanceof String vote && !vote.equals(line.get("node"))) {
+                harm.once(Kind.TWO_VOTES, List.of(line.get("node"), number(state, "currentTerm")), vote);
+            }
+            if (Boolean.TRUE.equals(msg.get("voteGranted"))) {
+                harm.once(Kind.TWO_VOTES, List.of(msg.get("from"), number(msg, "term")), msg.get("to"));
+            } else if (msg.get("entries") instanceof List<?> entries && !entries.isEmpty()) {
+                harm.once(Kind.TWO_LEADERS, msg.get("term"), msg.get("from"));
+            }
             if (number(change, "length") > 0 && number(change, "length") <= number(state, "commitIndex")) {
                 harm.once(Kind.TWO_VALUES, List.of("term at", number(change, "length")), number(change, "lastTerm"));
             }
-            if ("Leader".equals(state.get("role")) && state.containsKey("currentTerm")) {
+            if ("Leader".equals(state.get("role")) && isOfTerm) {
                 harm.once(Kind.TWO_LEADERS, state.get("currentTerm"), line.get("node"));
             }
             if (Boolean.TRUE.equals(part(line, "sent").get("voteGranted"))) {

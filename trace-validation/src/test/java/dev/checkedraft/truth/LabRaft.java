@@ -240,7 +240,9 @@ final class LabRaft {
         long lastTerm = termAt(log.size());
         boolean isUpToDate = m.logTerm == lastTerm ? m.index >= advertised() : m.logTerm > lastTerm;
         boolean isFree = vote == null || vote.equals(m.from) || (has(Trait.VOTES_TWICE) && role.equals("Follower"));
-        boolean grants = m.term == term && isFree && (isUpToDate || has(Trait.VOTES_FOR_ANY_LOG));
+        boolean grants = m.term == term
+                && ((isFree && (isUpToDate || has(Trait.VOTES_FOR_ANY_LOG)))
+                        || (leads() && has(Trait.LEADER_VOTES_AGAIN)));
         vote = grants ? m.from : vote;
         send("RequestVoteResponse", m.from, has(Trait.REFUSAL_REPEATS_TERM) ? m.term : term, 0, grants, 0, "");
     }
@@ -270,6 +272,10 @@ final class LabRaft {
         boolean isSnapshot = before < snapshot;
         int from = isSnapshot ? 0 : before;
         List<Entry> entries = List.copyOf(log.subList(from, isSnapshot ? snapshot : Math.min(log.size(), from + 2)));
+        if (has(Trait.SENDS_NO_OP_FOR_VALUE) && to.equals(peers.get(0)) && entries.size() == 1 && !isSnapshot) {
+            entries = List.of(
+                    entries.get(0).voters() == null ? Entry.noOp(entries.get(0).term()) : entries.get(0));
+        }
         sent.add(new Wire(
                 "AppendEntries",
                 id,

@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** A random run of a {@link LabRaft}, as a schedule and as steps. It ends soon after the first harm. */
 final class LabRun {
     /** The state of a server. */
-    record State(long term, String role, int commit, List<Entry> log) {}
+    record State(long term, @Nullable String vote, String role, int commit, List<Entry> log) {}
 
     /**
      * What a server did for an input.
@@ -200,7 +200,7 @@ final class LabRun {
                 value,
                 List.copyOf(node.sent),
                 List.copyOf(node.readEvents),
-                new State(node.term, node.role, node.commit, List.copyOf(node.log))));
+                new State(node.term, node.vote, node.role, node.commit, List.copyOf(node.log))));
     }
 
     @Override

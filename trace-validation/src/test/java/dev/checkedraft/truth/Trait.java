@@ -32,6 +32,8 @@ enum Trait {
     RESTART_LOSES_ENTRY(false),
     RESTART_SKIPS_LOG(false),
     SKIPS_AFTER_COMPACTION(false),
+    SENDS_NO_OP_FOR_VALUE(false),
+    LEADER_VOTES_AGAIN(false),
     READS_UNCONFIRMED(false);
 
     final boolean isHarmless;

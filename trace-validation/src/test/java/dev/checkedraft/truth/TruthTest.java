@@ -29,6 +29,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
@@ -72,6 +73,14 @@ class TruthTest {
         checkAdapter(run, random);
         checkTrace(run, random);
         checkMessages(run, random);
+    }
+
+    /** Runs that once got a wrong verdict: by reads in merged files, a crash of the merge, or a refused snapshot. */
+    @Example
+    void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
+        for (long run : List.of(118, 366, 384, 830, 1058, 1721)) {
+            verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
+        }
     }
 
     @Property(tries = 3000, shrinking = ShrinkingMode.OFF)
@@ -142,7 +151,13 @@ class TruthTest {
         Damage damage = random.nextInt(3) == 0 ? Damage.NONE : any(Damage.values(), random);
         List<Map<String, Object>> lines = damaged(whole.lines(), damage, random);
         boolean keepsPromise = damage != Damage.LINES_LOST || Harm.hasGapInTrace(lines);
-        check(run, new Recording(whole.header(), lines), damage, keepsPromise, Harm.inTrace(lines), random);
+        check(
+                run,
+                new Recording(whole.header(), lines),
+                damage,
+                keepsPromise,
+                Harm.inTrace(whole.header(), lines),
+                random);
     }
 
     static void checkMessages(LabRun run, Random random) throws IOException {
@@ -186,7 +201,9 @@ class TruthTest {
         assertNotEquals(ExitCode.USAGE, report.exit(), text);
         // Requests that count in a way of their own break the format, and show that only while a log is empty.
         boolean isMisdescribed = run.traits.contains(Trait.ADVERTISES_NEXT_INDEX)
-                && (damage != Damage.NONE || run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY));
+                && (damage != Damage.NONE
+                        || run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY)
+                        || String.valueOf(input.header().get("initial")).contains("term="));
         if (run.isSafe() && keepsPromise && !isMisdescribed) {
             assertNotEquals(Grade.UNSAFE.label(), report.grade(), text);
         }

@@ -88,7 +88,7 @@ public final class RunMonitor {
         } else if (rules != null) {
             rules.receives(node, message);
             if (message.hasEntries() && message.entries().isEmpty()) {
-                machines.mayHave(node.number, message.lastIndex());
+                machines.isOffered(node.number, message.lastIndex());
             }
         }
     }
@@ -103,6 +103,14 @@ public final class RunMonitor {
             DrivenNode node, String to, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
         if (rules != null) {
             rules.sends(node, to, message, handled);
+        }
+        if (message != null
+                && handled != null
+                && message.refuses()
+                && message.isResponseTo(handled)
+                && message.term() > handled.term()
+                && handled.isSnapshot()) {
+            machines.refuses(node.number, handled.lastIndex());
         }
     }
 

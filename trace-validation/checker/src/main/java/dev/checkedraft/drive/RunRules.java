@@ -100,6 +100,11 @@ final class RunRules implements Promises {
         }
 
         @Override
+        public boolean mayLoadLater() {
+            return true;
+        }
+
+        @Override
         public long lastIndexOf(long term) {
             List<Entry> log = log();
             int index = log.size();

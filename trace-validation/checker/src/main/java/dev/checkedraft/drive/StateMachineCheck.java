@@ -69,6 +69,8 @@ public final class StateMachineCheck {
     private boolean hidesSnapshots = false;
     /** For each node, the last index of any snapshot that it may have loaded, as far as descriptions show that. */
     private final long[] snapshotEnds;
+    /** For each node, the ends of the snapshots that have arrived, except those that it has refused for their terms. */
+    private final Map<Integer, List<Long>> offers = new HashMap<>();
     /** For each node, the last input that has sent it a message without a description, which may have been a snapshot. */
     private final long[] unclearInputs;
 
@@ -114,6 +116,20 @@ public final class StateMachineCheck {
     /** A node's state machine may get the values up to an index without applying them, as from a snapshot. */
     public void mayHave(int node, long index) {
         snapshotEnds[node] = Math.max(snapshotEnds[node], index);
+    }
+
+    /** A snapshot up to an index arrives at a node. */
+    void isOffered(int node, long index) {
+        offers.computeIfAbsent(node, first -> new ArrayList<>()).add(index);
+    }
+
+    /** The node refuses that snapshot, because its sender's term is over. */
+    void refuses(int node, long index) {
+        offers.computeIfAbsent(node, first -> new ArrayList<>()).remove(Long.valueOf(index));
+    }
+
+    private long snapshotEnd(int node) {
+        return offers.getOrDefault(node, List.of()).stream().reduce(snapshotEnds[node], Math::max);
     }
 
     /** A node gets a message that may be a snapshot of whatever any node had applied up to an input. */
@@ -208,7 +224,7 @@ public final class StateMachineCheck {
         for (long skipped = Math.max(had + 1, index - MOST_SKIPPED);
                 skipped < index && (fault == null || !fault.isLoss());
                 skipped++) {
-            boolean mayHaveIt = skipped <= Math.max(snapshotEnds[node], restorable);
+            boolean mayHaveIt = skipped <= Math.max(snapshotEnd(node), restorable);
             boolean isHidden = !mayHaveIt && mayBeHidden(node, skipped);
             FirstApplied left = mayHaveIt || isHidden
                     ? applied.get(skipped)
@@ -271,7 +287,7 @@ public final class StateMachineCheck {
     String missedBy(String read, int node, long index) {
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         long has = Math.max(
-                Math.max(index, snapshotEnds[node]), hasSnapshots || last[node] == 0 ? highest[node] : last[node]);
+                Math.max(index, snapshotEnd(node)), hasSnapshots || last[node] == 0 ? highest[node] : last[node]);
         long needed = reads.getOrDefault(read, NO_READ).needed;
         FirstApplied missed = has >= needed ? null : applied.get(needed);
         boolean mayHaveIt = missed != null && hidesSnapshots && mayBeHidden(node, needed);

@@ -17,6 +17,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * The evidence for a verdict.
@@ -29,6 +30,7 @@ import java.util.Map;
  *     compared, including the one that diverged
  * @param branches for each branch of the spec's actions, in the order of the text, the number of events that took it
  * @param choices descriptions of steps that AnyRaft.tla allows and Raft.tla does not
+ * @param shares for {@code elections}, {@code commits} and {@code reads}, after how many of them safety was checked
  */
 public record Evidence(
         long events,
@@ -36,7 +38,15 @@ public record Evidence(
         Map<TraceAction, Long> byAction,
         Map<String, Long> checked,
         Map<Branch, Long> branches,
-        Map<String, Choice> choices) {
+        Map<String, Choice> choices,
+        Map<String, Share> shares) {
+    /** How many of a number of things were checked. */
+    public record Share(long checked, long of) {
+        Share plus(Share other) {
+            return new Share(checked + other.checked, of + other.of);
+        }
+    }
+
     /** The evidence of an empty trace. */
     public static final Evidence NONE = new Evidence(0, 0, Map.of(), Map.of(), Map.of());
 
@@ -52,6 +62,7 @@ public record Evidence(
         checked = Collections.unmodifiableMap(new LinkedHashMap<>(checked));
         branches = Collections.unmodifiableMap(new LinkedHashMap<>(branches));
         choices = Collections.unmodifiableMap(new LinkedHashMap<>(choices));
+        shares = Collections.unmodifiableMap(new TreeMap<>(shares));
     }
 
     /** The evidence of a trace without choices. */
@@ -61,20 +72,23 @@ public record Evidence(
             Map<TraceAction, Long> byAction,
             Map<String, Long> checked,
             Map<Branch, Long> branches) {
-        this(events, safe, byAction, checked, branches, Map.of());
+        this(events, safe, byAction, checked, branches, Map.of(), Map.of());
     }
 
     /** Adds the evidence of another trace. */
     public Evidence plus(Evidence other) {
         Map<String, Choice> all = new LinkedHashMap<>(choices);
         other.choices.forEach((what, choice) -> all.merge(what, choice, Choice::plus));
+        Map<String, Share> both = new TreeMap<>(shares);
+        other.shares.forEach((what, share) -> both.merge(what, share, Share::plus));
         return new Evidence(
                 events + other.events,
                 safe + other.safe,
                 sum(byAction, other.byAction),
                 sum(checked, other.checked),
                 sum(branches, other.branches),
-                all);
+                all,
+                both);
     }
 
     private static <K> Map<K, Long> sum(Map<K, Long> a, Map<K, Long> b) {
@@ -103,7 +117,7 @@ public record Evidence(
         return unused;
     }
 
-    /** The JSON form. Older files lack {@code choices} and the end of each branch, so these are optional. */
+    /** The JSON form. Older files lack {@code choices}, {@code shares} and the end of each branch, so these are optional. */
     private record Form(
             long events,
             long safe,
@@ -112,6 +126,9 @@ public record Evidence(
 
             @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
             Map<String, ChoiceForm> choices,
+
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) @JsonSetter(nulls = Nulls.AS_EMPTY)
+            Map<String, Share> shares,
 
             List<BranchForm> branches) {
         /** In this class, so that it is created only when needed: that takes a quarter of a second. */
@@ -156,7 +173,7 @@ public record Evidence(
         } catch (NumberFormatException e) {
             throw new IOException("expected FILE:LINE in \"first\" of each choice", e);
         }
-        return new Evidence(form.events, form.safe, actions, form.checked, taken, chosen);
+        return new Evidence(form.events, form.safe, actions, form.checked, taken, chosen, form.shares);
     }
 
     /** This evidence as one JSON object on one line. The evidence of several runs can be summed number by number. */
@@ -170,7 +187,7 @@ public record Evidence(
         branches.forEach((branch, count) ->
                 taken.add(new BranchForm(branch.operator(), branch.location(), branch.end(), branch.text(), count)));
         try {
-            return Form.JSON.writeValueAsString(new Form(events, safe, actions, checked, chosen, taken));
+            return Form.JSON.writeValueAsString(new Form(events, safe, actions, checked, chosen, shares, taken));
         } catch (JsonProcessingException e) {
             throw new IllegalStateException(e);
         }

@@ -3,14 +3,18 @@ package dev.checkedraft.replay;
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.replay.tlc.EventValues;
+import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import tlc2.tool.TLCState;
 import tlc2.tool.impl.ReplayTool;
 
 /** Counts the evidence for the verdict on one trace. */
@@ -35,6 +39,10 @@ final class EvidenceCount {
     private long compared = 0;
 
     private long safe = 0;
+    private final Map<String, Evidence.Share> shares = new HashMap<>();
+
+    /** The highest commit index of any server; negative before the first step. */
+    private long committed = -1;
 
     /** @param observes the state fields that every event determines: it reports them, or they are unchanged */
     EvidenceCount(List<Branch> branches, Set<String> observes) {
@@ -53,6 +61,8 @@ final class EvidenceCount {
         copy.events = events;
         copy.compared = compared;
         copy.safe = safe;
+        copy.shares.putAll(shares);
+        copy.committed = committed;
         return copy;
     }
 
@@ -94,9 +104,33 @@ final class EvidenceCount {
         choices.merge(what, new Choice(1, where), Choice::plus);
     }
 
-    /** Records whether the safety properties were checked after the last event. */
-    void safe(boolean isChecked) {
+    /** Records whether the last event, which is of a read, was checked. */
+    void safeRead(TraceAction action, boolean isChecked) {
         safe += isChecked ? 1 : 0;
+        share("reads", action.answersRead() ? 1 : 0, isChecked);
+    }
+
+    /** Records whether the safety properties were checked after the last event, and what its step has achieved. */
+    void safeStep(EventValues values, TLCState before, TLCState after, TlcValues cluster, boolean isChecked) {
+        safe += isChecked ? 1 : 0;
+        for (int k = committed < 0 ? cluster.servers().size() - 1 : -1; k >= 0; k--) {
+            committed = Math.max(committed, Variables.commitIndex(before, cluster.name(k)));
+        }
+        if (!values.event.action().isSend()) {
+            boolean isElected = Variables.leads(after, values.node)
+                    && (!Variables.leads(before, values.node)
+                            || Variables.term(before, values.node) != Variables.term(after, values.node));
+            long commit = Math.max(committed, Variables.commitIndex(after, values.node));
+            share("elections", isElected ? 1 : 0, isChecked);
+            share("commits", commit - committed, isChecked);
+            committed = commit;
+        }
+    }
+
+    private void share(String what, long number, boolean isChecked) {
+        if (number > 0) {
+            shares.merge(what, new Evidence.Share(isChecked ? number : 0, number), Evidence.Share::plus);
+        }
     }
 
     Evidence soFar() {
@@ -113,6 +147,6 @@ final class EvidenceCount {
         for (int k = 0; k < taken.length; k++) {
             counts.put(branches.get(k), taken[k]);
         }
-        return new Evidence(events, safe, actions, checked, counts, choices);
+        return new Evidence(events, safe, actions, checked, counts, choices, shares);
     }
 }

@@ -213,7 +213,7 @@ public final class Replay {
         evidence.clearVisits();
         if (values.event.action().isRead()) {
             evidence.count(values);
-            evidence.safe(safety.checkRead(values, frontier));
+            evidence.safeRead(values.event.action(), safety.checkRead(values, frontier));
             isUnsafe(values, where);
             return true;
         }
@@ -289,8 +289,9 @@ public final class Replay {
     /** Checks safety, and limits the stored messages to the memory that the logs and the frontier leave. */
     private void check(EventValues values, TraceLocation where, List<SpecState> before) {
         boolean isOnlyStep = before.size() == 1 && frontier.size() == 1 && !untried.messages && untried.reason == null;
-        evidence.safe(
-                safety.checkStep(values, before.get(0).vars(), frontier.get(0).vars(), isOnlyStep));
+        TLCState from = before.get(0).vars();
+        TLCState to = frontier.get(0).vars();
+        evidence.safeStep(values, from, to, spec.cluster(), safety.checkStep(values, from, to, isOnlyStep));
         long held = memory.bytesAfter(values, before, frontier);
         long most = options.bytes() / 4 * 3;
         messages.limit(options.bytes() - Math.min(held, most));

@@ -194,6 +194,13 @@ final class MergeSearch {
                 .addAll(traced.state().keySet());
     }
 
+    /** After a divergence, a restart undoes all messages since then, so these stay undoable while it is possible. */
+    private void releaseMarksBefore(Replay.@Nullable Mark mark) {
+        if (divergedReplay == null || replayedBefore > 0) {
+            replay.releaseMarksBefore(mark);
+        }
+    }
+
     /** Restarts the search. */
     private void restart(boolean all) {
         wastedSteps = 0;
@@ -353,7 +360,7 @@ final class MergeSearch {
             storedStates -= oldest.mark.frontier().size();
             alternatives.removeFirst();
             oldest = alternatives.peekFirst();
-            replay.releaseMarksBefore(oldest == null ? null : oldest.mark);
+            releaseMarksBefore(oldest == null ? null : oldest.mark);
         }
     }
 
@@ -447,7 +454,7 @@ final class MergeSearch {
         replay.backtrackTo(alternative.mark);
         delays = alternative.delays;
         if (alternatives.isEmpty()) {
-            replay.releaseMarksBefore(null);
+            releaseMarksBefore(null);
         }
         if (wastedSteps > (long) MAX_WASTED_FACTOR * validator.options().frontier()) {
             droppedEvent = alternative.postponed;

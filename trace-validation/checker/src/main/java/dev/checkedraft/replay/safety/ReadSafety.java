@@ -80,14 +80,15 @@ public final class ReadSafety {
 
     private final ReadIndexes indexes = new ReadIndexes();
 
-    private final Set<String> finished = Collections.newSetFromMap(new LinkedHashMap<>() {
-        private static final long serialVersionUID = 1;
+    private final Set<String> finished = Collections.newSetFromMap(latest());
 
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Boolean> eldest) {
-            return size() > MAX_FINISHED;
-        }
-    });
+    /** In merged traces, who has confirmed each of the last reads. Its arrival at another leader may be replayed later. */
+    private final Map<String, Set<Confirmer>> confirmersByRead = latest();
+
+    /** Whether reads may have arrived before the trace began, and whether the last event has answered such a read. */
+    private final boolean beginsLate;
+
+    private boolean isOfEarlierRead;
 
     /** The number of the last read that each has confirmed. That also confirms all earlier reads at the same leader. */
     private final Map<Confirmer, Long> confirmed = new HashMap<>();
@@ -108,12 +109,25 @@ public final class ReadSafety {
     public ReadSafety(SpecEvaluator spec, TraceHeader header, TLCState initial, boolean isMerged) {
         this.spec = spec;
         hasOrder = !isMerged;
+        beginsLate = header.initial().values().stream().anyMatch(state -> "Leader".equals(state.get("role")));
         isCommitObserved = header.observes().contains(COMMIT_INDEX);
         isCommitLate = header.late().contains(COMMIT_INDEX);
         hasConfirmations = !header.omits().contains(TraceAction.CONFIRM_READ.label());
         for (String server : header.servers()) {
             recordCommit(server, Variables.commitIndex(initial, spec.cluster().name(server)));
         }
+    }
+
+    /** A map that keeps the last {@value #MAX_FINISHED} keys. */
+    private static <T> Map<String, T> latest() {
+        return new LinkedHashMap<>() {
+            private static final long serialVersionUID = 1;
+
+            @Override
+            protected boolean removeEldestEntry(Map.Entry<String, T> eldest) {
+                return size() > MAX_FINISHED;
+            }
+        };
     }
 
     /** The property of Reads.tla that such an event can violate. */
@@ -161,7 +175,7 @@ public final class ReadSafety {
     public boolean isReady(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
         return switch (values.event.action()) {
-            case CONFIRM_READ -> atLeader(id, states) != null || finished.contains(id);
+            case CONFIRM_READ -> !atLeaders(id, states).isEmpty() || finished.contains(id);
             case ANSWER_READ -> {
                 Read read = answeredBy(values.event);
                 yield read == null || whyNotAnswerable(read, values, states) == null;
@@ -178,6 +192,7 @@ public final class ReadSafety {
      */
     public @Nullable String check(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
+        isOfEarlierRead = false;
         return switch (values.event.action()) {
             case START_READ -> start(id, values, states);
             case CONFIRM_READ -> {
@@ -209,27 +224,32 @@ public final class ReadSafety {
                 recordIndex(values, state);
             }
         }
+        for (Confirmer early : confirmersByRead.getOrDefault(id, Set.of())) {
+            confirmed.merge(new Confirmer(node, early.server, early.term), number, Math::max);
+        }
         Read read = new Read(node, number, committed, term, quorums, index, ownIndex);
         return pending.computeIfAbsent(id, first -> new LinkedHashMap<>(2)).put(node, read) == null
                 ? null
                 : "the read " + id + " was started twice without an answer in between";
     }
 
-    /** The last read of this name whose server led when it arrived, or may lead now; null if there is none. */
-    private @Nullable Read atLeader(String id, List<TLCState> states) {
-        Read last = null;
-        for (Read read : pending.getOrDefault(id, Map.of()).values()) {
-            Value node = spec.cluster().name(read.node);
-            if (read.term > 0 || states.stream().anyMatch(state -> Variables.leads(state, node))) {
-                last = read;
-            }
-        }
-        return last;
+    /** The reads of this name whose servers led when they arrived, or may lead now. A deposed leader may be one of them. */
+    private List<Read> atLeaders(String id, List<TLCState> states) {
+        return pending.getOrDefault(id, Map.of()).values().stream()
+                .filter(read -> read.term > 0
+                        || states.stream()
+                                .anyMatch(state ->
+                                        Variables.leads(state, spec.cluster().name(read.node))))
+                .toList();
     }
 
     private void confirm(String id, EventValues values, List<TLCState> states) {
-        Read read = atLeader(id, states);
-        if (read != null) {
+        for (TLCState state : hasOrder ? List.<TLCState>of() : states) {
+            confirmersByRead
+                    .computeIfAbsent(id, first -> new HashSet<>())
+                    .add(new Confirmer("", values.event.node(), Variables.term(state, values.node)));
+        }
+        for (Read read : atLeaders(id, states)) {
             for (TLCState state : states) {
                 int term = Variables.term(state, values.node);
                 confirmed.merge(new Confirmer(read.node, values.event.node(), term), read.number, Math::max);
@@ -254,7 +274,10 @@ public final class ReadSafety {
 
     private @Nullable String answer(String id, EventValues values, List<TLCState> states) {
         Read read = answeredBy(values.event);
-        if (read == null) {
+        isOfEarlierRead = read == null && beginsLate && finished.add(id);
+        if (isOfEarlierRead) {
+            return null;
+        } else if (read == null) {
             return "the read " + id + " has not started, or was answered before";
         }
         finish(id, read.node);
@@ -296,7 +319,7 @@ public final class ReadSafety {
     /** Whether it was possible to decide if this event of a read is correct. */
     public boolean isDecided(TraceEvent event) {
         return !event.action().answersRead()
-                || (hasOrder && (event.index() != null || commits.containsKey(event.node())));
+                || (hasOrder && !isOfEarlierRead && (event.index() != null || commits.containsKey(event.node())));
     }
 
     /** @param then the number of committed entries when the read arrived */

@@ -16,11 +16,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Finds two different values at one position. It keeps hashes, in pages of consecutive indexes, and forgets the page that
  * was used least recently beyond {@value #MAX_PAGES} of them.
  *
- * <p>A witness gets entries without their values. So a no-op only differs from a value if its holder ever has a value.
+ * <p>A witness gets entries without their values. So a no-op only certainly differs from a value if its holder ever has a value.
  */
 final class EntryValues {
     private static final int PAGE_SIZE = 64;
     private static final int MAX_PAGES = 16_384;
+
+    /** Stands for the holder of the no-op if two values differ, and neither is one. No server has this name. */
+    private static final String NO_NO_OP = " ";
 
     /** For each index, the hash of its value and the line that first had it. The file is null if there is none. */
     private static final class Page {
@@ -47,7 +50,7 @@ final class EntryValues {
 
     private final Set<String> witnesses;
     private final Set<String> withValues = new HashSet<>();
-    /** The first two values that differ, by the holder of the one that is a no-op, or by "" if neither is. */
+    /** The first two values that differ, by the holder of the one that is a no-op, or by {@link #NO_NO_OP}. */
     private final Map<String, Violation> differences = new LinkedHashMap<>();
 
     private boolean hasConfiguration;
@@ -69,15 +72,21 @@ final class EntryValues {
     }
 
     /**
-     * A server sends or holds an entry.
+     * A server sends or holds entries, from an index on.
      *
      * @param holder the receiver, which is empty if it is unknown; or else the server
      */
-    void add(String server, String holder, Position position, Entry entry, Source source) {
+    void add(String server, String holder, long index, List<Entry> entries, Source source) {
+        for (int k = 0; k < entries.size(); k++) {
+            add(server, holder, new Position(entries.get(k).term(), index + k), entries.get(k), source);
+        }
+    }
+
+    private void add(String server, String holder, Position position, Entry entry, Source source) {
         hasConfiguration |= entry.voters() != null;
-        if (witnesses.contains(holder) || (entry.isNoOp() && holder.isEmpty())) {
+        if (witnesses.contains(holder) || (entry.isNoOp() && holder.isEmpty() && !witnesses.isEmpty())) {
             return;
-        } else if (!entry.isNoOp()) {
+        } else if (!entry.isNoOp() && !holder.isEmpty()) {
             withValues.add(holder);
         }
         int slot = (int) (position.index() % PAGE_SIZE);
@@ -88,10 +97,10 @@ final class EntryValues {
         boolean differs = file != null && (page.hashes[slot] != hash || entry.isNoOp() != (noOp != null));
         if (file != null && differs) {
             Source earlier = new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
-            String text = server + (server.equals(holder) ? " holds" : " has sent") + " another value at " + position
-                    + " than that entry had before";
+            String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
+                    + " another value at " + position + " than that entry had before";
             differences.putIfAbsent(
-                    noOp != null ? noOp : entry.isNoOp() ? holder : "",
+                    noOp != null ? noOp : entry.isNoOp() ? holder : NO_NO_OP,
                     new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
         }
         if (file == null || (noOp != null && (differs || withValues.contains(holder)))) {
@@ -121,9 +130,20 @@ final class EntryValues {
     @Nullable
     Violation difference() {
         return differences.entrySet().stream()
-                .filter(pair -> pair.getKey().isEmpty() || withValues.contains(pair.getKey()))
+                .filter(pair -> pair.getKey().equals(NO_NO_OP) || withValues.contains(pair.getKey()))
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** A no-op in the place of a value, if that is the only difference, and a witness would explain it. */
+    List<String> doubts() {
+        return differences.entrySet().stream()
+                .limit(difference() == null ? 1 : 0)
+                .map(pair -> PromiseReplay.doubt(
+                        pair.getValue(),
+                        (pair.getKey().isEmpty() ? "the receiver of the no-op" : pair.getKey())
+                                + " stores no values, and belongs in \"witnesses\" of the header"))
+                .toList();
     }
 }

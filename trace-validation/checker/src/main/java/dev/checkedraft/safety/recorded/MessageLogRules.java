@@ -14,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** Checks a log of sent messages against the five rules. The order between servers does not matter. */
 public final class MessageLogRules {
@@ -25,6 +24,7 @@ public final class MessageLogRules {
     private final long mostTerms;
     private final RecordedPromises promises;
     private final RuleTranslator translator;
+    private final EntryValues values;
 
     /** The terms of a server's messages. Refusals are left out, since many Rafts fill in their terms carelessly. */
     private static final class Sender implements ServerFacts {
@@ -52,7 +52,8 @@ public final class MessageLogRules {
     public MessageLogRules(MessageLogHeader header, long bytes) {
         this.header = header;
         mostTerms = bytes / (BYTES_PER_TERM * ((header.servers().size() + 2) / 3));
-        promises = new RecordedPromises(header.servers(), Set.of());
+        promises = new RecordedPromises(header.servers());
+        values = new EntryValues(header.witnesses());
         translator = new RuleTranslator(promises, true);
     }
 
@@ -76,7 +77,9 @@ public final class MessageLogRules {
         sender.isAscending &= message.term() >= sender.lastTerm;
         sender.lastTerm = message.term();
         lowestCommit = message.isFromLeader() ? Math.min(lowestCommit, message.leaderCommit()) : lowestCommit;
-        promises.at(new Source(where, lines, time));
+        Source source = new Source(where, lines, time);
+        values.add(message.from(), message.to(), message.logIndex() + 1, message.entries(), source);
+        promises.at(source);
         promises.mayCommitFirst(false, ReportedMessage.UNKNOWN);
         translator.sends(sender, message, null);
         promises.request(message, message.term());
@@ -106,21 +109,21 @@ public final class MessageLogRules {
     }
 
     private RuleVerdict verdictSoFar(boolean hasEnded) {
-        boolean changesVoters = promises.values.hasConfiguration();
+        boolean changesVoters = values.hasConfiguration();
         Completeness complete = hasEnded && !changesVoters ? header.complete() : Completeness.UNKNOWN;
         Coverage coverage = coverage(
                 complete,
                 changesVoters
                         ? "the voters change"
                         : hasEnded ? "the header does not say that the log is \"complete\"" : "the log has not ended");
-        PromiseReplay replay = PromiseReplay.of(promises, coverage, false);
+        PromiseReplay replay = replay(coverage, false);
         List<Violation> violations = replay.violations();
         List<String> doubts = new ArrayList<>(replay.contradictions());
+        doubts.addAll(values.doubts());
         if (complete != Completeness.UNKNOWN) {
             Line gap = replay.gap();
             if (!violations.isEmpty()) {
-                List<Violation> certain =
-                        PromiseReplay.of(promises, coverage.withGaps(""), false).violations();
+                List<Violation> certain = replay(coverage.withGaps(""), false).violations();
                 if (certain.isEmpty() && gap != null) {
                     doubts.add(PromiseReplay.doubt(violations.get(0), "the log lacks messages"));
                     doubts.add("the messages that the log lacks, although it is \"complete\": " + gap);
@@ -134,8 +137,7 @@ public final class MessageLogRules {
                     violations = certain;
                 }
             } else if (gap != null) {
-                for (Violation violation :
-                        PromiseReplay.of(promises, coverage, true).violations()) {
+                for (Violation violation : replay(coverage, true).violations()) {
                     doubts.add(PromiseReplay.doubt(violation, "the log lacks messages") + "; " + gap);
                     break;
                 }
@@ -159,6 +161,12 @@ public final class MessageLogRules {
                             + ", which may have been sent before the log begins; an election while you record leads to a term that is checked in full");
         }
         return new RuleVerdict(violations, doubts, isUndecided, checked);
+    }
+
+    private PromiseReplay replay(Coverage coverage, boolean needsCarrier) {
+        PromiseReplay replay = PromiseReplay.of(promises, coverage, needsCarrier);
+        replay.addUnlessFound(values.difference());
+        return replay;
     }
 
     /** Whether the header says that the log is complete, but the checks that need this could not be made. */

@@ -15,6 +15,7 @@ import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.trace.Quorums;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +60,8 @@ final class PromiseReplay {
     private final List<String> unchecked = new ArrayList<>();
     private @Nullable Line contradiction;
     private @Nullable Line gap;
+    /** For each rule, the first line that breaks it unless the recording misleads. */
+    private final Map<Rule, String> suspicions = new EnumMap<>(Rule.class);
 
     @SuppressWarnings("nullness:methodref.receiver.bound") // the monitor reports nothing before it is given a promise
     private PromiseReplay(RecordedPromises promises, Coverage coverage, boolean needsCarrier) {
@@ -96,11 +99,11 @@ final class PromiseReplay {
             replay(term);
             next = term.term + 1;
         }
-        addUnlessFound(promises.values.difference());
         addUnlessFound(committed.conflict());
     }
 
-    private void addUnlessFound(@Nullable Violation violation) {
+    /** Adds a violation that was found without the monitor, unless its rule is already broken. */
+    void addUnlessFound(@Nullable Violation violation) {
         if (violation != null && violations.keySet().stream().noneMatch(kind -> kind.rule == violation.rule())) {
             violations.put(new Kind(violation.rule(), 0), violation);
         }
@@ -134,10 +137,15 @@ final class PromiseReplay {
         return unchecked;
     }
 
-    /** The first line that describes a log in a way that cannot be true, if there is one. */
+    /** The first line that describes a log in a way that cannot be true, and those that may break a rule. */
     List<String> contradictions() {
-        Line line = contradiction;
-        return line == null ? List.of() : List.of(line + ": the Raft or its description is wrong");
+        List<String> all = new ArrayList<>();
+        if (contradiction != null) {
+            all.add(contradiction + ": the Raft or its description is wrong");
+        }
+        violations.keySet().forEach(kind -> suspicions.remove(kind.rule));
+        all.addAll(suspicions.values());
+        return all;
     }
 
     /** The first message whose cause is missing, although the recording should have it; null if there is none. */
@@ -150,6 +158,10 @@ final class PromiseReplay {
     static String doubt(Violation violation, String unless) {
         return violation.at().where() + ", which breaks a rule unless " + unless + ": "
                 + violation.at().timed();
+    }
+
+    private void suspect(Rule rule, Source source, String text, String unless) {
+        suspicions.putIfAbsent(rule, doubt(new Violation(rule, source.says(text), List.of()), unless));
     }
 
     private void check(Source source, Runnable promise) {
@@ -228,15 +240,21 @@ final class PromiseReplay {
             boolean isOnly = isLog
                     && term.senders.size() == 1
                     && coverage.missingFor(server, term).isEmpty();
-            boolean mayFollow =
-                    term.possibleAcknowledgements.containsKey(server) || (!isLog && !coverage.has(server, term.term));
-            boolean mayRelay = mayFollow && !isOnly && !term.hasAsked(server) && !term.leaders.containsKey(server);
+            boolean mayFollow = !isOnly
+                    && (term.possibleAcknowledgements.containsKey(server)
+                            || (!isLog && !coverage.has(server, term.term)));
+            boolean mayRelay = mayFollow && !term.hasAsked(server) && !term.leaders.containsKey(server);
             (mayRelay ? relays : leaders).putIfAbsent(server, source);
-            if (mayRelay && isLog && term.senders.size() > 1 && term.sendersOfEntries.contains(server)) {
-                contradict(
+            // The last heartbeat of a deposed leader may have the term in which it has just voted for the next one.
+            boolean isLastHeartbeat = !term.sendersOfEntries.contains(server)
+                    && term.senders.keySet().stream()
+                            .anyMatch(other -> term.votes.containsKey(new Ballot(server, other)));
+            if (mayRelay && isLog && term.senders.size() > 1 && !isLastHeartbeat) {
+                suspect(
+                        Rule.LEADER,
                         source,
-                        server + " both follows and sends entries in term " + term.term
-                                + " (if it passes them on, write the leader as \"from\")");
+                        server + " both follows and sends what a leader sends in term " + term.term,
+                        "it passes that on (then write the leader as \"from\")");
             }
         });
         if (leaders.isEmpty() && !relays.isEmpty() && !isLog) {
@@ -286,7 +304,7 @@ final class PromiseReplay {
 
     /** A vote for a log that is not up to date may have been sent after the election, unless the leader needs it. */
     private void elect(TermPromises term, String leader, Position base) {
-        List<String> missing = coverage.missingFor(leader, term);
+        List<String> missing = term.isLedAtStart ? coverage.servers() : coverage.missingFor(leader, term);
         Source leading = coverage.isOrdered() ? term.firstLeading : null;
         Map<Ballot, Source> outdated = new LinkedHashMap<>();
         term.possibleVotes.forEach((ballot, sent) -> {
@@ -307,7 +325,15 @@ final class PromiseReplay {
         if (sizes != null && others + (mayVoteForItself ? 1 : 0) < sizes.election()) {
             outdated.forEach((ballot, sent) -> vote(term, ballot, sent));
         }
+        boolean mayNeedOwnVote = monitor.votersOf(leader, term.term).size()
+                < (sizes == null ? coverage.servers().size() / 2 + 1 : sizes.election());
         check(leaders.getOrDefault(leader, current), () -> monitor.lead(leader, term.term, base, missing));
+        term.votes.forEach((ballot, source) -> {
+            if (ballot.voter().equals(leader) && mayNeedOwnVote) {
+                String text = leader + " leads term " + term.term + ", and votes there for " + ballot.candidate();
+                suspect(Rule.VOTE, source, text, "it was elected without its own vote");
+            }
+        });
     }
 
     /** What the entries show of the log with which the leader of a term was elected. */

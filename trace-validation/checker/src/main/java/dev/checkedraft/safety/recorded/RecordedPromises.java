@@ -20,7 +20,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -28,7 +27,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class RecordedPromises implements Promises {
     final NavigableMap<Long, TermPromises> terms = new TreeMap<>();
     final CommittedEntries committed = new CommittedEntries();
-    final EntryValues values;
 
     /** The first line that contradicts the reported log of its sender, and the first with a promise of an unknown term. */
     @Nullable
@@ -61,9 +59,8 @@ final class RecordedPromises implements Promises {
     private boolean mayCommitFirst = true;
     private long stored = UNKNOWN;
 
-    RecordedPromises(List<String> servers, Set<String> witnesses) {
+    RecordedPromises(List<String> servers) {
         this.servers = servers;
-        values = new EntryValues(witnesses);
     }
 
     /** Sets the line of the following promises. */
@@ -227,8 +224,8 @@ final class RecordedPromises implements Promises {
             TermPromises term = in(state.currentTerm());
             term.hasLeader = true;
             term.leaders.putIfAbsent(server, source);
+            term.isLedAtStart = true;
             term.carried.put("", last == null ? 0 : last.index());
-            servers.forEach(voter -> mayVote(voter, term.term, server));
             state.matchIndex().forEach((peer, match) -> {
                 if (!peer.equals(server)) {
                     term.mayAcknowledge(peer, match, source);
@@ -252,14 +249,6 @@ final class RecordedPromises implements Promises {
     public long lastOlderEntry(long term) {
         Mark first = in(term).firstEntry;
         return first == null ? Long.MAX_VALUE : first.position().index() - 1;
-    }
-
-    /** A server reports entries of its log. */
-    void holds(String server, LogChange change) {
-        long index = change.from();
-        for (Entry entry : change.entries()) {
-            values.add(server, server, new Position(entry.term(), index++), entry, source);
-        }
     }
 
     /** A line reports the sending of a message. */
@@ -307,7 +296,6 @@ final class RecordedPromises implements Promises {
             } else if (position.index() == Math.min(upTo, request.lastIndex())) {
                 add(term, term.sent, position);
             }
-            values.add(request.from(), request.to(), position, entry, source);
             before = position;
         }
     }

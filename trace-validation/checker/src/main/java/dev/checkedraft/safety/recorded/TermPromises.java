@@ -75,6 +75,8 @@ final class TermPromises {
     final Map<String, Source> senders = new LinkedHashMap<>();
     /** Those of them that send entries. */
     final Set<String> sendersOfEntries = new HashSet<>();
+    /** Whether the leader was elected before the trace began. */
+    boolean isLedAtStart;
     /** The first event in which a server itself acts as leader. */
     @Nullable
     Source firstLeading;

@@ -2,7 +2,6 @@ package dev.checkedraft.safety.recorded;
 
 import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
-import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.RuleTranslator;
 import dev.checkedraft.trace.ReportedMessage;
@@ -25,7 +24,7 @@ final class TraceReading {
     TraceReading(TraceHeader header, boolean connectsLines) {
         this.header = header;
         this.connectsLines = connectsLines;
-        promises = new RecordedPromises(header.servers(), header.witnesses());
+        promises = new RecordedPromises(header.servers());
         translator = new RuleTranslator(promises, false);
     }
 
@@ -72,10 +71,6 @@ final class TraceReading {
         if (sent != null) {
             accepted = translator.sends(server, sent, received);
             promises.request(sent, sent.term() == UNKNOWN ? server.term() : sent.term());
-        }
-        LogChange change = state.log();
-        if (change != null) {
-            promises.holds(server.name(), change);
         }
         if (server.leads()) {
             promises.reportsLead(server);

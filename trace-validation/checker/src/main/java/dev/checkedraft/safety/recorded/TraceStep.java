@@ -17,14 +17,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param received null if the action handles no message
  * @param sent null if it sends none
- * @param state without the fields that were read late
+ * @param state the fields that are reported
  */
 record TraceStep(
         TraceEvent event,
         @Nullable ReportedMessage received,
         @Nullable ReportedMessage sent,
         ReportedState state) {
-    static TraceStep of(TraceEvent event, Set<String> late) {
+    static TraceStep of(TraceEvent event) {
         TraceAction action = event.action();
         TraceMessage handles = action.isSend() ? null : action.told();
         TraceMessage sends = action.isSend() ? action.told() : action.sends();
@@ -33,9 +33,21 @@ record TraceStep(
                 sends == null ? null : ReportedMessage.of(sends, action.isSend() ? event.msg() : event.sent());
         sent = sent == null ? null : sent.between(event.node(), received == null ? "" : received.from());
         received = received == null ? null : received.between(sent == null ? "" : sent.to(), event.node());
-        var state = new HashMap<>(event.state());
-        state.keySet().removeAll(late);
-        return new TraceStep(event, received, sent, ReportedState.of(state));
+        return new TraceStep(event, received, sent, ReportedState.of(event.state()));
+    }
+
+    /** This step without some fields of its state. */
+    TraceStep without(Set<String> fields) {
+        var rest = new HashMap<>(event.state());
+        return rest.keySet().removeAll(fields) ? new TraceStep(event, received, sent, ReportedState.of(rest)) : this;
+    }
+
+    /** The message that has arrived, also if the server has ignored it; null if there is none. */
+    @Nullable
+    ReportedMessage arrived() {
+        var fields = action() == TraceAction.IGNORE ? event.msg() : null;
+        ReportedMessage ignored = fields == null ? null : ReportedMessage.of(fields);
+        return ignored == null ? received : ignored.between("", event.node());
     }
 
     TraceAction action() {

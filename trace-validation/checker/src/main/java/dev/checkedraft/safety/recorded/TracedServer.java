@@ -7,6 +7,7 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.ServerFacts;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -77,12 +78,16 @@ final class TracedServer implements ServerFacts {
     }
 
     private void updateLog(TraceStep step, @Nullable Position reported) {
-        LogChange change = step.state().log();
-        boolean continues = keeps(step, "log");
-        if (reported == null && continues) {
+        if (reported == null && keeps(step, "log")) {
             isLastReported = false;
-            return;
-        } else if (change != null) {
+        } else {
+            setLog(step.state().log(), reported, keeps(step, "log"));
+        }
+    }
+
+    /** @param continues whether the entries before a change are those that were known */
+    private void setLog(@Nullable LogChange change, @Nullable Position reported, boolean continues) {
+        if (change != null) {
             terms.tailMap(continues && change.from() <= length() + 1 ? change.from() : 0, true)
                     .clear();
             compared = Math.min(compared, change.from() - 1);
@@ -106,6 +111,15 @@ final class TracedServer implements ServerFacts {
         last = reported;
         isLastReported = reported != null;
         hasReportedLog = reported != null;
+    }
+
+    /** Takes the entries of a request that the server has accepted for the end of its log, unless that has them. */
+    void mayHave(ReportedMessage request) {
+        Position end = Position.of(request.lastTerm(), request.lastIndex());
+        if (request.hasEntries() && (end.index() > length() || termAt(end.index()) != end.term())) {
+            boolean hasEntries = !request.entries().isEmpty();
+            setLog(hasEntries ? new LogChange(request.logIndex() + 1, request.entries()) : null, end, true);
+        }
     }
 
     private long termAt(long index) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.safety.rules;
 
+import dev.checkedraft.replay.Evidence;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -37,6 +38,17 @@ public final class Checked {
         if (number > 0) {
             counts.computeIfAbsent(subject, first -> new TreeMap<>()).merge(whyNot, number, Long::sum);
         }
+    }
+
+    /** What the replay of a trace has checked. */
+    public static Checked of(Evidence evidence) {
+        Checked all = new Checked();
+        for (Subject subject : Subject.values()) {
+            Evidence.Share share = evidence.shares().getOrDefault(subject.key, new Evidence.Share(0, 0));
+            all.count(subject, share.checked(), FULLY);
+            all.count(subject, share.of() - share.checked(), "safety was not found to hold after their events");
+        }
+        return all;
     }
 
     public void add(Checked other) {

@@ -190,8 +190,11 @@ public final class RuleTranslator {
             promises.send(term, request, upTo);
         }
         Position last = server.last();
-        // A server may load a snapshot after it has answered, and may answer after it has followed a later leader.
-        if (request != null && last != null && !request.isSnapshot() && server.highestTerm() <= term) {
+        // A server may answer after it has followed a later leader.
+        if (request != null
+                && last != null
+                && !(request.isSnapshot() && server.mayLoadLater())
+                && server.highestTerm() <= term) {
             Position end = new Position(request.lastTerm(), upTo);
             if (last.index() < upTo) {
                 promises.contradict(

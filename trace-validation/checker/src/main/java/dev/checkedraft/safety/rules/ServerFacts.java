@@ -31,6 +31,11 @@ public interface ServerFacts {
         return false;
     }
 
+    /** Whether it may load a snapshot after it has acknowledged it. In a trace, the event with the response has loaded it. */
+    default boolean mayLoadLater() {
+        return false;
+    }
+
     /** The last index at which its log may have an entry of a term; 0 if it has none. */
     default long lastIndexOf(long term) {
         return ReportedMessage.UNKNOWN;

@@ -127,7 +127,6 @@ class MessageLogRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
         the votes may be missing           | -    | START b asks 2 2@1; b sends 2 2@1 2 1
         acknowledged before the log begins | tail | MIDDLE a sends 7 99@7 7 95
-        a witness gets no value            | run  | START a sends 1 2@1 1=x 1; a sends 1 2@1 1 1
         a leader in between lacked it      | run  | a asks 1 0@0; b votes 1 a; a sends 1 0@0 1 0; b acks 1 1; c asks 2 0@0; a votes 2 c; c sends 2 0@0 2 0; a asks 3 0@0; b votes 3 a
         the cluster starts with entries    | run  | a asks 6 5@5; b votes 6 a; a sends 6 5@5 6 5
         and with those of the first term   | run  | a asks 1 3@1; b votes 1 a; a sends 1 3@1 1 3
@@ -155,6 +154,17 @@ class MessageLogRulesTest {
         String log = MessageLogs.header(SERVERS, Map.of()) + "\n" + line;
         TraceFormatException e = assertThrows(TraceFormatException.class, () -> MessageLogs.check(log));
         assertTrue(e.line() == 2 && e.problem().contains(problem), e.getMessage());
+    }
+
+    @Test
+    void noOpInPlaceOfValueIsUndecidedUnlessWitnessesAreDeclared() throws IOException {
+        List<Map<String, Object>> log = messages("START a sends 1 2@1 1=x 1; a sends 1 2@1 1 1");
+        log.get(log.size() - 1).put("to", "c");
+        RuleVerdict verdict = check("run", log);
+        assertTrue(verdict.isUndecided() && !verdict.isBroken(), verdict::toString);
+        assertTrue(
+                MessageLogs.check(MessageLogs.text(SERVERS, Map.of("complete", "run", "witnesses", List.of("c")), log))
+                        .isKept());
     }
 
     @Test

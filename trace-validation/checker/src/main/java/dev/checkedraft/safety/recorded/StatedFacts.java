@@ -1,0 +1,311 @@
+package dev.checkedraft.safety.recorded;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * Compares what a trace states outright: who leads a term, who has a server's vote, and which entries are committed. It
+ * infers nothing from quorums or from the logs of leaders, so no missing field turns it off. A fact that needs an earlier
+ * line is never dropped: it only gets a weaker {@link Basis}.
+ */
+final class StatedFacts {
+    /** What a fact rests on, the most certain first. */
+    enum Basis {
+        /** Its own line. */
+        LINE,
+        /** Also a field that the header observes, and that no event has changed. A lost line may have. */
+        UNCHANGED,
+        /** Also that the events begin in the initial state, and that only a leader sends what leaders send. */
+        CONFORMING,
+        /** Also a field as it was last reported, although it may have changed since. */
+        LAST_REPORTED;
+
+        Basis and(Basis other) {
+            return compareTo(other) < 0 ? other : this;
+        }
+
+        boolean isWithin(Basis weakest) {
+            return compareTo(weakest) <= 0;
+        }
+    }
+
+    /** What only one server can get: the vote of a server in a term or, without a voter, the leadership. */
+    private record Seat(long term, String voter) {}
+
+    private record Claim(String server, Basis basis, Source source) {}
+
+    /** The fields of a server as they were last reported. */
+    private static final class Server {
+        final TracedServer log;
+        long term;
+        Basis termBasis = Basis.CONFORMING;
+        String role = "";
+        String vote = "";
+        /** The first index at which an event has reported its log. The entries before it are from the header. */
+        long reportedFrom = Long.MAX_VALUE;
+
+        Server(String name) {
+            log = new TracedServer(name, Set.of("log", "commitIndex"), null);
+        }
+    }
+
+    /** What a server has sent in a term: its highest commit index, and the terms of the entries beyond that. */
+    private static final class Sent {
+        final NavigableMap<Long, Long> terms = new TreeMap<>();
+        long commit;
+    }
+
+    private record Sender(String name, long term) {}
+
+    private final TraceHeader header;
+    private final EntryValues values;
+    private final Map<String, Server> servers = new HashMap<>();
+    private final Map<Sender, Sent> sent = new HashMap<>();
+    private final Map<Seat, Map<String, Claim>> claims = new LinkedHashMap<>();
+    /** For each basis, the entries that are committed by it, or by a more certain one. */
+    private final Map<Basis, CommittedEntries> committed = new EnumMap<>(Basis.class);
+
+    private Source source = Source.NONE;
+
+    StatedFacts(TraceHeader header, EntryValues values) {
+        this.header = header;
+        this.values = values;
+    }
+
+    /** Adds the initial states of the header. */
+    void start(Source line) {
+        header.initial().forEach((name, state) -> {
+            add(TraceStep.of(new TraceEvent(TraceAction.IGNORE, name, null, null, null, state)), false, line);
+            server(name).termBasis = Basis.CONFORMING;
+            server(name).reportedFrom = Long.MAX_VALUE;
+        });
+    }
+
+    private Server server(String name) {
+        return servers.computeIfAbsent(name, Server::new);
+    }
+
+    /** @param wasSent whether the sending of the message that the event handles is in the trace */
+    void add(TraceStep step, boolean wasSent, Source line) {
+        source = line;
+        Server server = server(step.event().node());
+        addRole(server, step);
+        addLog(server, step);
+        ReportedMessage in = step.arrived();
+        ReportedMessage out = step.sent();
+        if (in != null && in.isFromLeader()) {
+            addRequest(in, in.term(), !wasSent && in.hasEntries());
+        } else if (in != null && in.isOfElection() && in.accepts() && !wasSent) {
+            // Some Rafts answer with the term that they had before the request.
+            boolean isCurrent = in.term() == server.term;
+            vote(in.from(), in.term(), in.to(), isCurrent ? server.termBasis : Basis.CONFORMING);
+        }
+        if (out != null && out.isFromLeader()) {
+            long term = out.term() == UNKNOWN && server.termBasis == Basis.LINE ? server.term : out.term();
+            // In some Rafts, followers send heartbeats, or pass entries on.
+            addRequest(out, term, term != server.term || !server.role.equals("Follower"));
+        } else if (out != null && in != null && out.isOfElection() && out.accepts()) {
+            long term = Math.max(out.term(), in.term());
+            Basis basis = out.term() == in.term() ? Basis.LINE : Basis.CONFORMING;
+            vote(
+                    out.from(),
+                    term == UNKNOWN ? server.term : term,
+                    out.to(),
+                    term == UNKNOWN ? server.termBasis : basis);
+        }
+    }
+
+    /** A server reports the role of leader, which was read at some moment between two terms. */
+    void ledOneOf(String name, long earlier, long later, Source line) {
+        source = line;
+        Map<String, Claim> leaders = claims.getOrDefault(new Seat(earlier, ""), Map.of());
+        if (!leaders.containsKey(name)) {
+            claim(new Seat(leaders.isEmpty() && earlier > 0 ? earlier : later, ""), name, Basis.LAST_REPORTED);
+        }
+    }
+
+    /** The basis of a field of the state after an event. */
+    private Basis basis(TraceStep step, String field, boolean isReported) {
+        boolean isKept =
+                header.observes().contains(field) && !step.event().unknown().contains(field);
+        return isReported ? Basis.LINE : isKept ? Basis.UNCHANGED : Basis.LAST_REPORTED;
+    }
+
+    /** Adds the term, the role and the vote. */
+    private void addRole(Server server, TraceStep step) {
+        ReportedState state = step.state();
+        boolean hasTerm = state.currentTerm() != UNKNOWN;
+        long heard = Math.max(step.sentTerm(), step.receivedTerm());
+        long term = hasTerm ? state.currentTerm() : Math.max(server.term, heard);
+        Basis unreported = term > server.term ? Basis.LAST_REPORTED : basis(step, "currentTerm", false);
+        server.termBasis = hasTerm ? Basis.LINE : server.termBasis.and(unreported);
+        boolean isNewTerm = term != server.term;
+        server.term = term;
+
+        Basis ofRole = basis(step, "role", !state.role().isEmpty());
+        server.role = ofRole == Basis.LINE ? state.role() : ofRole == Basis.UNCHANGED || !isNewTerm ? server.role : "";
+        if (server.role.equals("Leader")) {
+            // The event that made it a follower may be lost.
+            Basis basis = ofRole == Basis.LINE ? server.termBasis : Basis.LAST_REPORTED;
+            claim(new Seat(term, ""), step.event().node(), basis);
+        }
+
+        String reported = state.votedFor();
+        Basis ofVote = basis(step, "votedFor", reported != null);
+        String vote = reported != null ? reported : ofVote == Basis.UNCHANGED || !isNewTerm ? server.vote : "";
+        ReportedMessage in = step.arrived();
+        ReportedMessage out = step.sent();
+        boolean isAsked =
+                in != null && in.isOfElection() && !in.isResponse() && in.from().equals(vote);
+        // Some Rafts store their leader as their vote, or a vote that they have heard of.
+        if ((isNewTerm || !vote.equals(server.vote)) && (in == null || !in.isFromLeader())) {
+            boolean isOwn = in == null ? reported != null : isAsked && (out == null || !out.refuses());
+            vote(step.event().node(), term, vote, isOwn ? ofVote.and(server.termBasis) : Basis.LAST_REPORTED);
+        }
+        server.vote = vote;
+    }
+
+    private void addLog(Server server, TraceStep step) {
+        String name = step.event().node();
+        ReportedState state = step.state();
+        long before = server.log.length();
+        boolean isObserved = header.observes().contains("log");
+        server.log.update(step);
+        LogChange change = state.log();
+        Position end = TracedServer.end(state);
+        ReportedMessage in = step.received();
+        ReportedMessage out = step.sent();
+        String proposed = step.action() == TraceAction.PROPOSE ? step.event().value() : null;
+        if (change != null) {
+            values.add(name, name, change.from(), change.entries(), source);
+        } else if (end != null && end.term() > 0 && end.index() == before + 1 && proposed != null && isObserved) {
+            values.add(name, name, end.index(), List.of(new Entry(end.term(), proposed)), source);
+        } else if (end == null && !isObserved && in != null && out != null && out.accepts()) {
+            server.log.mayHave(in);
+        }
+        server.reportedFrom = Math.min(
+                server.reportedFrom, change != null ? change.from() : end != null ? end.index() : Long.MAX_VALUE);
+        Basis ofCommit = basis(step, "commitIndex", state.commitIndex() != UNKNOWN);
+        server.log.committedEntries(position -> {
+            boolean isInLine = end != null && position.index() >= (change == null ? end.index() : change.from());
+            Basis basis = basis(step, "log", isInLine).and(ofCommit);
+            commit(name, position, position.index() < server.reportedFrom ? basis.and(Basis.CONFORMING) : basis);
+        });
+        if (state.leads() && server.termBasis == Basis.LINE) {
+            announce(new Sender(name, server.term), state.commitIndex());
+        }
+    }
+
+    /** @param showsLeader whether its sender claims the term by it */
+    private void addRequest(ReportedMessage request, long term, boolean showsLeader) {
+        values.add(
+                request.from(),
+                request.to(),
+                request.logIndex() + 1,
+                request.hasEntries() ? request.entries() : List.of(),
+                source);
+        if (term == UNKNOWN || request.from().isEmpty()) {
+            return;
+        } else if (showsLeader) {
+            claim(new Seat(term, ""), request.from(), Basis.CONFORMING);
+        }
+        Sender sender = new Sender(request.from(), term);
+        if (request.hasEntries() && !header.witnesses().contains(request.to())) {
+            Map<Long, Long> terms = sent.computeIfAbsent(sender, first -> new Sent()).terms;
+            long index = request.logIndex();
+            for (Entry entry : request.entries()) {
+                terms.put(++index, entry.term());
+            }
+            terms.put(request.lastIndex(), request.lastTerm());
+        }
+        // The receiver may ignore a commit index beyond the entries that the message covers.
+        announce(sender, Math.min(request.leaderCommit(), request.lastIndex()));
+    }
+
+    private void announce(Sender sender, long commitIndex) {
+        Sent its = sent.computeIfAbsent(sender, first -> new Sent());
+        its.commit = Math.max(its.commit, commitIndex);
+        Map<Long, Long> announced = its.terms.headMap(its.commit, true);
+        announced.forEach((index, term) -> commit(sender.name, new Position(term, index), Basis.LINE));
+        announced.clear();
+    }
+
+    private void commit(String server, Position position, Basis basis) {
+        for (Basis weakest : Basis.values()) {
+            if (basis.isWithin(weakest) && position.term() > 0) {
+                committed
+                        .computeIfAbsent(weakest, first -> new CommittedEntries())
+                        .add(server, position, source);
+            }
+        }
+    }
+
+    /** A candidate may still give its vote to another one, so a vote for itself does not count. */
+    private void vote(String voter, long term, String candidate, Basis basis) {
+        if (term != UNKNOWN && !voter.isEmpty() && !candidate.isEmpty() && !candidate.equals(voter)) {
+            claim(new Seat(term, voter), candidate, basis);
+        }
+    }
+
+    private void claim(Seat seat, String server, Basis basis) {
+        claims.computeIfAbsent(seat, first -> new LinkedHashMap<>(2))
+                .merge(server, new Claim(server, basis, source), (old, now) -> old.basis.isWithin(basis) ? old : now);
+    }
+
+    /** For each rule, the first conflict between facts of this basis, or of a more certain one. */
+    List<Violation> conflicts(Basis weakest) {
+        Map<Rule, Violation> conflicts = new EnumMap<>(Rule.class);
+        claims.forEach((seat, all) -> {
+            List<Claim> rivals = all.values().stream()
+                    .filter(claim -> claim.basis.isWithin(weakest))
+                    .sorted(Comparator.comparingLong(claim -> claim.source.order()))
+                    .toList();
+            if (rivals.size() > 1) {
+                Violation conflict = conflict(seat, rivals.get(0), rivals.get(1));
+                conflicts.putIfAbsent(conflict.rule(), conflict);
+            }
+        });
+        List<Violation> all = new ArrayList<>(conflicts.values());
+        Stream.ofNullable(values.difference()).forEach(all::add);
+        Stream.ofNullable(
+                        committed.getOrDefault(weakest, new CommittedEntries()).conflict())
+                .forEach(all::add);
+        return all;
+    }
+
+    private static Violation conflict(Seat seat, Claim first, Claim second) {
+        String term = " term " + seat.term;
+        return seat.voter.isEmpty()
+                ? new Violation(
+                        Rule.LEADER,
+                        second.source.says(
+                                second.server + " acts as leader of" + term + ", as " + first.server + " did"),
+                        List.of(first.source.says(first.server + " acts as leader of" + term)))
+                : new Violation(
+                        Rule.VOTE,
+                        second.source.says(
+                                seat.voter + " votes for " + first.server + " and for " + second.server + " in" + term),
+                        List.of(first.source.says(seat.voter + " votes for " + first.server + " in" + term)));
+    }
+}

@@ -1,0 +1,41 @@
+package dev.checkedraft.truth;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.report.CompleteTraces;
+import dev.checkedraft.report.TraceReport;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The smallest inputs in which one fact shows harm, although other fields are missing. {@link TruthTest} varies them. */
+class StatedHarmTest {
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        role-read-late                     | 1 | LeaderRule
+        commit-index-read-late             | 1 | CommitRule
+        commit-index-without-the-log       | 3 | but c has committed index 1 of term 2
+        two-votes-in-states                | 1 | VoteRule
+        two-votes-in-term-0                | 1 | VoteRule
+        two-leaders-of-term-0              | 1 | LeaderRule
+        two-values-arrive                  | 1 | LogRule
+        vote-after-the-initial-vote        | 1 | VoteRule
+        value-differs-from-the-initial-log | 1 | LogRule
+        commit-of-an-initial-entry         | 3 | but b has committed index 1 of term 2
+        leader-beside-the-initial-leader   | 1 | LeaderRule
+        sender-beside-the-initial-leader   | 1 | LeaderRule
+        no-op-and-value                    | 3 | witnesses
+        two-senders-of-heartbeats          | 3 | b both follows and sends
+        leader-votes-for-another           | 3 | a leads term 1
+        read-at-two-leaders                | 0 | of 1 reads
+        """)
+    void hasExitCodeAndReason(String name, int exit, String reason) {
+        TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT, null, Set.of(), true)
+                .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
+        assertEquals(exit, report.exit(), report.explanation());
+        assertTrue(report.explanation().contains(reason), report.explanation());
+    }
+}
