@@ -77,12 +77,10 @@ public final class TraceReader implements Closeable {
      */
     public @Nullable TraceEvent next() throws IOException {
         ServerFilter without = filter;
-        if (without == null) {
-            return lines.next() ? events.event() : null;
-        }
         while (lines.next()) {
-            TraceEvent event = without.event(events.event());
+            TraceEvent event = without == null ? events.event() : without.event(events.event());
             if (event != null) {
+                in.listener.accept(event, new TraceLocation(in.name, lines.number()));
                 return event;
             }
         }

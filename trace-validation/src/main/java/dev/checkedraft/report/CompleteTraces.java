@@ -6,6 +6,7 @@ import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.recorded.MessageLogRules;
 import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.StatedFacts;
 import dev.checkedraft.safety.recorded.TraceRules;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.TraceEvent;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -121,7 +121,7 @@ public final class CompleteTraces {
                 }
                 return ignored.isEmpty() && inputs.stream().allMatch(TraceInput::isMessageLog)
                         ? checkMessages(name, inputs, share, began)
-                        : validate(files, readers(inputs), share, isOnlyRun, began);
+                        : validate(files, inputs, share, isOnlyRun, began);
             } finally {
                 for (TraceInput input : inputs) {
                     input.close();
@@ -139,14 +139,6 @@ public final class CompleteTraces {
                 name, rules.messages(), new Grading(rules.verdict(true), known), secondsSince(began));
     }
 
-    private List<TraceReader> readers(List<TraceInput> inputs) throws IOException {
-        List<TraceReader> readers = new ArrayList<>();
-        for (TraceInput input : inputs) {
-            readers.add(withoutIgnored(input.trace()));
-        }
-        return readers;
-    }
-
     private TraceReader withoutIgnored(TraceReader reader) {
         try {
             reader.leaveOut(ignored);
@@ -157,8 +149,17 @@ public final class CompleteTraces {
     }
 
     private TraceReport validate(
-            List<String> files, List<TraceReader> readers, ValidatorOptions share, boolean isOnlyRun, long began)
+            List<String> files, List<TraceInput> inputs, ValidatorOptions share, boolean isOnlyRun, long began)
             throws IOException {
+        List<TraceReader> readers = new ArrayList<>();
+        for (TraceInput input : inputs) {
+            readers.add(withoutIgnored(input.trace()));
+        }
+        StatedFacts facts =
+                StatedFacts.ofConforming(readers.get(0).header(), readers.get(0).name());
+        if (facts != null) {
+            inputs.forEach(input -> input.onEvent(facts::addConforming));
+        }
         String name = String.join(" + ", files);
         Set<String> accepted = known;
         WholeTrace.Result result = accepted == null
@@ -181,14 +182,8 @@ public final class CompleteTraces {
             RuleVerdict verdict = checkRules(files, rules);
             report = report.graded(
                     new Grading(verdict, knownRules(verdict, result.findings())), rules.hasGap(), failsOnlyIfUnsafe);
-        } else if (result.verdict() instanceof Verdict.Accepted
-                && !readers.get(0).header().initial().isEmpty()) {
-            TraceRules rules = new TraceRules(readers.get(0).header(), !ignored.isEmpty());
-            rules.start(new TraceLocation(readers.get(0).name(), 1));
-            read(files, rules::addConforming);
-            report = report.unlessBroken(new Grading(rules.verdictOnConforming(report.evidence()), known));
         } else {
-            report = report.counted();
+            report = report.comparedWith(facts, known);
         }
         return accepted == null ? report : report.withFindings(result);
     }
@@ -230,24 +225,17 @@ public final class CompleteTraces {
             }
         }
         try {
-            read(files, rules::add);
+            for (String file : files) {
+                try (TraceReader reader = withoutIgnored(TraceReader.open(Path.of(file)))) {
+                    for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+                        rules.add(event, new TraceLocation(reader.name(), reader.line()));
+                    }
+                }
+            }
             return rules.verdict();
         } catch (IOException e) {
             String rest = "the rest, which cannot be read: " + ErrorText.message(e);
             return files.size() == 1 ? rules.verdict().without(rest) : RuleVerdict.notChecked(rest);
-        }
-    }
-
-    /** Reads the files of a run once more, except for pipes. */
-    private void read(List<String> files, BiConsumer<TraceEvent, TraceLocation> each) throws IOException {
-        for (String file : files.stream()
-                .filter(name -> Files.isRegularFile(Path.of(name)))
-                .toList()) {
-            try (TraceReader reader = withoutIgnored(TraceReader.open(Path.of(file)))) {
-                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
-                    each.accept(event, new TraceLocation(reader.name(), reader.line()));
-                }
-            }
         }
     }
 

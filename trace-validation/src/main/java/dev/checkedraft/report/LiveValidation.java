@@ -5,6 +5,7 @@ import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.safety.recorded.MessageLogRules;
 import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.StatedFacts;
 import dev.checkedraft.safety.recorded.TraceRules;
 import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.ReportedMessage;
@@ -204,6 +205,7 @@ public final class LiveValidation {
         /** The rules, which standard input must pass while it arrives, since it cannot be read again. */
         private @Nullable TraceRules rules;
 
+        private @Nullable StatedFacts facts;
         private boolean hasVerdict;
         private boolean isOver;
         private long events;
@@ -244,9 +246,7 @@ public final class LiveValidation {
             validator = made;
             merger = names.size() == 1 ? null : new Merger(made, names.size());
             rules = isStandardInput() ? new TraceRules(its, false) : null;
-            if (rules != null) {
-                rules.start(new TraceLocation(name, 1));
-            }
+            facts = StatedFacts.ofConforming(its, name);
         }
 
         /** Validates the next event of a trace; returns false once the run is over. */
@@ -257,6 +257,9 @@ public final class LiveValidation {
                 return false;
             }
             events++;
+            if (facts != null) {
+                facts.addConforming(event, where);
+            }
             boolean goesOn;
             if (all == null) {
                 rules = events > MAX_GRADED && !failsOnlyIfUnsafe ? null : rules;
@@ -324,9 +327,7 @@ public final class LiveValidation {
                         failsOnlyIfUnsafe);
             }
             report = options.strict() && all == null ? report.requiringSafety() : report;
-            return checked != null && verdict instanceof Verdict.Accepted
-                    ? report.unlessBroken(new Grading(checked.verdictOnConforming(report.evidence()), null))
-                    : report.counted();
+            return report.comparedWith(facts, null);
         }
 
         synchronized void end(TraceReport report) {

@@ -7,6 +7,7 @@ import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.tlc.Branch;
 import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.StatedFacts;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.JsonWriter;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -122,16 +124,20 @@ public record TraceReport(
     }
 
     /** This report with the counts of its replay, unless it has those of the five rules. */
-    public TraceReport counted() {
+    private TraceReport counted() {
         Checked checked = Checked.of(evidence);
         return grading != null || kind == Kind.DIVERGED
                 ? this
                 : with("\n  " + String.join("\n  ", checked.lines()), Map.of("checked", checked.fields()), null, exit);
     }
 
-    /** This report on an accepted trace; no pass if its facts conflict all the same, because of its initial state. */
-    TraceReport unlessBroken(Grading graded) {
-        return graded.exit(false) == ExitCode.OK ? counted() : ofRules(name, graded, evidence, -1, seconds);
+    /** This report with its counts; no pass if the facts of an accepted trace conflict because of its initial states. */
+    TraceReport comparedWith(@Nullable StatedFacts facts, @Nullable Set<String> known) {
+        Grading graded =
+                facts == null || kind != Kind.ACCEPTED ? null : new Grading(facts.verdictOnConforming(evidence), known);
+        return graded == null || graded.exit(false) == ExitCode.OK
+                ? counted()
+                : ofRules(name, graded, evidence, -1, seconds);
     }
 
     /** This report; undecided if it accepts a trace although safety was not checked after every event. */

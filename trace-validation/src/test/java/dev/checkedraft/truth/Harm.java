@@ -110,6 +110,10 @@ final class Harm {
         return harm.kinds;
     }
 
+    static boolean observes(Map<String, Object> header, String... names) {
+        return header.get("observes") instanceof List<?> fields && fields.containsAll(List.of(names));
+    }
+
     static Set<Kind> inTrace(Map<String, Object> header, List<Map<String, Object>> events) {
         Harm harm = new Harm();
         List<Map<?, ?>> lines = new ArrayList<>();
@@ -128,9 +132,12 @@ final class Harm {
                             || !line.containsKey("event"));
             Map<?, ?> change = part(state, "log");
             Map<Integer, Object> log = logs.computeIfAbsent(line.get("node"), first -> new HashMap<>());
+            // Unless the header observes the log, an event need not report that entries have replaced others.
             boolean mayHaveChanged = change.isEmpty()
-                    && !((List<?>) header.get("observes")).contains("log")
-                    && List.of("HandleAppendEntries", "Restart").contains(String.valueOf(line.get("event")));
+                    && !observes(header, "log")
+                    && "HandleAppendEntries".equals(line.get("event"))
+                    && !List.of().equals(msg.get("entries"))
+                    && !Boolean.FALSE.equals(part(line, "sent").get("success"));
             if (change.containsKey("length") || mayHaveChanged) {
                 log.clear();
             } else if (!change.isEmpty()) {
@@ -173,6 +180,7 @@ final class Harm {
     static boolean hasGapInTrace(List<Map<String, Object>> lines) {
         List<Object> sent = new ArrayList<>();
         List<Object> handled = new ArrayList<>();
+        boolean hasSent = lines.stream().anyMatch(line -> line.containsKey("sent"));
         for (Map<String, Object> line : lines) {
             Map<?, ?> msg = part(line, "msg");
             Map<?, ?> out = line.get("event").equals("SendAppendEntries") ? msg : part(line, "sent");
@@ -184,7 +192,7 @@ final class Harm {
                         number(out, "leaderCommit"),
                         Boolean.TRUE.equals(out.get("success")) ? number(out, "matchIndex") : 0));
             }
-            if (!msg.isEmpty()) {
+            if (!msg.isEmpty() && (hasSent || msg.containsKey("entries"))) {
                 handled.add(List.of(
                         msg.get("from"),
                         msg.get("type"),

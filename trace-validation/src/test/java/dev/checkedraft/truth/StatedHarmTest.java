@@ -5,9 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.CompleteTraces;
+import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -37,5 +40,17 @@ class StatedHarmTest {
                 .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
         assertEquals(exit, report.exit(), report.explanation());
         assertTrue(report.explanation().contains(reason), report.explanation());
+    }
+
+    @Test
+    void conformingTraceIsComparedWithItsInitialStatesAlsoIfReadOnlyOnce() throws InterruptedException {
+        List<TraceReport> reports = new ArrayList<>();
+        List<String> files = List.of("src/test/resources/stated/sender-beside-the-initial-leader.ndjson");
+        LiveValidation.of(files, false, false, ValidatorOptions.DEFAULT, reports::add)
+                .run();
+        reports.add(new CompleteTraces(ValidatorOptions.DEFAULT, null, Set.of(), false).run(files));
+        assertEquals(
+                List.of("unsafe", "unsafe"),
+                reports.stream().map(TraceReport::grade).toList());
     }
 }

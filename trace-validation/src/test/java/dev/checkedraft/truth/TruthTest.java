@@ -75,10 +75,10 @@ class TruthTest {
         checkMessages(run, random);
     }
 
-    /** Runs that once got a wrong verdict: by reads in merged files, a crash of the merge, or a refused snapshot. */
+    /** Runs that once got a wrong verdict. */
     @Example
     void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
-        for (long run : List.of(118, 366, 384, 830, 1058, 1721)) {
+        for (long run : List.of(118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541)) {
             verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
         }
     }
@@ -199,11 +199,12 @@ class TruthTest {
         TraceReport report = validate(files, null, true);
         Supplier<String> text = () -> run + ", " + damage + ", " + shown + ": " + report.explanation();
         assertNotEquals(ExitCode.USAGE, report.exit(), text);
-        // Requests that count in a way of their own break the format, and show that only while a log is empty.
+        // Requests that count in a way of their own break the format. Only an empty or a reported log shows that.
+        boolean beginsWithEntries = run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY)
+                || String.valueOf(input.header().get("initial")).contains("value=");
         boolean isMisdescribed = run.traits.contains(Trait.ADVERTISES_NEXT_INDEX)
                 && (damage != Damage.NONE
-                        || run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY)
-                        || String.valueOf(input.header().get("initial")).contains("term="));
+                        || (beginsWithEntries && !Harm.observes(input.header(), "log", "currentTerm")));
         if (run.isSafe() && keepsPromise && !isMisdescribed) {
             assertNotEquals(Grade.UNSAFE.label(), report.grade(), text);
         }

@@ -11,6 +11,7 @@ import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.safety.rules.RuleMonitor;
+import dev.checkedraft.safety.rules.RuleTranslator;
 import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.trace.Quorums;
 import java.util.ArrayList;
@@ -188,6 +189,12 @@ final class PromiseReplay {
                         source,
                         request.candidate() + " asks for votes in term " + term.term + " with "
                                 + request.last().asLog() + ", which no earlier leader has written");
+            }
+            Position own = term.reportedLogs.getOrDefault(
+                    request.candidate(), term.reportedLogs.getOrDefault("", request.last()));
+            if (request.candidate().equals(leader) && !own.equals(request.last())) {
+                contradict(source, RuleTranslator.misdescribed(request.candidate(), request.last(), own));
+                monitor.ask(request.candidate(), term.term, own);
             }
         });
         Position base = leader == null ? null : monitor.advertised(leader, term.term);

@@ -151,6 +151,13 @@ final class RecordedPromises implements Promises {
         }
     }
 
+    /** A state shows the log that a server has in a term before it leads; without a name, that of the term's leader. */
+    void standsWith(String server, long term, @Nullable Position last) {
+        if (last != null && last.isKnown() && last.term() < term) {
+            in(term).reportedLogs.putIfAbsent(server, last);
+        }
+    }
+
     @Override
     public void mayVote(String voter, long term, String candidate) {
         in(term).possibleVotes.putIfAbsent(new Ballot(voter, candidate), source);
@@ -209,6 +216,7 @@ final class RecordedPromises implements Promises {
             Position entry = Position.in(log, index);
             exists(entry);
             follows(entry.term(), Position.in(log, index - 1), entry);
+            standsWith("", entry.term(), Position.in(log, index - 1));
             if (index <= state.commitIndex()) {
                 committed.add(server, entry, source);
             }
@@ -219,6 +227,7 @@ final class RecordedPromises implements Promises {
         if (last != null && last.term() > 0 && last.index() == state.commitIndex()) {
             committed.add(server, last, source);
         }
+        standsWith(server, state.currentTerm(), last);
         highestCommit = Math.max(highestCommit, state.commitIndex());
         if (state.leads()) {
             TermPromises term = in(state.currentTerm());

@@ -4,7 +4,9 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.ReportedMessage;
@@ -12,10 +14,12 @@ import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,13 +27,14 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Compares what a trace states outright: who leads a term, who has a server's vote, and which entries are committed. It
  * infers nothing from quorums or from the logs of leaders, so no missing field turns it off. A fact that needs an earlier
  * line is never dropped: it only gets a weaker {@link Basis}.
  */
-final class StatedFacts {
+public final class StatedFacts {
     /** What a fact rests on, the most certain first. */
     enum Basis {
         /** Its own line. */
@@ -79,7 +84,11 @@ final class StatedFacts {
     private record Sender(String name, long term) {}
 
     private final TraceHeader header;
-    private final EntryValues values;
+    final EntryValues values;
+
+    /** The last term that each server has reported, if fields are read late. */
+    private final Map<String, Long> lastTerms = new HashMap<>();
+
     private final Map<String, Server> servers = new HashMap<>();
     private final Map<Sender, Sent> sent = new HashMap<>();
     private final Map<Seat, Map<String, Claim>> claims = new LinkedHashMap<>();
@@ -88,9 +97,62 @@ final class StatedFacts {
 
     private Source source = Source.NONE;
 
-    StatedFacts(TraceHeader header, EntryValues values) {
+    StatedFacts(TraceHeader header) {
         this.header = header;
-        this.values = values;
+        values = new EntryValues(header.witnesses());
+    }
+
+    /**
+     * For a trace whose events are all steps of the spec; null if the proofs exclude any conflict. They begin with empty
+     * logs, so they do not exclude those that an initial state causes.
+     */
+    public static @Nullable StatedFacts ofConforming(TraceHeader header, String file) {
+        if (header.initial().isEmpty()) {
+            return null;
+        }
+        StatedFacts facts = new StatedFacts(header);
+        facts.start(new Source(new TraceLocation(file, 1), 0, ""));
+        return facts;
+    }
+
+    public void addConforming(TraceEvent event, TraceLocation where) {
+        if (!event.action().isRead()) {
+            Source line = new Source(where, source.order() + 1, "");
+            add(withoutOutdated(TraceStep.of(event), line), false, line);
+        }
+    }
+
+    public RuleVerdict verdictOnConforming(Evidence evidence) {
+        List<String> doubts = values.doubts();
+        return new RuleVerdict(conflicts(Basis.CONFORMING), doubts, !doubts.isEmpty(), Checked.of(evidence));
+    }
+
+    /**
+     * A field that is read late was true at some moment since the server's previous event. It counts as true now, unless the
+     * server has changed its term or restarted since. A commit index also outlasts its term.
+     */
+    TraceStep withoutOutdated(TraceStep step, Source line) {
+        if (header.late().isEmpty()) {
+            return step;
+        }
+        String name = step.event().node();
+        long term = step.state().currentTerm();
+        Long before = lastTerms.put(name, term);
+        boolean isTermLate = header.late().contains("currentTerm");
+        boolean mayHaveLeft = isTermLate
+                && (step.action() == TraceAction.START_ELECTION
+                        || Math.max(step.sentTerm(), step.receivedTerm()) > term);
+        Set<String> outdated = new HashSet<>(header.late());
+        if (step.action() != TraceAction.RESTART) {
+            outdated.remove("commitIndex");
+            if (before != null && before == term && !mayHaveLeft) {
+                return step;
+            }
+        }
+        if (step.state().leads() && (isTermLate || outdated.contains("role"))) {
+            ledOneOf(name, before == null ? term : before, term, line);
+        }
+        return step.without(outdated);
     }
 
     /** Adds the initial states of the header. */
@@ -137,7 +199,7 @@ final class StatedFacts {
     }
 
     /** A server reports the role of leader, which was read at some moment between two terms. */
-    void ledOneOf(String name, long earlier, long later, Source line) {
+    private void ledOneOf(String name, long earlier, long later, Source line) {
         source = line;
         Map<String, Claim> leaders = claims.getOrDefault(new Seat(earlier, ""), Map.of());
         if (!leaders.containsKey(name)) {
@@ -178,8 +240,11 @@ final class StatedFacts {
         ReportedMessage out = step.sent();
         boolean isAsked =
                 in != null && in.isOfElection() && !in.isResponse() && in.from().equals(vote);
-        // Some Rafts store their leader as their vote, or a vote that they have heard of.
-        if ((isNewTerm || !vote.equals(server.vote)) && (in == null || !in.isFromLeader())) {
+        // Some Rafts replace their vote by their leader, or store a vote that they have heard of.
+        boolean isReplaced = in != null
+                && in.isFromLeader()
+                && claims.containsKey(new Seat(term, step.event().node()));
+        if ((isNewTerm || !vote.equals(server.vote)) && !isReplaced) {
             boolean isOwn = in == null ? reported != null : isAsked && (out == null || !out.refuses());
             vote(step.event().node(), term, vote, isOwn ? ofVote.and(server.termBasis) : Basis.LAST_REPORTED);
         }

@@ -62,6 +62,9 @@ final class TermPromises {
     final long term;
 
     final Map<Request, Source> requests = new LinkedHashMap<>();
+    /** The logs with which servers may have stood for this term, by their states. Under "" is that of whoever led it. */
+    final Map<String, Position> reportedLogs = new HashMap<>();
+
     final Map<Ballot, Source> votes = new LinkedHashMap<>();
     final Map<Ballot, Source> possibleVotes = new LinkedHashMap<>();
     /** The votes that a server sent before it could have heard from a leader of this term. */

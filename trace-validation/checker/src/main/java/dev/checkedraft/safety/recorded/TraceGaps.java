@@ -150,7 +150,9 @@ final class TraceGaps {
         int line = step.event().toString().hashCode();
         long pair = ((long) previousLine << Integer.SIZE) | Integer.toUnsignedLong(line);
         boolean isRepeated = pairs.size() < MEMORY ? !pairs.add(pair) : pairs.contains(pair);
-        boolean shows = isRepeated && (goesBack || hasGoneBack);
+        // In the file of one server, a single line may be all that is there twice.
+        boolean isReadAgain = goesBack && line == previousLine && step.action().isRead();
+        boolean shows = isReadAgain || (isRepeated && (goesBack || hasGoneBack));
         previousLine = line;
         hasGoneBack = goesBack;
         return shows;
@@ -183,9 +185,7 @@ final class TraceGaps {
         ReportedState state = step.state();
         ReportedMessage out = step.sent();
         boolean onlySends = step.action().isSend();
-        long term = state.currentTerm() == UNKNOWN && onlySends && before.keeps(step, "currentTerm")
-                ? step.sentTerm()
-                : state.currentTerm();
+        long term = state.currentTerm() == UNKNOWN && onlySends ? step.sentTerm() : state.currentTerm();
         if (before.term() == UNKNOWN || before.leads()) {
             led.put(
                     before.name(),

@@ -6,6 +6,7 @@ import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.RuleTranslator;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,6 +75,8 @@ final class TraceReading {
         }
         if (server.leads()) {
             promises.reportsLead(server);
+        } else if (step.action() == TraceAction.START_ELECTION && sent != null && sent.logIndex() == UNKNOWN) {
+            promises.standsWith(server.name(), server.term(), server.last());
         }
         promises.mayCommitFirst(
                 server.leads() || (received != null && received.leaderCommit() != UNKNOWN),

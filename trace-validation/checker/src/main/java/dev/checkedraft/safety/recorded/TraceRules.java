@@ -2,7 +2,6 @@ package dev.checkedraft.safety.recorded;
 
 import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
-import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.recorded.StatedFacts.Basis;
 import dev.checkedraft.safety.rules.Checked;
@@ -37,11 +36,7 @@ public final class TraceRules {
     private final TraceReading whole;
     private final TraceReading lineByLine;
     private final TraceGaps gaps;
-    private final EntryValues values;
     private final StatedFacts facts;
-
-    /** The last term that each server has reported. */
-    private final Map<String, Long> lastTerms = new HashMap<>();
 
     /** For each server whose term is ever known, the highest term that it may have had before its first event. */
     private final Map<String, Long> firstTerms = new HashMap<>();
@@ -68,8 +63,7 @@ public final class TraceRules {
         whole = new TraceReading(header, true);
         lineByLine = new TraceReading(header, false);
         gaps = new TraceGaps(header);
-        values = new EntryValues(header.witnesses());
-        facts = new StatedFacts(header, values);
+        facts = new StatedFacts(header);
     }
 
     /** Sets the line up to which the replay checks the reads, for which there is no rule. Call this before later lines. */
@@ -77,8 +71,8 @@ public final class TraceRules {
         divergence = where;
     }
 
-    /** Adds the initial states, unless an event has been added. */
-    public void start(TraceLocation where) {
+    /** Adds the next event. The files of one run may be added one after the other. */
+    public void add(TraceEvent event, TraceLocation where) {
         if (firstFile == null) {
             firstFile = where.file();
             Source start = new Source(new TraceLocation(where.file(), 1), ++lines, "");
@@ -86,19 +80,6 @@ public final class TraceRules {
             lineByLine.start(start);
             facts.start(start);
         }
-    }
-
-    /** Adds an event as far as {@link #verdictOnConforming} needs it after {@link #start}. That is much faster than {@link #add}. */
-    public void addConforming(TraceEvent event, TraceLocation where) {
-        if (!event.action().isRead()) {
-            Source source = new Source(where, ++lines, "");
-            facts.add(withoutOutdated(TraceStep.of(event), source), false, source);
-        }
-    }
-
-    /** Adds the next event. The files of one run may be added one after the other. */
-    public void add(TraceEvent event, TraceLocation where) {
-        start(where);
         hasSeveralFiles |= !where.file().equals(firstFile);
         if (event.action().answersRead()) {
             TraceLocation end = divergence;
@@ -111,36 +92,8 @@ public final class TraceRules {
         if (event.action().isRead()) {
             gaps.add(step, whole.server(event.node()), source);
         } else {
-            add(withoutOutdated(step, source), source);
+            add(facts.withoutOutdated(step, source), source);
         }
-    }
-
-    /**
-     * A field that is read late was true at some moment since the server's previous event. It counts as true now, unless the
-     * server has changed its term or restarted since. A commit index also outlasts its term.
-     */
-    private TraceStep withoutOutdated(TraceStep step, Source source) {
-        if (header.late().isEmpty()) {
-            return step;
-        }
-        String name = step.event().node();
-        long term = step.state().currentTerm();
-        Long before = lastTerms.put(name, term);
-        boolean isTermLate = header.late().contains("currentTerm");
-        boolean mayHaveLeft = isTermLate
-                && (step.action() == TraceAction.START_ELECTION
-                        || Math.max(step.sentTerm(), step.receivedTerm()) > term);
-        Set<String> outdated = new HashSet<>(header.late());
-        if (step.action() != TraceAction.RESTART) {
-            outdated.remove("commitIndex");
-            if (before != null && before == term && !mayHaveLeft) {
-                return step;
-            }
-        }
-        if (step.state().leads() && (isTermLate || outdated.contains("role"))) {
-            facts.ledOneOf(name, before == null ? term : before, term, source);
-        }
-        return step.without(outdated);
     }
 
     private void add(TraceStep step, Source source) {
@@ -205,15 +158,6 @@ public final class TraceRules {
         return gaps.first(firstTerms) != null;
     }
 
-    /**
-     * The conflicts in a trace whose events are all steps of the spec. The proofs begin with empty logs, so they do not
-     * exclude those that an initial state causes.
-     */
-    public RuleVerdict verdictOnConforming(Evidence evidence) {
-        List<String> doubts = values.doubts();
-        return new RuleVerdict(facts.conflicts(Basis.CONFORMING), doubts, !doubts.isEmpty(), Checked.of(evidence));
-    }
-
     /** The verdict on the events so far. */
     public RuleVerdict verdict() {
         Source unknownTerm = whole.promises.unknownTerm;
@@ -243,7 +187,7 @@ public final class TraceRules {
         }
         // Even a trace whose divergences are all known must not pass if its own lines conflict.
         List<String> conflicts = new ArrayList<>(doubts(null, why, certain));
-        conflicts.addAll(values.doubts());
+        conflicts.addAll(facts.values.doubts());
         unchecked.addAll(conflicts);
         unchecked.addAll(certain.contradictions());
         unchecked.addAll(certain.unchecked());

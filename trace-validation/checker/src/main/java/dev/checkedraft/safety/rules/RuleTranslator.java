@@ -114,12 +114,16 @@ public final class RuleTranslator {
             promises.ask(server.name(), term, told);
         }
         if (told != null && own != null && (own.isKnown() ? !own.equals(told) : own.index() != told.index())) {
-            promises.contradict(server.name() + " asks for votes with " + told.asLog() + ", but is reported to have "
-                    + own.asLog());
+            promises.contradict(misdescribed(server.name(), told, own));
         }
         if (own != null && own.isKnown() && (told != null || server.isLastCertain()) && !own.equals(told)) {
             promises.ask(server.name(), term, own);
         }
+    }
+
+    /** Words a request for votes that contradicts the reported log. */
+    public static String misdescribed(String candidate, Position told, Position own) {
+        return candidate + " asks for votes with " + told.asLog() + ", but is reported to have " + own.asLog();
     }
 
     private void answersCandidate(ServerFacts server, ReportedMessage response, long term, long requestTerm) {
