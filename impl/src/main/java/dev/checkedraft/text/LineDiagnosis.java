@@ -83,15 +83,11 @@ public final class LineDiagnosis {
                 : "the line is cut short";
     }
 
-    /** Whether the rest of the line is a single word or number, which may have been cut short. */
+    /** Whether the rest of the line is a single word or number, possibly after its key, which may have been cut short. */
     public static boolean endsInToken(LineReader lines, long from) {
-        for (int k = lines.start() + (int) Math.max(0, from); k < lines.start() + lines.length(); k++) {
-            byte b = lines.buffer()[k];
-            if (!Character.isLetterOrDigit(b) && b != '-' && b != '+' && b != '.') {
-                return false;
-            }
-        }
-        return true;
+        int skipped = (int) Math.min(Math.max(0, from), lines.length());
+        return new String(lines.buffer(), lines.start() + skipped, lines.length() - skipped, StandardCharsets.UTF_8)
+                .matches("(\"[^\"]*\"\\s*:\\s*)?[\\p{Alnum}+.-]*");
     }
 
     /**

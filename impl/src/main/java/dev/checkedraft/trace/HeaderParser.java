@@ -106,7 +106,7 @@ final class HeaderParser extends StateParser {
     }
 
     private String format() throws IOException {
-        if (is(JsonToken.VALUE_STRING) && in.getText().equals(MessageLogHeader.FORMAT)) {
+        if (is(JsonToken.VALUE_STRING) && in.text().equals(MessageLogHeader.FORMAT)) {
             throw problem("expected a trace, found a log of messages, which only validate takes, and not with traces,"
                     + " --follow, --by-the-book, --without or --html");
         }
@@ -301,13 +301,13 @@ final class HeaderParser extends StateParser {
     private Map<String, String> about() throws IOException {
         Map<String, String> about = new LinkedHashMap<>();
         require(JsonToken.START_OBJECT, "an object with string values");
-        while (in.nextToken() != JsonToken.END_OBJECT) {
-            String key = in.currentName();
-            JsonToken token = in.nextToken();
+        while (in.next() != JsonToken.END_OBJECT) {
+            String key = in.text();
+            JsonToken token = in.next();
             if (token == null || !token.isScalarValue() || (token == JsonToken.VALUE_NUMBER_FLOAT && in.isNaN())) {
                 throw expected("a string, a number, true, false or null");
             }
-            if (about.put(key, in.getText()) != null) {
+            if (about.put(key, in.text()) != null) {
                 throw repeatedKey(key);
             }
             if (about.size() > MAX_ABOUT) {

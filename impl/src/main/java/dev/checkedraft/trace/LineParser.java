@@ -12,9 +12,7 @@ import dev.checkedraft.text.LineDiagnosis;
 import dev.checkedraft.text.LineReader;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.text.TextInput;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -35,9 +33,6 @@ abstract class LineParser {
     /** The maximum length of trace text in an error message, in characters. */
     private static final int MAX_SHOWN = 100;
 
-    /** The maximum length of a key or a number, in characters. */
-    private static final int MAX_TOKEN_LENGTH = 100;
-
     /** The maximum nesting depth of objects and arrays. */
     private static final int MAX_DEPTH = 10;
 
@@ -47,20 +42,14 @@ abstract class LineParser {
      */
     private static final Set<String> NULL_IS_A_VALUE = Set.of("votedFor", "entries", "votesGranted", "votesRefused");
 
-    private static final OutputStream NOWHERE = OutputStream.nullOutputStream();
-
     private final LineReader lines;
     private final String name;
     private final JsonFactory json;
-    private final LineStream stream = new LineStream();
-
-    /** The parser shared by all lines; null before the first line and after a line with an error. */
-    private @Nullable JsonParser shared;
 
     /** The version of the trace's format. */
     int version = TraceHeader.VERSION;
 
-    JsonParser in;
+    Tokens in;
 
     @SuppressWarnings("nullness:initialization.fields.uninitialized") // "in" is set before each use
     LineParser(LineReader lines, String name, TraceLimits limits) {
@@ -70,8 +59,8 @@ abstract class LineParser {
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(MAX_DEPTH)
                         .maxStringLength(limits.lineBytes())
-                        .maxNameLength(MAX_TOKEN_LENGTH)
-                        .maxNumberLength(MAX_TOKEN_LENGTH)
+                        .maxNameLength(Tokens.MAX_LENGTH)
+                        .maxNumberLength(Tokens.MAX_LENGTH)
                         .build())
                 // Accept NaN and the like as values, so that the error can say what was expected.
                 .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -89,49 +78,23 @@ abstract class LineParser {
         T read(K key) throws IOException;
     }
 
-    /** One line at a time as a stream, which lets one parser read many lines. */
-    private static final class LineStream extends ByteArrayInputStream {
-        LineStream() {
-            super(new byte[0]);
-        }
-
-        /** Continues with the current line of this reader, if it begins and ends like an object. */
-        boolean begin(LineReader lines) {
-            buf = lines.buffer();
-            pos = lines.start();
-            count = pos + lines.length();
-            return buf[pos] == '{' && buf[count - 1] == '}';
-        }
-
-        boolean isAtEnd() {
-            return pos == count;
-        }
-    }
-
-    /**
-     * Parses the current line, which must be one object. Valid lines share one parser, for speed. A line with an error
-     * is parsed again with a parser of its own, which can report the position within the line.
-     */
+    /** Parses the current line, which must be one object. A line with an error is parsed again by Jackson, which explains it. */
     <T> T line(String what, Value<T> object) throws IOException {
-        if (stream.begin(lines)) {
-            JsonParser parser = shared == null ? json.createParser(stream) : shared;
-            shared = null;
-            in = parser;
-            try {
-                parser.nextToken();
+        in = new Tokens(lines.buffer(), lines.start(), lines.length());
+        try {
+            if (in.next() == JsonToken.START_OBJECT) {
                 T result = object.read();
-                if (parser.releaseBuffered(NOWHERE) == 0 && stream.isAtEnd()) {
-                    shared = parser;
+                if (in.isAtEnd()) {
                     return result;
                 }
-            } catch (IOException e) {
-                // lineAlone throws it again, with its position in the line.
             }
+        } catch (IOException e) {
+            // Jackson finds it again, with its position in the line.
         }
-        return lineAlone(what, object);
+        return lineByJackson(what, object);
     }
 
-    private <T> T lineAlone(String what, Value<T> object) throws IOException {
+    private <T> T lineByJackson(String what, Value<T> object) throws IOException {
         byte[] buffer = lines.buffer();
         int start = lines.start();
         int length = lines.length();
@@ -145,11 +108,12 @@ abstract class LineParser {
                     first - start,
                     "expected " + what + ", a JSON object, found " + LineDiagnosis.describeNonObject(lines));
         }
-        try (JsonParser parser = json.createParser(buffer, start, length)) {
-            in = parser;
-            parser.nextToken();
+        JsonParser parser = json.createParser(buffer, start, length);
+        try {
+            in = new Tokens(parser);
+            in.next();
             T result = object.read();
-            if (parser.nextToken() != null) {
+            if (in.next() != null) {
                 throw expected("the end of the line (jq -c . writes one object per line)");
             }
             return result;
@@ -158,18 +122,20 @@ abstract class LineParser {
         } catch (JsonEOFException e) {
             throw errorAt(length, LineDiagnosis.describeUnfinished(lines));
         } catch (StreamConstraintsException e) {
-            throw problem("limit exceeded: keys and numbers have at most " + MAX_TOKEN_LENGTH
+            throw problem("limit exceeded: keys and numbers have at most " + Tokens.MAX_LENGTH
                     + " characters, and objects are nested at most " + MAX_DEPTH + " deep");
         } catch (IOException e) {
-            throw notJson(e);
+            throw notJson(e, parser);
+        } finally {
+            parser.close();
         }
     }
 
     /** Describes a line that is not valid JSON or not valid UTF-8. */
-    private TraceFormatException notJson(IOException e) {
+    private TraceFormatException notJson(IOException e, JsonParser parser) {
         if (lines.isUnended()
-                && !in.getParsingContext().inRoot()
-                && LineDiagnosis.endsInToken(lines, in.currentTokenLocation().getByteOffset())) {
+                && !parser.getParsingContext().inRoot()
+                && LineDiagnosis.endsInToken(lines, in.offset())) {
             return errorAt(lines.length(), LineDiagnosis.describeUnfinished(lines));
         }
         String other = LineDiagnosis.describeNonText(lines);
@@ -187,7 +153,8 @@ abstract class LineParser {
 
     /** Advances to the value of the next key that is present, and returns the key; null at the end of the object. */
     private @Nullable String nextKey() throws IOException {
-        for (String key = in.nextFieldName(); key != null; key = in.nextFieldName()) {
+        while (in.next() == JsonToken.FIELD_NAME) {
+            String key = in.text();
             if (toValue(key)) {
                 return key;
             }
@@ -197,36 +164,36 @@ abstract class LineParser {
 
     /** Advances from a key to its value; returns false if that is a null which counts as an absent key. */
     boolean toValue(String key) throws IOException {
-        return in.nextToken() != JsonToken.VALUE_NULL || NULL_IS_A_VALUE.contains(key);
+        return in.next() != JsonToken.VALUE_NULL || NULL_IS_A_VALUE.contains(key);
     }
 
     /** Reads the value at a path of keys from the line's object, without advancing; null if it is absent. */
     <T> @Nullable T lookAhead(Value<T> value, String... path) throws IOException {
-        JsonParser behind = in;
+        Tokens behind = in;
         try (JsonParser ahead = json.createParser(lines.buffer(), lines.start(), lines.length())) {
-            in = ahead;
-            ahead.nextToken();
-            T found = skipTo(path) ? value.read() : null;
+            in = new Tokens(ahead);
+            in.next();
+            T found = skipTo(path, ahead) ? value.read() : null;
             // After an exception, the position of the error is that of the parser ahead.
             in = behind;
             return found;
         }
     }
 
-    private boolean skipTo(String[] path) throws IOException {
+    private boolean skipTo(String[] path, JsonParser ahead) throws IOException {
         for (String wanted : path) {
             for (String key = nextKey(); !wanted.equals(key); key = nextKey()) {
                 if (key == null) {
                     return false;
                 }
-                in.skipChildren();
+                ahead.skipChildren();
             }
         }
         return true;
     }
 
     boolean is(JsonToken token) {
-        return in.currentToken() == token;
+        return in.current == token;
     }
 
     void require(JsonToken token, String what) throws IOException {
@@ -239,7 +206,7 @@ abstract class LineParser {
     <T> List<T> list(String what, Value<T> element) throws IOException {
         require(JsonToken.START_ARRAY, what);
         List<T> list = new ArrayList<>(2);
-        while (in.nextToken() != JsonToken.END_ARRAY) {
+        while (in.next() != JsonToken.END_ARRAY) {
             list.add(element.read());
         }
         return list;
@@ -260,10 +227,10 @@ abstract class LineParser {
     /** Reads an array of some of these names; {@code source} precedes them in the error message. */
     Set<String> names(Collection<String> allowed, String source) throws IOException {
         List<String> names = distinct("an array of names", "", () -> {
-            if (!is(JsonToken.VALUE_STRING) || !allowed.contains(in.getText())) {
+            if (!is(JsonToken.VALUE_STRING) || !allowed.contains(in.text())) {
                 throw expected("one of " + source + allowed);
             }
-            return in.getText();
+            return in.text();
         });
         return Collections.unmodifiableSet(new LinkedHashSet<>(names));
     }
@@ -300,19 +267,19 @@ abstract class LineParser {
     // ------------------------------------------------------------------------------------------------------- scalars
 
     long integer() throws IOException {
-        if (is(JsonToken.VALUE_NUMBER_INT) && in.getNumberType() == JsonParser.NumberType.INT) {
-            int number = in.getIntValue();
+        if (in.current == JsonToken.VALUE_NUMBER_INT) {
+            long number = in.integer();
             if (number >= 0 && number <= TraceEvent.MAX_NUMBER) {
                 return number;
             }
         } else if (is(JsonToken.VALUE_NUMBER_FLOAT)) {
             // JSON Schema treats 1.0 as an integer, and some languages write integers like that.
-            double number = in.getDoubleValue();
+            double number = in.isNaN() ? -1 : Double.parseDouble(in.text());
             if (number == Math.rint(number) && number >= 0 && number <= TraceEvent.MAX_NUMBER) {
                 return (long) number;
             }
         }
-        boolean isTooLarge = is(JsonToken.VALUE_NUMBER_INT) && in.getValueAsDouble() > TraceEvent.MAX_NUMBER;
+        boolean isTooLarge = is(JsonToken.VALUE_NUMBER_INT) && in.integer() > TraceEvent.MAX_NUMBER;
         throw expected("an integer from 0 to " + TraceEvent.MAX_NUMBER
                 + (isTooLarge ? " (if indexes are greater, subtract the same number from all)" : ""));
     }
@@ -326,7 +293,7 @@ abstract class LineParser {
     }
 
     boolean bool() throws IOException {
-        JsonToken token = in.currentToken();
+        JsonToken token = in.current;
         if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) {
             throw expected("true or false");
         }
@@ -335,7 +302,7 @@ abstract class LineParser {
 
     String string(String what) throws IOException {
         require(JsonToken.VALUE_STRING, what);
-        return in.getText();
+        return in.text();
     }
 
     String oneOf(Names names, String what) throws IOException {
@@ -349,22 +316,22 @@ abstract class LineParser {
     /** Reads a string, and returns its index among the names; -1 if it is none of them. */
     int indexIn(Names names, String what) throws IOException {
         require(JsonToken.VALUE_STRING, what);
-        return names.indexOf(in);
+        return in.indexIn(names, 0);
     }
 
     // -------------------------------------------------------------------------------------------------------- errors
 
     TraceFormatException expected(String what) throws IOException {
-        JsonToken token = in.currentToken();
+        JsonToken token = in.current;
         String found = token == null
                 ? "the end of the line"
                 : switch (token) {
                     case START_OBJECT -> "an object";
                     case START_ARRAY -> "an array";
-                    case VALUE_STRING -> "\"" + shown(in.getText()) + "\"";
+                    case VALUE_STRING -> "\"" + shown(in.text()) + "\"";
                     case VALUE_NUMBER_FLOAT ->
-                        shown(in.getText()) + (in.isNaN() ? " (omit an unknown value, or write null)" : "");
-                    default -> shown(in.getText());
+                        shown(in.text()) + (in.isNaN() ? " (omit an unknown value, or write null)" : "");
+                    default -> shown(in.text());
                 };
         return problem("expected " + what + ", found " + found);
     }
@@ -383,12 +350,12 @@ abstract class LineParser {
     }
 
     private TraceFormatException errorAtKey(String problem) {
-        int value = (int) in.currentTokenLocation().getByteOffset();
+        int value = in.offset();
         return errorAt(LineDiagnosis.findKeyOffset(lines, value), problem);
     }
 
     TraceFormatException problem(String problem) {
-        return errorAt(Math.max(0, in.currentTokenLocation().getByteOffset()), problem);
+        return errorAt(Math.max(0, in.offset()), problem);
     }
 
     private TraceFormatException errorAt(long offset, String problem) {

@@ -32,11 +32,6 @@ public final class MessageLogReader {
         return parser.time();
     }
 
-    /** The length of the last line, in bytes. */
-    public int lineBytes() {
-        return in.lines.length();
-    }
-
     /** The line of the last message returned. */
     public TraceLocation where() {
         return new TraceLocation(in.name, in.lines.number());

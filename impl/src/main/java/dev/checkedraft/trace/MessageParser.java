@@ -87,7 +87,7 @@ final class MessageParser extends StateParser {
         present |= 1 << field;
         switch (type) {
             case TYPE -> values[field] = type();
-            case SERVER -> values[field] = servers.all.indexOf(server());
+            case SERVER -> values[field] = serverNumber("a server's name");
             case FLAG -> values[field] = bool() ? 1 : 0;
             case NUMBER -> values[field] = integer();
             case ENTRIES -> entries = requiredEntries();
@@ -106,10 +106,10 @@ final class MessageParser extends StateParser {
     private String readTime() throws IOException {
         boolean isScalar =
                 is(JsonToken.VALUE_STRING) || is(JsonToken.VALUE_NUMBER_INT) || is(JsonToken.VALUE_NUMBER_FLOAT);
-        if (!isScalar || in.getTextLength() > MAX_TIME) {
+        if (!isScalar || in.text().length() > MAX_TIME) {
             throw expected("a number, or a string of at most " + MAX_TIME + " characters");
         }
-        time = in.getText();
+        time = in.text();
         return time;
     }
 

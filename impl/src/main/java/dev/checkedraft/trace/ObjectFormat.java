@@ -1,7 +1,6 @@
 package dev.checkedraft.trace;
 
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.SerializedString;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -19,9 +18,10 @@ final class ObjectFormat<P extends LineParser> {
         Object read(P parser) throws IOException;
     }
 
-    private record Key<P>(String name, SerializedString json, int since, Value<P> value) {}
+    private record Key<P>(String name, int since, Value<P> value) {}
 
     private final String what;
+    private Names names = new Names(List.of());
 
     @SuppressWarnings("unchecked") // Java cannot create a generic array, and a list is measurably slower
     private Key<P>[] keys = (Key<P>[]) new Key<?>[0];
@@ -40,7 +40,8 @@ final class ObjectFormat<P extends LineParser> {
     @SuppressWarnings("nullness:assignment") // the new element is set at once
     ObjectFormat<P> key(String name, int since, Value<P> value) {
         keys = Arrays.copyOf(keys, keys.length + 1);
-        keys[keys.length - 1] = new Key<>(name, new SerializedString(name), since, value);
+        keys[keys.length - 1] = new Key<>(name, since, value);
+        names = new Names(names(Integer.MAX_VALUE));
         return this;
     }
 
@@ -49,15 +50,10 @@ final class ObjectFormat<P extends LineParser> {
         parser.require(JsonToken.START_OBJECT, what);
         @Nullable Object[] values = new @Nullable Object[keys.length];
         int position = -1;
-        while (true) {
-            // Keys usually come in the order of the table, and Jackson recognizes an expected key much faster.
-            int likely = position + 1 < keys.length ? position + 1 : 0;
-            boolean isLikely = parser.in.nextFieldName(keys[likely].json);
-            if (!isLikely && parser.is(JsonToken.END_OBJECT)) {
-                return new KnownFields(this, values);
-            }
-            String name = isLikely ? keys[likely].name : parser.in.currentName();
-            position = isLikely ? likely : position(name);
+        Tokens in = parser.in;
+        while (in.next() != JsonToken.END_OBJECT) {
+            position = in.indexIn(names, position + 1); // keys usually come in the order of the table
+            String name = position < 0 ? in.text() : keys[position].name;
             if (parser.toValue(name)) {
                 if (position < 0 || keys[position].since > parser.version) {
                     throw parser.unknownKey(name, this);
@@ -68,10 +64,11 @@ final class ObjectFormat<P extends LineParser> {
                 values[position] = keys[position].value.read(parser);
             }
         }
+        return new KnownFields(this, values);
     }
 
     /** The position of a key in the table; -1 if there is no such key. */
-    @SuppressWarnings("ReferenceEquality") // the parser interns names, so most comparisons are of references
+    @SuppressWarnings("ReferenceEquality") // callers pass constants, so most comparisons are of references
     int position(String name) {
         for (int k = 0; k < keys.length; k++) {
             if (keys[k].name == name) {

@@ -78,11 +78,16 @@ abstract class StateParser extends LineParser {
     }
 
     private String server(String what) throws IOException {
+        return servers.all.get(serverNumber(what));
+    }
+
+    /** Reads a server's name, and returns its position in the header. */
+    int serverNumber(String what) throws IOException {
         int position = indexIn(servers, what);
         if (position < 0) {
             throw expected("one of " + allServers());
         }
-        return servers.all.get(position);
+        return position;
     }
 
     private String allServers() {
@@ -154,9 +159,9 @@ abstract class StateParser extends LineParser {
 
     private Entry entry() throws IOException {
         KnownFields entry = ENTRY.read(this);
-        String value = (String) entry.get("value");
-        Voters voters = (Voters) entry.get(TraceEvent.VOTERS);
-        if (!(entry.get("term") instanceof Long term) || (value == null) == (voters == null)) {
+        String value = (String) entry.at(1);
+        Voters voters = (Voters) entry.at(2);
+        if (!(entry.at(0) instanceof Long term) || (value == null) == (voters == null)) {
             throw problem("expected an entry with \"term\" and \"value\", which is \"\" in a no-op"
                     + (version >= MEMBERS ? ", or with \"term\" and \"voters\"" : ""));
         }

@@ -9,6 +9,8 @@ import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.recorded.StatedFacts;
 import dev.checkedraft.safety.recorded.TraceRules;
 import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.MessageLogReader;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceInput;
 import dev.checkedraft.trace.TraceLocation;
@@ -134,7 +136,19 @@ public final class CompleteTraces {
 
     private TraceReport checkMessages(String name, List<TraceInput> inputs, ValidatorOptions share, long began)
             throws IOException {
-        MessageLogRules rules = MessageFiles.read(inputs, share.bytes());
+        List<MessageLogReader> readers = new ArrayList<>();
+        for (TraceInput input : inputs) {
+            readers.add(input.messages());
+        }
+        MessageLogRules rules = new MessageLogRules(readers.get(0).header(), share.bytes());
+        for (MessageLogReader reader : readers) {
+            if (!reader.header().equals(readers.get(0).header())) {
+                throw new IOException(reader.where() + ": expected the same header as in the other logs of this run");
+            }
+            for (ReportedMessage next = reader.next(); next != null && !rules.isFull(); next = reader.next()) {
+                rules.add(next, reader.where(), reader.time());
+            }
+        }
         return TraceReport.ofMessages(
                 name, rules.messages(), new Grading(rules.verdict(true), known), secondsSince(began));
     }
