@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A part of a {@link Story}: one server is elected, gets requests of clients, and replicates them. It reaches the other
@@ -16,7 +17,11 @@ import java.util.List;
  * @param near how far the leader gets with the near servers
  * @param far what the remaining servers get after that
  */
-record Scene(List<Integer> servers, Election election, Request request, Near near, Far far, List<Fault> faults) {
+record Scene(List<Integer> servers, Election election, List<Request> requests, Near near, Far far, List<Fault> faults) {
+    Scene(List<Integer> servers, Election election, List<Request> requests, Near near, Far far) {
+        this(servers, election, requests, near, far, List.of());
+    }
+
     enum Election {
         /** The server goes on with its last election, or goes on leading. If that fails, it starts a new one. */
         RESUMED,
@@ -33,20 +38,16 @@ record Scene(List<Integer> servers, Election election, Request request, Near nea
         TRANSFERRED
     }
 
-    /** What clients ask for. Changes of voters move these towards the leader, and are followed by a value. */
+    /** What clients ask for. Changes of voters move these towards the leader. */
     enum Request {
-        NOTHING,
         VALUE,
-        VALUES,
+        /** The client waits until the leader has committed its log, and has left joint consensus. */
+        COMMIT,
         ADD_NEAREST,
         REMOVE_FARTHEST,
         REMOVE_LEADER,
         /** The leader and the nearest servers become the voters, in one change. */
-        REPLACE_VOTERS;
-
-        boolean isChange() {
-            return compareTo(ADD_NEAREST) >= 0;
-        }
+        REPLACE_VOTERS
     }
 
     enum Near {
@@ -119,12 +120,16 @@ record Scene(List<Integer> servers, Election election, Request request, Near nea
     }
 
     Scene withLeader(int other) {
-        return new Scene(withFirst(other, servers), election, request, near, far, faults);
+        return new Scene(withFirst(other, servers), election, requests, near, far, faults);
+    }
+
+    Scene with(Fault fault) {
+        return new Scene(servers, election, requests, near, far, Stream.concat(faults.stream(), Stream.of(fault)).toList());
     }
 
     /** A scene without faults, in which a server commits a value with as few others as it can. */
     static Scene plain(List<Integer> servers, Election election) {
-        return new Scene(servers, election, Request.VALUE, Near.LAST_COMMIT, Far.NOTHING, List.of());
+        return new Scene(servers, election, List.of(Request.VALUE), Near.LAST_COMMIT, Far.NOTHING);
     }
 
     static List<Integer> withFirst(int first, List<Integer> servers) {

@@ -40,7 +40,7 @@ final class SceneGenerator {
         // Only with short messages can a leader replicate old entries without its own.
         this.isContended = rng.chance(setup.maxEntries() <= 2 ? 0.5 : 0.2);
         this.hasMembers = setup.voters() > 0;
-        this.usualChange = setup.voters() < setup.nodes() && rng.chance(0.35) ? Request.ADD_NEAREST : change();
+        this.usualChange = change();
         this.compacting = rng.chance(0.4) ? null : rng.chance(0.6) ? Target.FOLLOWERS : Target.LEADER;
         for (Kind kind : Kind.values()) {
             boolean compacts = hasSnapshots && (!isContended || rng.chance(0.4));
@@ -63,20 +63,26 @@ final class SceneGenerator {
         if (election == Election.CONTESTED && rng.chance(0.5)) {
             faults.add(fault(Kind.RESTART, Moment.ELECTION));
         }
-        Request request = hasMembers && rng.chance(0.6)
-                ? (rng.chance(0.7) ? usualChange : change())
-                : draw(Request.values(), 15, 50, 35);
+        boolean changes = hasMembers && rng.chance(0.6);
+        List<Request> requests = changes ? changes() : Collections.nCopies(rng.oneOf(0, 1, 1, 1, 2, 3, 4), Request.VALUE);
         Far far = isContended
                 ? draw(Far.values(), 80, 12, 3, 3, 1, 1)
-                : request.isChange()
+                : changes
                         ? draw(Far.values(), 20, 12, 8, 30, 20, 10)
                         : draw(Far.values(), 20, 32, 22, 8, 6, 12);
-        if (far == Far.DELAYED && !request.isChange() && rng.chance(0.6)) {
-            // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
-            faults.add(new Fault(Kind.COMPACT, Moment.FAR, Target.LEADER));
-            return new Scene(servers, election, Request.VALUES, Near.PARTIAL_COMMIT, far, faults);
+        return new Scene(servers, election, requests, near(servers.get(0)), far, faults);
+    }
+
+    /** Mostly two changes, since only those can lead to quorums that do not overlap, and then a value. */
+    private List<Request> changes() {
+        Request change = rng.chance(0.7) ? usualChange : change();
+        List<Request> requests = new ArrayList<>();
+        for (int k = rng.oneOf(1, 2, 2, 2); k > 0; k--) {
+            // A refusal does not always show: some Rafts append an empty entry in place of the change.
+            requests.addAll(rng.chance(0.7) ? List.of(Request.COMMIT, change) : List.of(change));
         }
-        return new Scene(servers, election, request, near(servers.get(0)), far, faults);
+        requests.add(Request.VALUE);
+        return requests;
     }
 
     /** A leader commits one more value, often with other servers than before. Faults may then hit those that hold it. */
@@ -89,7 +95,7 @@ final class SceneGenerator {
                 .filter(kind -> kind != Kind.CRASH_WITHIN && rng.chance(0.6))
                 .map(kind -> new Fault(kind, Moment.FAR, Target.NEAR))
                 .toList();
-        return new Scene(servers, Election.RESUMED, Request.VALUE, Near.LAST_COMMIT, Far.NOTHING, faults);
+        return new Scene(servers, Election.RESUMED, List.of(Request.VALUE), Near.LAST_COMMIT, Far.NOTHING, faults);
     }
 
     private Near near(int leader) {
@@ -105,12 +111,7 @@ final class SceneGenerator {
         formerLeaders.add(last.leader());
         List<Integer> servers = new ArrayList<>(last.servers());
         List<Integer> followers = servers.subList(1, servers.size());
-        if (last.far() == Far.UNHEARD && rng.chance(0.4)) {
-            Collections.reverse(followers);
-            return servers;
-        } else if (last.far() == Far.INTERRUPTED && rng.chance(0.4)) {
-            return servers;
-        } else if (followers.isEmpty() || rng.chance(isContended ? 0.1 : 0.55)) {
+        if (followers.isEmpty() || rng.chance(isContended ? 0.1 : 0.55)) {
             if (rng.chance(0.45)) {
                 Collections.reverse(followers);
             } else if (rng.chance(0.3)) {
@@ -131,7 +132,7 @@ final class SceneGenerator {
     }
 
     private Request change() {
-        return draw(Request.values(), 0, 0, 0, 22, 30, 18, 30);
+        return draw(Request.values(), 0, 0, 30, 27, 16, 27);
     }
 
     private Moment moment(Kind kind) {

@@ -56,7 +56,7 @@ final class Story {
     Story(ClusterRun run, long seed, boolean sendsSlices) {
         this.run = run;
         this.rng = new Rng(seed);
-        this.network = new StoryNetwork(run, rng, seed % 16 == 0);
+        this.network = new StoryNetwork(run, rng, rng.chance(0.06));
         this.elections = new StoryElections(run, network, rng);
         this.generator = new SceneGenerator(rng, run.setup(), run.hasOption(Extra.SNAPSHOTS));
         this.nodes = IntStream.rangeClosed(1, run.setup().nodes()).boxed().toList();
@@ -71,13 +71,22 @@ final class Story {
         this.scene = generator.scene(Scene.withFirst(first, servers));
     }
 
-    /** Plays a story of about 200 inputs. */
+    /** Plays a story of about 200 inputs, which often begins with one of the {@link Openings}. */
     void play() {
-        play(rng.oneOf(1, 2, 2, 3, 4, 6) + (generator.isContended ? 1 : 0));
+        if (nodes.size() > 2 && rng.chance(0.35)) {
+            play(new Openings(rng, scene.servers()).any(run.setup(), run.hasOption(Extra.SNAPSHOTS)), rng.oneOf(0, 0, 1));
+        } else {
+            play(rng.oneOf(1, 2, 2, 3, 4, 6) + (generator.isContended ? 1 : 0));
+        }
     }
 
     /** Plays a number of scenes, and the ending. If the run has begun, what its last step has sent may arrive first. */
     void play(int scenes) {
+        play(scenes > 0 ? List.of(scene) : List.of(), Math.max(0, scenes - 1));
+    }
+
+    /** @param further the number of independent scenes after the opening */
+    private void play(List<Scene> opening, int further) {
         for (int rounds = rng.oneOf(0, 0, 1, 2, 3), step = run.record().id; rounds > 0; rounds--) {
             long since = step;
             step = run.record().id + 1;
@@ -85,8 +94,8 @@ final class Story {
         }
         run.step(new HealAll());
         nodes.forEach(node -> run.step(new Restart(node)));
-        for (int k = 0; k < scenes; k++) {
-            play(k == 0 ? scene : generator.scene(generator.serversAfter(scene)));
+        for (int k = 0; k < opening.size() + further; k++) {
+            play(k < opening.size() ? opening.get(k) : generator.scene(generator.serversAfter(scene)));
             List<Integer> apart = elections.apartFromRival(scene.leader());
             if (!apart.isEmpty()) {
                 lead(Scene.plain(apart, Election.RESUMED));
@@ -116,6 +125,8 @@ final class Story {
         }
         inject(Moment.FAR);
         if (scene.far() == Far.DELAYED) {
+            // Some leaders send entries or a snapshot only after a proposal, and a snapshot may not be ready at once.
+            Collections.nCopies(rng.oneOf(0, 2, 2), Request.VALUE).forEach(this::request);
             network.deliver(waitingOnLinkTo(scene.farthest()));
         }
         readEverywhere();
@@ -136,7 +147,7 @@ final class Story {
             elections.letRivalAsk(scene);
         }
         read(scene.leader());
-        request(scene.request());
+        scene.requests().forEach(this::request);
         inject(Moment.REQUEST);
         sendSlices();
         reachNear(scene.near(), committed);
@@ -181,18 +192,15 @@ final class Story {
     // Clients ---------------------------------------------------------------------------------------------------------
 
     private void request(Request request) {
-        int leader = scene.leader();
-        // Only two changes in a row can lead to quorums that do not overlap.
-        for (int changes = !request.isChange() ? 0 : rng.chance(0.75) ? 2 : 1; changes > 0; changes--) {
-            // A refusal does not always show: some Rafts append an empty entry in place of the change.
-            if (rng.chance(0.7) || !changeVoters(request)) {
-                prepareChange();
-                changeVoters(request);
-            }
-        }
-        int values = request == Request.NOTHING ? 0 : request == Request.VALUES ? 2 + rng.below(3) : 1;
-        for (int k = 0; k < values && leads(); k++) {
-            network.give(new Propose(leader, "w" + run.checker.step())); // equal values would hide a loss
+        if (!leads()) {
+            return;
+        } else if (request == Request.VALUE) {
+            network.give(new Propose(scene.leader(), "w" + run.checker.step())); // equal values would hide a loss
+        } else if (request == Request.COMMIT) {
+            prepareChange();
+        } else if (!changeVoters(request)) {
+            prepareChange();
+            changeVoters(request);
         }
     }
 

@@ -158,29 +158,7 @@ class CoursesTest {
     void tinyKvRaftThatInstallsSnapshotOfItsOwnEntriesLosesData() throws IOException, InterruptedException {
         tinyKv();
         edit("if !l.has(at.Index, at.Term) {", "if at.Index > l.committed {");
-        ConformReport report = replay(List.of("-project", "2C"), """
-                nodes 3
-                with snapshots
-                timeout n1
-                deliver n1 n2 RequestVote
-                deliver n2 n1 RequestVoteResponse
-                propose n1 x
-                propose n1 y
-                deliver n1 n2 AppendEntries 2
-                deliver n2 n1 AppendEntriesResponse -1
-                compact n1
-                propose n1 a
-                propose n1 b
-                deliver n1 n3 AppendEntries 3
-                deliver n3 n1 AppendEntriesResponse -1
-                deliver n1 n3 AppendEntries 4
-                timeout n3
-                deliver n3 n2 RequestVote -1
-                deliver n2 n3 RequestVoteResponse -1
-                deliver n3 n2 AppendEntries -1
-                deliver n2 n3 AppendEntriesResponse -1
-                """);
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertRunsWithSnapshotsLoseData("-project", "2C");
     }
 
     @Test
@@ -209,12 +187,7 @@ class CoursesTest {
                     return
                 }
                 for _, entry := range args.Entries {""");
-        ConformOptions options = OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(10))
-                .withRuns(100, 200)
-                .withNodes(3)
-                .withExtras(Set.of(Extra.SNAPSHOTS));
-        ConformReport report = check(options, "-snapshots");
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertRunsWithSnapshotsLoseData("-snapshots");
     }
 
     /** The follower installs a snapshot that it has already, and drops the entries after it. */
@@ -223,34 +196,7 @@ class CoursesTest {
         mit();
         edit("index <= rf.commitIndex {", "index < rf.Offset {");
         edit("else if index <= rf.last()", "else if index > rf.Offset && index <= rf.last()");
-        ConformReport report = replay("""
-                nodes 3
-                with snapshots
-                timeout n1
-                deliver n1 n2 RequestVote
-                deliver n2 n1 RequestVoteResponse
-                propose n1 x
-                heartbeat n1
-                deliver n1 n2 AppendEntries -1
-                deliver n2 n1 AppendEntriesResponse -1
-                compact n1
-                heartbeat n1
-                deliver n1 n3 AppendEntries -1
-                deliver n3 n1 AppendEntriesResponse -1
-                propose n1 y
-                heartbeat n1
-                deliver n1 n3 AppendEntries -1
-                deliver n3 n1 AppendEntriesResponse -1
-                deliver n1 n3 AppendEntries -2
-                timeout n3
-                deliver n3 n2 RequestVote -1
-                deliver n2 n3 RequestVoteResponse -1
-                propose n3 z
-                heartbeat n3
-                deliver n3 n2 AppendEntries -1
-                deliver n2 n3 AppendEntriesResponse -1
-                """);
-        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
+        assertRunsWithSnapshotsLoseData("-snapshots");
     }
 
     /** The tester's files are beside the solution, which uses one of their constants, and has added to the Persister. */
@@ -586,6 +532,15 @@ class CoursesTest {
         List<String> command = Stream.concat(Stream.of(build().toString()), Stream.of(arguments))
                 .toList();
         return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
+    }
+
+    private void assertRunsWithSnapshotsLoseData(String... arguments) throws IOException, InterruptedException {
+        ConformOptions options = OPTIONS.withPatience(PortingKit.PATIENCE, Duration.ofSeconds(10))
+                .withRuns(100, 200)
+                .withNodes(3)
+                .withExtras(Set.of(Extra.SNAPSHOTS));
+        ConformReport report = check(options, arguments);
+        assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
     }
 
     private String explain(String... arguments) throws IOException, InterruptedException {

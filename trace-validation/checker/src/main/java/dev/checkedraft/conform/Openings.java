@@ -1,0 +1,116 @@
+package dev.checkedraft.conform;
+
+import static dev.checkedraft.conform.Scene.Request.COMMIT;
+import static dev.checkedraft.conform.Scene.Request.VALUE;
+
+import dev.checkedraft.conform.Scene.Election;
+import dev.checkedraft.conform.Scene.Far;
+import dev.checkedraft.conform.Scene.Fault;
+import dev.checkedraft.conform.Scene.Fault.Kind;
+import dev.checkedraft.conform.Scene.Fault.Moment;
+import dev.checkedraft.conform.Scene.Fault.Target;
+import dev.checkedraft.conform.Scene.Near;
+import dev.checkedraft.conform.Scene.Request;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+
+/** Draws the first scenes of a story together, for situations that take too many choices for independent scenes. */
+final class Openings {
+    private final Rng rng;
+    /** The first leader, then the others from near to far. */
+    private final List<Integer> servers;
+
+    Openings(Rng rng, List<Integer> servers) {
+        this.rng = rng;
+        this.servers = servers;
+    }
+
+    /** Returns an opening that fits a cluster of at least three servers. */
+    List<Scene> any(Setup setup, boolean hasSnapshots) {
+        if (setup.voters() > 0 && rng.chance(0.85)) {
+            return setup.voters() % 2 == 0 && rng.chance(0.5) ? rivalChanges() : missedChanges(setup, hasSnapshots);
+        } else if (hasSnapshots && rng.chance(setup.nodes() == 5 ? 0.3 : 0.75)) {
+            return neededAfterSnapshot();
+        }
+        return rng.chance(setup.nodes() == 5 ? 0.85 : 0.4) ? returnOfLeader() : contestAfterCommit();
+    }
+
+    /**
+     * As in figure 8 of the paper, a leader reaches a minority, a rival may replace these entries, and the first leader
+     * returns. It then gets the responses of its earlier term.
+     */
+    private List<Scene> returnOfLeader() {
+        List<Integer> ofRival = Scene.withFirst(servers.get(servers.size() - 1), servers);
+        Near rivalGets = rng.oneOf(Near.NOTHING, Near.MINORITY, Near.MINORITY);
+        Near atLast = rng.oneOf(Near.PARTIAL_COMMIT, Near.LAST_COMMIT, Near.LAST_COMMIT);
+        List<Integer> withOthers = new ArrayList<>(servers);
+        Collections.swap(withOthers, 1, servers.size() - 2);
+        return List.of(
+                new Scene(servers, Election.NEW, values(2 + rng.below(2)), Near.MINORITY, Far.NOTHING),
+                new Scene(ofRival, Election.NEW, values(rng.below(2)), rivalGets, Far.NOTHING),
+                new Scene(withOthers, Election.NEW, values(1), atLast, Far.NOTHING)
+                        .with(new Fault(Kind.REPEATED_MESSAGES, Moment.REQUEST, Target.LEADER)));
+    }
+
+    /** Once all servers have committed entries, two stand in one term. The voters compact and restart in between. */
+    private List<Scene> contestAfterCommit() {
+        return List.of(
+                new Scene(servers, Election.NEW, values(1), Near.LAST_COMMIT, Far.EVERYTHING),
+                new Scene(Scene.shuffled(rng, servers), Election.CONTESTED, values(1), Near.LAST_COMMIT, Far.NOTHING)
+                        .with(new Fault(Kind.COMPACT, Moment.ELECTION, Target.FOLLOWERS))
+                        .with(new Fault(Kind.RESTART, Moment.ELECTION, Target.FOLLOWERS)));
+    }
+
+    /** Two leaders in a row change the voters in their own favor, as soon as they lead. Only the second commits that. */
+    private List<Scene> rivalChanges() {
+        Request first = rng.oneOf(Request.ADD_NEAREST, Request.REMOVE_FARTHEST, Request.REMOVE_FARTHEST);
+        List<Integer> reversed = new ArrayList<>(servers);
+        Collections.reverse(reversed);
+        return List.of(
+                new Scene(servers, Election.NEW, List.of(first), Near.NOTHING, Far.NOTHING),
+                new Scene(
+                        reversed, Election.NEW, List.of(Request.REMOVE_FARTHEST, VALUE), Near.LAST_COMMIT, Far.NOTHING));
+    }
+
+    /** A server learns of two changes late, with crashes or from a snapshot. The leader then commits without it. */
+    private List<Scene> missedChanges(Setup setup, boolean hasSnapshots) {
+        Request change = setup.nodes() - setup.voters() >= 2 && rng.chance(0.7)
+                ? Request.ADD_NEAREST
+                : rng.oneOf(Request.REMOVE_FARTHEST, Request.REPLACE_VOTERS);
+        Far far = hasSnapshots && rng.chance(0.4) ? Far.SNAPSHOT : Far.INTERRUPTED;
+        return List.of(
+                new Scene(servers, Election.NEW, List.of(COMMIT, change, COMMIT, change), Near.LAST_COMMIT, far),
+                Scene.plain(servers, Election.RESUMED));
+    }
+
+    /** A snapshot at the leader or at the far servers overlaps with their entries. The leader then needs these servers. */
+    private List<Scene> neededAfterSnapshot() {
+        List<Integer> farFirst = new ArrayList<>(servers);
+        Collections.reverse(farFirst.subList(1, servers.size()));
+        Scene needed = Scene.plain(farFirst, Election.RESUMED);
+        return switch (rng.below(3)) {
+            // The delayed responses commit the rest, and the leader's snapshot is then behind the follower's log.
+            case 0 ->
+                List.of(new Scene(servers, Election.NEW, values(2 + rng.below(3)), Near.PARTIAL_COMMIT, Far.DELAYED)
+                        .with(new Fault(Kind.COMPACT, Moment.FAR, Target.LEADER)));
+            // The leader's next request begins within the follower's snapshot.
+            case 1 ->
+                List.of(
+                        new Scene(servers, Election.NEW, values(1 + rng.below(2)), Near.LAST_COMMIT, Far.UNHEARD)
+                                .with(new Fault(Kind.COMPACT, Moment.FAR, Target.FOLLOWERS)),
+                        needed);
+            // The snapshot arrives again, after the follower has acknowledged later entries.
+            default ->
+                List.of(
+                        new Scene(servers, Election.NEW, values(1), Near.LAST_COMMIT, Far.SNAPSHOT),
+                        needed.with(new Fault(Kind.REPEATED_MESSAGES, Moment.FAR, Target.NEAR)));
+        };
+    }
+
+    private static List<Request> values(int count) {
+        return Collections.nCopies(count, VALUE);
+    }
+}
