@@ -72,7 +72,11 @@ final class Openings {
         return List.of(
                 new Scene(servers, Election.NEW, List.of(first), Near.NOTHING, Far.NOTHING),
                 new Scene(
-                        reversed, Election.NEW, List.of(Request.REMOVE_FARTHEST, VALUE), Near.LAST_COMMIT, Far.NOTHING));
+                        reversed,
+                        Election.NEW,
+                        List.of(Request.REMOVE_FARTHEST, VALUE),
+                        Near.LAST_COMMIT,
+                        Far.NOTHING));
     }
 
     /** A server learns of two changes late, with crashes or from a snapshot. The leader then commits without it. */

@@ -124,7 +124,13 @@ record Scene(List<Integer> servers, Election election, List<Request> requests, N
     }
 
     Scene with(Fault fault) {
-        return new Scene(servers, election, requests, near, far, Stream.concat(faults.stream(), Stream.of(fault)).toList());
+        return new Scene(
+                servers,
+                election,
+                requests,
+                near,
+                far,
+                Stream.concat(faults.stream(), Stream.of(fault)).toList());
     }
 
     /** A scene without faults, in which a server commits a value with as few others as it can. */

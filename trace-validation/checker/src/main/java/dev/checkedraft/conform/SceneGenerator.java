@@ -64,12 +64,11 @@ final class SceneGenerator {
             faults.add(fault(Kind.RESTART, Moment.ELECTION));
         }
         boolean changes = hasMembers && rng.chance(0.6);
-        List<Request> requests = changes ? changes() : Collections.nCopies(rng.oneOf(0, 1, 1, 1, 2, 3, 4), Request.VALUE);
+        List<Request> requests =
+                changes ? changes() : Collections.nCopies(rng.oneOf(0, 1, 1, 1, 2, 3, 4), Request.VALUE);
         Far far = isContended
                 ? draw(Far.values(), 80, 12, 3, 3, 1, 1)
-                : changes
-                        ? draw(Far.values(), 20, 12, 8, 30, 20, 10)
-                        : draw(Far.values(), 20, 32, 22, 8, 6, 12);
+                : changes ? draw(Far.values(), 20, 12, 8, 30, 20, 10) : draw(Far.values(), 20, 32, 22, 8, 6, 12);
         return new Scene(servers, election, requests, near(servers.get(0)), far, faults);
     }
 

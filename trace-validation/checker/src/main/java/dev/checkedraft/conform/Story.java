@@ -74,7 +74,9 @@ final class Story {
     /** Plays a story of about 200 inputs, which often begins with one of the {@link Openings}. */
     void play() {
         if (nodes.size() > 2 && rng.chance(0.35)) {
-            play(new Openings(rng, scene.servers()).any(run.setup(), run.hasOption(Extra.SNAPSHOTS)), rng.oneOf(0, 0, 1));
+            play(
+                    new Openings(rng, scene.servers()).any(run.setup(), run.hasOption(Extra.SNAPSHOTS)),
+                    rng.oneOf(0, 0, 1));
         } else {
             play(rng.oneOf(1, 2, 2, 3, 4, 6) + (generator.isContended ? 1 : 0));
         }

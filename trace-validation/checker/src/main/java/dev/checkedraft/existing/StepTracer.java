@@ -359,7 +359,10 @@ final class StepTracer {
         StateFields tracedAfter = states.of(lastState, after, input);
         disk.syncOldest(kept);
         List<Deed> completed = withoutLateMessages(deeds.subList(0, end), after);
-        boolean hasShown = completed.stream().anyMatch(this::outlivesCrash);
+        // The confirmation of a read may leave in a message that the spec does not have.
+        boolean hasConfirmed =
+                completed.stream().dropWhile(deed -> !(deed instanceof Told)).anyMatch(Sent.class::isInstance);
+        boolean hasShown = hasConfirmed || completed.stream().anyMatch(this::outlivesCrash);
         traceSeenSteps();
         if (completed.stream().anyMatch(StepTracer::isVisible)) {
             traceSteps();

@@ -13,6 +13,7 @@ import dev.checkedraft.core.LogChange;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.TraceAction;
 import java.time.Duration;
 import java.util.HashMap;
@@ -40,7 +41,7 @@ class ReadsAtFollowersTest {
         NO_WAIT
     }
 
-    private record Ask(String from, long term, String read) {}
+    private record Ask(String from, String read) {}
 
     private record Confirm(String from, long term, String read, boolean isResponse) {}
 
@@ -103,7 +104,7 @@ class ReadsAtFollowersTest {
                 started.add(read);
                 did.read(TraceAction.START_READ, read);
                 waiting.put(read, Long.MAX_VALUE);
-                config.peers().forEach(peer -> did.sent(new Ask(config.id(), number("currentTerm"), read), peer));
+                config.peers().forEach(peer -> did.sent(new Ask(config.id(), read), peer));
             }
         }
 
@@ -134,7 +135,7 @@ class ReadsAtFollowersTest {
         @Override
         public void receive(Object message) {
             if (message instanceof Ask ask) {
-                if (leads() && ask.term == number("currentTerm")) {
+                if (leads()) {
                     begin(ask.from, ask.read);
                 }
             } else if (message instanceof Confirm confirm) {
@@ -164,6 +165,24 @@ class ReadsAtFollowersTest {
         Conformance.drive(() -> new Reading(Bug.NONE), OPTIONS.withRuns(40, 100))
                 .mustConform();
         assertTrue(answersOfFollowers.get() >= 5, answersOfFollowers + " answers");
+    }
+
+    @Test
+    void confirmationCountsIfItsSenderCrashesInThatInput() {
+        Schedule schedule = Schedule.parse("""
+                nodes 3
+                with reads
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                read n1
+                deliver n1 n2 RequestVote -1 crash-after-deeds 2
+                restart n2
+                deliver n2 n1 RequestVoteResponse -1
+                """);
+        ConformReport report = Conformance.redrive(() -> new Reading(Bug.NONE), OPTIONS, schedule)
+                .mustConform();
+        assertTrue(report.lines().toString().contains("1 of 1 reads"), report.lines()::toString);
     }
 
     @Test
