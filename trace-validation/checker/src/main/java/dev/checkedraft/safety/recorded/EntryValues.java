@@ -1,5 +1,6 @@
 package dev.checkedraft.safety.recorded;
 
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Position;
@@ -83,8 +84,10 @@ final class EntryValues {
     }
 
     private void add(String server, String holder, Position position, Entry entry, Source source) {
-        hasConfiguration |= entry.voters() != null;
-        if (witnesses.contains(holder) || (entry.isNoOp() && holder.isEmpty() && !witnesses.isEmpty())) {
+        Voters voters = entry.voters();
+        boolean isNoOp = entry.isNoOp() && voters == null;
+        hasConfiguration |= voters != null;
+        if (witnesses.contains(holder) || (isNoOp && holder.isEmpty() && !witnesses.isEmpty())) {
             return;
         } else if (!entry.isNoOp() && !holder.isEmpty()) {
             withValues.add(holder);
@@ -93,19 +96,19 @@ final class EntryValues {
         Page page = page(position.term(), position.index() - slot);
         String file = page.files[slot];
         String noOp = page.noOps[slot];
-        int hash = hash(entry.value());
-        boolean differs = file != null && (page.hashes[slot] != hash || entry.isNoOp() != (noOp != null));
+        int hash = hash(voters == null ? entry.value() : voters.sets().toString());
+        boolean differs = file != null && (page.hashes[slot] != hash || isNoOp != (noOp != null));
         if (file != null && differs) {
             Source earlier = new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
             String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
                     + " another value at " + position + " than that entry had before";
             differences.putIfAbsent(
-                    noOp != null ? noOp : entry.isNoOp() ? holder : NO_NO_OP,
+                    noOp != null ? noOp : isNoOp ? holder : NO_NO_OP,
                     new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
         }
         if (file == null || (noOp != null && (differs || withValues.contains(holder)))) {
             page.hashes[slot] = hash;
-            page.noOps[slot] = entry.isNoOp() ? holder : null;
+            page.noOps[slot] = isNoOp ? holder : null;
             page.files[slot] = source.where().file();
             page.lines[slot] = source.where().line();
             page.orders[slot] = source.order();
