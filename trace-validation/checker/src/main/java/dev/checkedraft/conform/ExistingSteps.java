@@ -22,7 +22,6 @@ import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.Rng;
-import dev.checkedraft.trace.LogSize;
 
 /**
  * Random steps for an existing Raft implementation. Uses the same {@linkplain Plan plans} as tests of the core, and
@@ -85,7 +84,7 @@ final class ExistingSteps implements Scheduler {
 
     private static boolean isSnapshot(Deliver deliver, ClusterRun run) {
         NetworkMessage message = run.links().find(deliver.message());
-        return message != null && message.message().get("entries") instanceof LogSize;
+        return message != null && message.isSnapshot();
     }
 
     private static boolean mayRead(int node, ClusterRun run) {

@@ -31,7 +31,7 @@ final class PathSteps implements Scheduler {
         for (Move move : moves) {
             Message message = move.arriving();
             Decision decision = move.decision();
-            NetworkMessage packet = message == null ? null : run.firstMessage(message.fields());
+            NetworkMessage packet = message == null ? null : run.firstMessage(message);
             if (packet != null) {
                 run.carryOut(new Item(++id, new Deliver(packet.ref())));
             } else if (decision != null) {

@@ -3,6 +3,7 @@ package dev.checkedraft.drive;
 import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.explain.SentMessage;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.TraceEvent;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -51,15 +51,14 @@ record Deviation(
 
     /** The message that the event handles, as the network had it; null if that is unknown. */
     private @Nullable NetworkMessage handled() {
-        Map<String, Object> msg = event.msg();
         NetworkMessage message = arriving;
-        if (msg == null || message == null || event.action().isSend()) {
+        PortMessage msg = new PortMessage(Objects.requireNonNullElse(event.msg(), Map.of()));
+        if (msg.isNone() || message == null || event.action().isSend()) {
             return null;
         }
         boolean isIt = NodeIds.name(message.to()).equals(event.node())
-                && Stream.of("type", "from")
-                        .allMatch(field ->
-                                Objects.equals(msg.get(field), message.message().get(field)));
+                && msg.type().equals(message.message().type())
+                && msg.from().equals(message.message().from());
         return isIt ? message : null;
     }
 }

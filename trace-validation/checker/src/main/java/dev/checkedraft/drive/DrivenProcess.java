@@ -1,6 +1,5 @@
 package dev.checkedraft.drive;
 
-import dev.checkedraft.core.Config;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
@@ -10,9 +9,7 @@ import dev.checkedraft.schedule.NodeIds;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The process of a node. If the port allows it, the process is reused when the node restarts. */
@@ -39,19 +36,6 @@ public final class DrivenProcess implements AutoCloseable {
         return NodeIds.names(NodeIds.MOST).stream()
                 .map(node -> new DrivenProcess(node, launcher, patience))
                 .toList();
-    }
-
-    /** The fields of the input {@code start} that all versions of the protocol have. */
-    public static Map<String, Object> startFields(Config config) {
-        Map<String, Object> start = new LinkedHashMap<>();
-        start.put("id", config.id());
-        start.put("servers", config.servers());
-        start.put("seed", config.seed());
-        start.put("minElectionTimeout", config.minElectionTimeout());
-        start.put("maxElectionTimeout", config.maxElectionTimeout());
-        start.put("heartbeatInterval", config.heartbeatInterval());
-        start.put("maxEntries", config.maxEntries());
-        return start;
     }
 
     /** Prepares for a new run. */

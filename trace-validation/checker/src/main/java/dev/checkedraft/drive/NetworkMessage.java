@@ -1,21 +1,20 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.MessageKind;
-import dev.checkedraft.port.Messages;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.ReportedMessage;
 import java.util.List;
-import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A message that a node has sent, with its fields; these are empty if the spec has no such message. It is identified by
+ * A message that a node has sent, with its description, or none if the spec has no such message. It is identified by
  * the step that sent it, so that it keeps its identity when other steps are removed from the schedule.
  */
-public final class NetworkMessage extends Packet<Map<String, Object>> {
+public final class NetworkMessage extends Packet<PortMessage> {
     /** What the receiver gets. Messages with equal payloads on the same link may replace each other. */
     public final Object payload;
 
@@ -30,16 +29,16 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     /** The number of earlier messages of this kind that this step sent to the receiver. */
     int earlierInStep = 0;
 
-    NetworkMessage(int step, int from, int to, MessageKind kind, Map<String, Object> fields, Object payload) {
-        super(fields, from, to, kind, step);
+    NetworkMessage(int step, int from, int to, MessageKind kind, PortMessage message, Object payload) {
+        super(message, from, to, kind, step);
         this.payload = payload;
-        this.is = Messages.reported(fields);
+        this.is = message.reported();
         this.sentBy = step;
     }
 
     /** Whether it is a snapshot of an existing Raft, which is described as an AppendEntries. */
     public boolean isSnapshot() {
-        return message().get("entries") instanceof LogSize;
+        return message().fields().get("entries") instanceof LogSize;
     }
 
     Object content() {
@@ -50,8 +49,8 @@ public final class NetworkMessage extends Packet<Map<String, Object>> {
     @Override
     public String toString() {
         String from = " from " + NodeIds.name(from());
-        return message().isEmpty()
+        return message().isNone()
                 ? payload + from
-                : PortText.type(message()) + from + " " + PortText.fields(message());
+                : PortText.type(message().fields()) + from + " " + message().text();
     }
 }

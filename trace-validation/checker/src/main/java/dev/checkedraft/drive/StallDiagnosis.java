@@ -4,6 +4,7 @@ import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -87,8 +88,9 @@ final class StallDiagnosis implements Consumer<Decision> {
         for (int k = cluster.messages().size() - 1; k >= 0; k--) {
             NetworkMessage packet = cluster.messages().get(k);
             if (packet.kind() == MessageKind.APPEND_ENTRIES && packet.from() == leader && packet.to() == node) {
-                long before = packet.message().get("prevLogIndex") instanceof Long index ? index : 0;
-                long last = before + (packet.message().get("entries") instanceof List<?> entries ? entries.size() : 0);
+                ReportedMessage request = packet.is;
+                long before = request == null ? 0 : Math.max(0, request.logIndex());
+                long last = before + (request == null ? 0 : request.entries().size());
                 int has = cluster.lastIndex(node);
                 return before > has
                         ? pair + " entries after index " + before + ", but its log ends at " + has

@@ -74,7 +74,7 @@ public final class StepRecord {
         return new Line(
                 done.isEmpty() ? what : what + ": " + String.join("; ", done),
                 done.isEmpty() && decision instanceof Decision.Tick,
-                message != null && message.message().isEmpty() ? String.valueOf(message.payload) : "");
+                message != null && message.message().isNone() ? String.valueOf(message.payload) : "");
     }
 
     /** The step as part of a schedule. */

@@ -21,6 +21,7 @@ import dev.checkedraft.existing.GuessedState.Cause;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.Append;
@@ -455,7 +456,9 @@ final class ExistingNode extends DrivenNode {
                     number,
                     to,
                     kind == null ? MessageKind.APPEND_ENTRIES : kind,
-                    is == null ? Map.of() : Descriptions.fields(is).map(),
+                    is == null
+                            ? PortMessage.NONE
+                            : new PortMessage(Descriptions.fields(is).map()),
                     sent);
         }
     }

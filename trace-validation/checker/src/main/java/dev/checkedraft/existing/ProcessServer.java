@@ -9,6 +9,7 @@ import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.PortCapabilities;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.port.ProtocolException;
+import dev.checkedraft.port.StartInput;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
@@ -45,13 +46,13 @@ final class ProcessServer implements RaftServer {
         actions = deeds;
         budget = new AnswerBudget(disk);
         answers = new AnswerLine(config.id(), config.servers());
-        Map<String, Object> start = DrivenProcess.startFields(config);
+        StartInput start = new StartInput(config);
         start.put("voters", config.voters().sets());
         start.put("with", with);
         if (!capabilities.settings().isEmpty()) {
             start.put("settings", capabilities.settings());
         }
-        String fields = PortJson.write(start);
+        String fields = PortJson.write(start.fields());
         // The records are JSON already.
         String before = "{\"start\":" + fields.substring(0, fields.length() - 1) + ",\"disk\":[";
         ask(disk.stream().map(String::valueOf).collect(Collectors.joining(",", before, "]}}")));

@@ -1,28 +1,20 @@
 package dev.checkedraft.port;
 
-import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.NamedFields;
-import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.options.PreVoting.PreVote;
 import dev.checkedraft.options.PreVoting.PreVoteResponse;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.text.JsonWriter;
-import dev.checkedraft.trace.LogSize;
-import dev.checkedraft.trace.ReportedMessage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Messages between servers as maps of fields, as in the protocol and in traces.
- *
- * <p>The protocol has one message that the spec lacks, InstallSnapshot. To the spec, it is an AppendEntries with all
- * entries from the beginning of the log up to the snapshot's index.
  */
 public final class Messages {
     private static final List<String> SNAPSHOT_FIELDS = NamedFields.names("snapshot", "leaderCommit");
@@ -100,56 +92,5 @@ public final class Messages {
         fields.put("type", message.getClass().getSimpleName());
         fields.putAll(JsonWriter.components(message));
         return fields;
-    }
-
-    // To the spec -----------------------------------------------------------------------------------------------------
-
-    /** The message's type in the spec, which has none for {@link OptionMessages}. */
-    public static MessageKind kind(Map<String, Object> message) {
-        if (snapshot(message) != null) {
-            return MessageKind.APPEND_ENTRIES;
-        }
-        MessageKind kind = MessageKind.named(String.valueOf(message.get("type")));
-        if (kind == null) {
-            throw new IllegalArgumentException("unknown message type " + message.get("type"));
-        }
-        return kind;
-    }
-
-    /** The message with typed fields, an InstallSnapshot as an AppendEntries; null if the spec has no such message. */
-    public static @Nullable ReportedMessage reported(Map<String, Object> message) {
-        Snapshot snapshot = snapshot(message);
-        return ReportedMessage.of(
-                snapshot == null
-                        ? message
-                        : wholeLog(message, new LogSize(snapshot.index(), snapshot.term()), snapshot.index()));
-    }
-
-    /** The snapshot in a message; null if the message is not an InstallSnapshot. */
-    public static @Nullable Snapshot snapshot(Map<String, Object> message) {
-        return message.get("snapshot") instanceof Snapshot snapshot ? snapshot : null;
-    }
-
-    /**
-     * The message as the spec represents it.
-     *
-     * @param committed the committed entries, for an InstallSnapshot at least up to its index
-     */
-    public static Map<String, Object> inSpec(Map<String, Object> message, List<Entry> committed) {
-        Snapshot snapshot = snapshot(message);
-        if (snapshot == null) {
-            return message;
-        }
-        return wholeLog(message, List.copyOf(committed.subList(0, (int) snapshot.index())), (Long)
-                message.getOrDefault("leaderCommit", 0L));
-    }
-
-    private static Map<String, Object> wholeLog(Map<String, Object> message, Object entries, long commit) {
-        return NamedFields.wholeLog(
-                (Long) message.getOrDefault("term", 0L),
-                String.valueOf(message.get("from")),
-                String.valueOf(message.get("to")),
-                entries,
-                commit);
     }
 }

@@ -11,8 +11,8 @@ import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
-import dev.checkedraft.port.Messages;
 import dev.checkedraft.port.OptionMessages;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
 import dev.checkedraft.schedule.Decision.Compact;
@@ -23,9 +23,7 @@ import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -35,9 +33,9 @@ final class AnswerChecks {
     private final String name;
     private final PortState state;
     /** The messages that all nodes have sent so far. */
-    private final Set<Map<String, Object>> sentBefore;
+    private final Set<PortMessage> sentBefore;
 
-    AnswerChecks(ClusterRun run, String name, PortState state, Set<Map<String, Object>> sentBefore) {
+    AnswerChecks(ClusterRun run, String name, PortState state, Set<PortMessage> sentBefore) {
         this.run = run;
         this.name = name;
         this.state = state;
@@ -85,7 +83,7 @@ final class AnswerChecks {
         if (exchange.isTick()
                 || input instanceof Heartbeat
                 || input instanceof Compact
-                || !exchange.received().isEmpty()) {
+                || !exchange.received().isNone()) {
             throw misbehaved("refused an input that it must handle: "
                     + PortText.value(exchange.answer().error()));
         }
@@ -99,7 +97,7 @@ final class AnswerChecks {
         } else if (answer.error() != null && (hasEffects(answer) || answer.action() != null)) {
             throw misbehaved(what + ", but its answer also has \"action\", \"send\" or \"apply\"");
         }
-        state.checkUnchanged(answer.state(), what);
+        state.checkUnchanged(answer, what);
     }
 
     /** Checks the answer to an input that was not refused, and returns the node's action; null if it took none. */
@@ -107,8 +105,8 @@ final class AnswerChecks {
     Action checkAction(Exchange exchange) {
         Answer answer = exchange.answer();
         Action action = action(exchange);
-        for (Map<String, Object> message : answer.advice()) {
-            OptionMessages kind = OptionMessages.named(message.get("type"));
+        for (PortMessage message : exchange.advice()) {
+            OptionMessages kind = OptionMessages.named(message.type());
             if (kind != null && !run.hasOption(kind.extra())) {
                 throw misbehaved("sent a " + kind.label() + ", but \"with\" in start did not enable "
                         + kind.extra().label());
@@ -136,7 +134,7 @@ final class AnswerChecks {
             wanted = null;
         }
         boolean mayWait =
-                exchange.isTick() || (received == null && !exchange.received().isEmpty());
+                exchange.isTick() || (received == null && !exchange.received().isNone());
         Action action = exchange.answer().action();
         if (!exchange.answer().saysAction()) {
             return mayWait && !startsElection(exchange.answer()) ? null : wanted;
@@ -154,7 +152,8 @@ final class AnswerChecks {
     boolean startsElection(Answer answer) {
         Long term = answer.persist().currentTerm();
         return (term != null && term > state.currentTerm())
-                || answer.messages().stream().anyMatch(message -> Messages.kind(message) == MessageKind.REQUEST_VOTE);
+                || PortMessage.all(answer.messages()).stream()
+                        .anyMatch(message -> message.kind() == MessageKind.REQUEST_VOTE);
     }
 
     /** Checks that the node replaced all applied entries by a snapshot, or declined to, and did nothing else. */
@@ -175,28 +174,27 @@ final class AnswerChecks {
      * @return the fields shared by all messages that the action sends; null if there are none
      */
     @Nullable
-    Map<String, Object> checkSent(Exchange exchange, @Nullable Action action) {
+    PortMessage checkSent(Exchange exchange, @Nullable Action action) {
         MessageKind wanted = action == null ? null : action.sends();
         String did = action == null ? "nothing" : action.label();
         List<String> due = new ArrayList<>(
                 exchange.kind() == null ? NodeIds.names(run.setup().nodes()) : List.of(exchange.from()));
         due.remove(name);
         List<Object> receivers = new ArrayList<>();
-        Map<String, Object> common = null;
-        for (Map<String, Object> message : exchange.answer().messages()) {
-            MessageKind kind = Messages.kind(message);
-            String to = String.valueOf(message.get("to"));
-            if (!name.equals(message.get("from"))) {
-                throw misbehaved("sent a " + kind.label() + " whose \"from\" is " + message.get("from"));
+        PortMessage common = null;
+        for (PortMessage message : exchange.messages()) {
+            MessageKind kind = message.kind();
+            String to = message.to();
+            if (!name.equals(message.from())) {
+                throw misbehaved("sent a " + kind.label() + " whose \"from\" is " + message.from());
             } else if (to.equals(name)) {
                 throw misbehaved("sent a " + kind.label() + " to itself");
             } else if (kind == wanted && due.contains(to) && !receivers.contains(to)) {
                 receivers.add(to);
-                Map<String, Object> contents = new LinkedHashMap<>(message);
-                contents.keySet().removeAll(List.of("type", "from", "to"));
+                PortMessage contents = message.contents();
                 if (common != null && !common.equals(contents)) {
-                    throw misbehaved("sent " + kind.label() + "s with different contents: " + PortText.fields(common)
-                            + " and " + PortText.fields(contents));
+                    throw misbehaved("sent " + kind.label() + "s with different contents: " + common.text() + " and "
+                            + contents.text());
                 }
                 common = contents;
             } else if (kind != MessageKind.APPEND_ENTRIES && !sentBefore.contains(message)) {
@@ -220,9 +218,9 @@ final class AnswerChecks {
     /** Names the servers to which a message of this kind was due, but was not sent. */
     private static String missingReceivers(List<String> due, MessageKind kind, Answer answer) {
         List<String> missing = new ArrayList<>(due);
-        answer.messages().stream()
-                .filter(message -> Messages.kind(message) == kind)
-                .forEach(message -> missing.remove(String.valueOf(message.get("to"))));
+        PortMessage.all(answer.messages()).stream()
+                .filter(message -> message.kind() == kind)
+                .forEach(message -> missing.remove(message.to()));
         return missing.isEmpty() ? "" : " and none to " + String.join(", none to ", missing);
     }
 

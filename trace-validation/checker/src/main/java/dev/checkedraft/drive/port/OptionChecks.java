@@ -6,8 +6,8 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.Messages;
 import dev.checkedraft.port.OptionMessages;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.port.PortText;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -123,10 +122,9 @@ final class OptionChecks {
             return;
         }
         record(exchange, now);
-        for (Map<String, Object> message : exchange.answer().advice()) {
-            if (!name.equals(message.get("from")) || name.equals(message.get("to"))) {
-                throw broken(
-                        "sent a " + message.get("type") + " from " + message.get("from") + " to " + message.get("to"));
+        for (PortMessage message : exchange.advice()) {
+            if (!name.equals(message.from()) || name.equals(message.to())) {
+                throw broken("sent a " + message.type() + " from " + message.from() + " to " + message.to());
             }
         }
         checkMembers(exchange, before);
@@ -145,7 +143,7 @@ final class OptionChecks {
         }
         reads.checkConfirmations(exchange, before.currentTerm(), voters(now));
         exchange.answer().reads().forEach(read -> run.counts.used(Extra.READS));
-        if (Messages.snapshot(exchange.received()) != null
+        if (exchange.received().snapshot() != null
                 && exchange.answer().persist().snapshot() != null) {
             run.counts.used(Extra.SNAPSHOTS);
         }
@@ -158,7 +156,7 @@ final class OptionChecks {
     private void record(Exchange exchange, ServerView now) {
         clock += exchange.isTick() ? 1 : 0;
         timerReset = exchange.answer().grantsVote() ? clock : timerReset;
-        if (String.valueOf(exchange.received().get("type")).endsWith("Response")) {
+        if (exchange.received().type().endsWith("Response")) {
             answered.put(exchange.from(), clock);
         }
         boolean isOfTerm = exchange.number("term") == now.currentTerm();
@@ -195,7 +193,7 @@ final class OptionChecks {
         }
         exchange.sent(OptionMessages.PRE_VOTE).forEach(request -> checkPreVoteRequest(request, exchange, now));
         boolean isResponse = exchange.is(OptionMessages.PRE_VOTE_RESPONSE);
-        if (isResponse && Boolean.TRUE.equals(exchange.received().get("voteGranted"))) {
+        if (isResponse && exchange.received().grantsVote()) {
             if (exchange.number("term") != preVoteTerm) {
                 preVotes.clear();
                 preVoteTerm = exchange.number("term");
@@ -215,26 +213,25 @@ final class OptionChecks {
         }
     }
 
-    private static void checkPreVoteRequest(Map<String, Object> request, Exchange exchange, ServerView now) {
+    private static void checkPreVoteRequest(PortMessage request, Exchange exchange, ServerView now) {
         long lastTerm = now.termAt(now.lastIndex());
         if (exchange.is(OptionMessages.TIMEOUT_NOW)) {
             throw broken("sent a PreVote after a TimeoutNow: no node grants it while it hears from the leader, so the"
                     + " node must start the election at once");
         } else if (!exchange.isTick() || now.leads()) {
             throw broken("sent a PreVote, though its election timeout has not elapsed");
-        } else if (!Objects.equals(request.get("term"), now.currentTerm() + 1)) {
+        } else if (request.term() != now.currentTerm() + 1) {
             throw broken("sent a PreVote that is not of its next term, " + (now.currentTerm() + 1));
-        } else if (!Objects.equals(request.get("lastLogIndex"), (long) now.lastIndex())
-                || !Objects.equals(request.get("lastLogTerm"), lastTerm)) {
+        } else if (request.number("lastLogIndex") != now.lastIndex() || request.number("lastLogTerm") != lastTerm) {
             throw broken("sent a PreVote whose lastLogIndex and lastLogTerm do not match its log, which ends at index "
                     + now.lastIndex() + " with term " + lastTerm);
         }
     }
 
     private void checkPreVoteResponse(Exchange exchange, ServerView before) {
-        List<Map<String, Object>> responses = exchange.sent(OptionMessages.PRE_VOTE_RESPONSE);
+        List<PortMessage> responses = exchange.sent(OptionMessages.PRE_VOTE_RESPONSE);
         if (responses.size() != 1
-                || exchange.answer().advice().size() != 1
+                || exchange.advice().size() != 1
                 || !exchange.isAnsweredBy(responses.get(0), "term")) {
             throw broken("did not answer a PreVote with one PreVoteResponse of the same term to its sender");
         }
@@ -244,7 +241,7 @@ final class OptionChecks {
                 : exchange.number("lastLogTerm") > lastTerm;
         long silence = clock - leaderHeard;
         String grants = "grants a PreVote to " + exchange.from() + ", though ";
-        if (!Boolean.TRUE.equals(responses.get(0).get("voteGranted"))) {
+        if (!responses.get(0).grantsVote()) {
             if (isUpToDate && !before.leads() && clock - timerReset >= setup.minElectionTimeout()) {
                 throw broken("refuses a PreVote to " + exchange.from()
                         + ", though it hears from no leader and its own log is not more up-to-date");
@@ -302,11 +299,9 @@ final class OptionChecks {
             }
         }
         boolean isTransferring = !successor.isEmpty() && now.leads() && transferTerm == now.currentTerm();
-        for (Map<String, Object> message : exchange.sent(OptionMessages.TIMEOUT_NOW)) {
-            if (!isTransferring
-                    || !successor.equals(message.get("to"))
-                    || !Objects.equals(message.get("term"), transferTerm)) {
-                throw broken("sent a TimeoutNow to " + message.get("to") + " without a request to transfer leadership");
+        for (PortMessage message : exchange.sent(OptionMessages.TIMEOUT_NOW)) {
+            if (!isTransferring || !successor.equals(message.to()) || message.term() != transferTerm) {
+                throw broken("sent a TimeoutNow to " + message.to() + " without a request to transfer leadership");
             } else if (!now.knowsWhole(successor)) {
                 throw broken(
                         "sent a TimeoutNow to " + successor + " before it knew that " + successor + " has all entries");

@@ -1,11 +1,11 @@
 package dev.checkedraft.drive.port;
 
 import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.Network;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -18,7 +18,7 @@ final class OptionMessageDelivery {
     private static final int MAX_DELAY = 60;
 
     /** @param waits whether it waits while its link is cut */
-    private record PendingMessage(Map<String, Object> message, int due, boolean waits) {}
+    private record PendingMessage(PortMessage message, int due, boolean waits) {}
 
     private final long seed;
     private final Network<?> links;
@@ -42,8 +42,9 @@ final class OptionMessageDelivery {
      * @param step the number of the step that sends it
      * @param id the step's id, which stays the same when other steps are removed
      */
-    void send(Map<String, Object> message, int step, int id) {
-        long hash = SplitMix64.mix(seed ^ SplitMix64.mix(message.toString().hashCode() * 31L + id));
+    void send(PortMessage message, int step, int id) {
+        long hash =
+                SplitMix64.mix(seed ^ SplitMix64.mix(message.fields().toString().hashCode() * 31L + id));
         int fate = isReliable ? 2 : (int) (hash & 15);
         if (fate > 0) {
             pending.add(new PendingMessage(
@@ -53,7 +54,7 @@ final class OptionMessageDelivery {
 
     /** Removes and returns the next message that arrives by this step; null if there is none. */
     @Nullable
-    Map<String, Object> next(int step) {
+    PortMessage next(int step) {
         pending.removeIf(message -> message.due <= step && !message.waits && isCut(message));
         for (int k = 0; k < pending.size(); k++) {
             if (pending.get(k).due <= step && !isCut(pending.get(k))) {
@@ -64,8 +65,7 @@ final class OptionMessageDelivery {
     }
 
     private boolean isCut(PendingMessage pendingMessage) {
-        Map<String, Object> message = pendingMessage.message;
-        return links.isCut(
-                NodeIds.number(String.valueOf(message.get("from"))), NodeIds.number(String.valueOf(message.get("to"))));
+        PortMessage message = pendingMessage.message;
+        return links.isCut(NodeIds.number(message.from()), NodeIds.number(message.to()));
     }
 }

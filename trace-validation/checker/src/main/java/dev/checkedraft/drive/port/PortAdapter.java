@@ -6,13 +6,13 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.Quorums;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 
 /** Runs the processes of a port that speaks version 1 or 2 of the protocol. */
@@ -31,7 +31,7 @@ public final class PortAdapter implements Adapter {
             PortTrace trace,
             OptionMessageDelivery optionMessages,
             List<Entry> applied,
-            Set<Map<String, Object>> sent) {}
+            Set<PortMessage> sent) {}
 
     /** @param extras the options to enable; whether members change depends on a run's setup only */
     public PortAdapter(Pipe.Launcher launcher, Duration patience, Set<Extra> extras) {

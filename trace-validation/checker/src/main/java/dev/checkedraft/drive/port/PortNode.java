@@ -11,7 +11,6 @@ import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.DrivenNode;
-import dev.checkedraft.drive.DrivenProcess;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.drive.RunAborted;
@@ -20,10 +19,12 @@ import dev.checkedraft.drive.port.PortAdapter.SharedState;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.Messages;
 import dev.checkedraft.port.NodeNames;
 import dev.checkedraft.port.PortJson;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.port.PortText;
+import dev.checkedraft.port.StartInput;
+import dev.checkedraft.port.StateReport;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.Decision.ChangeVoters;
@@ -36,9 +37,7 @@ import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceEvent;
-import dev.checkedraft.trace.TraceMessage;
 import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -100,15 +99,15 @@ final class PortNode extends DrivenNode {
 
     void start() {
         List<String> with = run.enabledOptions();
-        Map<String, Object> start = DrivenProcess.startFields(run.setup().config(number));
-        start.put("durable", state.durable());
+        StartInput start = new StartInput(run.setup().config(number));
+        start.put("durable", state.durable().fields());
         if (!with.isEmpty()) {
             start.put("with", with);
         }
         if (run.hasOption(Extra.MEMBERS)) {
             start.put("voters", run.setup().firstVoters().sets());
         }
-        Answer answer = ask("start", start);
+        Answer answer = ask("start", start.fields());
         run.answers.add(answer);
         checks.checkStart(answer, with, connection.protocol());
         connection.started(answer);
@@ -120,9 +119,10 @@ final class PortNode extends DrivenNode {
     }
 
     private void traceRestart(Answer answer) {
-        Map<String, Object> fields = state.restart(answer.state());
+        StateReport whole = state.restart(answer);
         run.monitor.machines.restarted(number);
-        run.checker.check(() -> shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, fields)));
+        run.checker.check(
+                () -> shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, whole.fields())));
     }
 
     @Override
@@ -154,7 +154,7 @@ final class PortNode extends DrivenNode {
         if (input instanceof Compact && state.applied() <= state.snapshotIndex()) {
             return false;
         }
-        Exchange exchange = exchange(input, message == null ? Map.of() : message.message(), next);
+        Exchange exchange = exchange(input, message == null ? PortMessage.NONE : message.message(), next);
         int sent = decision instanceof CrashDuring crash ? crash.sent() : Integer.MAX_VALUE;
         if (sent == CrashDuring.BEFORE_PERSISTING) {
             return true;
@@ -175,9 +175,9 @@ final class PortNode extends DrivenNode {
 
     /** Delivers the messages of options that arrive in this step, except to nodes that are down. */
     private void deliverOptionMessages() {
-        Map<String, Object> message;
+        PortMessage message;
         while ((message = shared.optionMessages().next(run.checker.step() - 1)) != null) {
-            PortNode to = shared.nodes().get(NodeIds.number(String.valueOf(message.get("to"))) - 1);
+            PortNode to = shared.nodes().get(NodeIds.number(message.to()) - 1);
             if (to.isUp) {
                 Exchange exchange = to.exchange(new Timeout(to.number), message, null);
                 run.record().add(() -> List.of(describe(exchange)));
@@ -186,10 +186,10 @@ final class PortNode extends DrivenNode {
         }
     }
 
-    private Exchange exchange(Input input, Map<String, Object> message, @Nullable Voters next) {
+    private Exchange exchange(Input input, PortMessage message, @Nullable Voters next) {
         Answer answer;
-        if (!message.isEmpty()) {
-            answer = ask("message", message);
+        if (!message.isNone()) {
+            answer = ask("message", message.fields());
         } else if (next != null) {
             answer = ask("changeVoters", Map.of("voters", next.sets()));
         } else if (input instanceof Propose propose) {
@@ -231,7 +231,7 @@ final class PortNode extends DrivenNode {
         run.record().add(() -> List.of("AppendEntries " + PortText.fields(slice.fields())));
         // A port must handle any slice, but its own leader may never send this one.
         run.findings.limitTo(Grade.UNSAFE);
-        send(slice.fields(), true, Map.of());
+        send(new PortMessage(slice.fields()), true, PortMessage.NONE);
         return true;
     }
 
@@ -308,7 +308,7 @@ final class PortNode extends DrivenNode {
             options = new OptionChecks(run, number);
         }
         if (sent == Integer.MAX_VALUE) {
-            for (Map<String, Object> message : exchange.answer().advice()) {
+            for (PortMessage message : exchange.advice()) {
                 shared.optionMessages().send(message, run.checker.step() - 1, run.record().id);
             }
         }
@@ -338,7 +338,7 @@ final class PortNode extends DrivenNode {
         }
         Action action = run.checker.checked(() -> checks.checkAction(exchange));
         state.persist(answer.persist());
-        state.report(answer.state());
+        state.report(answer);
         run.checker.check(() -> trace(exchange, action));
         // A snapshot may include entries that were applied in the step that sends it.
         LogChange apply = answer.apply();
@@ -346,19 +346,24 @@ final class PortNode extends DrivenNode {
             apply(apply);
         }
         int count = 0;
-        for (Map<String, Object> message : answer.messages()) {
+        for (PortMessage message : exchange.messages()) {
             send(message, count++ < sent, exchange.received());
         }
         answer.reads().forEach(read -> run.monitor.answers(this, String.valueOf(read), state.applied(), 0));
     }
 
     private void trace(Exchange exchange, @Nullable Action action) {
-        Map<String, Object> common = checks.checkSent(exchange, action);
+        PortMessage common = checks.checkSent(exchange, action);
         if (action != null) {
-            Map<String, Object> msg =
-                    exchange.kind() == null ? null : Messages.inSpec(exchange.received(), shared.applied());
+
             String value = exchange.input() instanceof Propose propose ? TestValues.text(propose.value()) : null;
-            TraceEvent event = new TraceEvent(action, name, msg, common, value, tracedState(exchange.answer()));
+            TraceEvent event = new TraceEvent(
+                    action,
+                    name,
+                    exchange.kind() == null ? null : exchange.received().inSpec(shared.applied()),
+                    common == null ? null : common.fields(),
+                    value,
+                    tracedState(exchange.answer()).fields());
             Voters next = exchange.voters();
             shared.trace().feed(next == null ? event : event.withVoters(next));
         }
@@ -376,14 +381,13 @@ final class PortNode extends DrivenNode {
     }
 
     /** The state fields of an event: those reported and, unless it is among them, the log as persisted. */
-    private Map<String, Object> tracedState(Answer answer) {
-        Map<String, Object> fields = new LinkedHashMap<>(answer.state());
+    private StateReport tracedState(Answer answer) {
+        StateReport reported = new StateReport(answer.state());
         LogChange log = answer.persist().snapshot() == null ? answer.persist().log() : state.wholeLog();
-        if (log != null || run.level == Level.ALL) {
-            // Entries that were not persisted are not in the log.
-            fields.putIfAbsent("log", log == null ? new LogChange(state.lastIndex() + 1L, List.of()) : log);
-        }
-        return fields;
+        // Entries that were not persisted are not in the log.
+        return log == null && run.level != Level.ALL
+                ? reported
+                : reported.orLog(log == null ? new LogChange(state.lastIndex() + 1L, List.of()) : log);
     }
 
     /**
@@ -391,40 +395,41 @@ final class PortNode extends DrivenNode {
      *
      * @param handled the message that the node is handling; empty if there is none
      */
-    private void send(Map<String, Object> message, boolean leaves, Map<String, Object> handled) {
-        MessageKind kind = Messages.kind(message);
+    private void send(PortMessage message, boolean leaves, PortMessage handled) {
+        MessageKind kind = message.kind();
         if (kind == MessageKind.APPEND_ENTRIES) {
             if (run.level == Level.ELECTION) {
                 return;
             }
-            state.sentEntries(
-                    ReportedMessage.of(TraceMessage.APPEND_ENTRIES, message).term());
+            state.sentEntries(message.term());
             run.checker.check(() -> traceAppendEntries(message));
         } else if (leaves) {
             shared.sent().add(message);
         }
-        String to = String.valueOf(message.get("to"));
+        String to = message.to();
         if (leaves && !to.equals(name)) {
-            run.monitor.sends(this, to, Messages.reported(message), Messages.reported(handled));
-            run.send(number, NodeIds.number(to), kind, message, message);
+            run.monitor.sends(this, to, message.reported(), handled.reported());
+            run.send(number, NodeIds.number(to), kind, message, message.fields());
         }
     }
 
-    private void traceAppendEntries(Map<String, Object> message) {
-        Snapshot snapshot = Messages.snapshot(message);
+    private void traceAppendEntries(PortMessage message) {
+        Snapshot snapshot = message.snapshot();
         if (snapshot != null) {
             checks.checkSentSnapshot(snapshot);
         }
-        Map<String, Object> append = Messages.inSpec(message, shared.applied());
-        shared.trace().feed(new TraceEvent(Action.SEND_APPEND_ENTRIES, name, append, null, null, Map.of()));
+
+        shared.trace()
+                .feed(new TraceEvent(
+                        Action.SEND_APPEND_ENTRIES, name, message.inSpec(shared.applied()), null, null, Map.of()));
     }
 
     /** Describes the arrival of an option's message. */
     private static String describe(Exchange exchange) {
         List<String> effects = effects(exchange.answer());
-        Map<String, Object> message = exchange.received();
-        return message.get("to") + " gets " + message.get("type") + " from " + exchange.from() + " "
-                + PortText.fields(message) + (effects.isEmpty() ? "" : ": " + String.join("; ", effects));
+        PortMessage message = exchange.received();
+        return message.to() + " gets " + message.type() + " from " + exchange.from() + " " + message.text()
+                + (effects.isEmpty() ? "" : ": " + String.join("; ", effects));
     }
 
     /** Describes what an answer does. */
@@ -442,9 +447,9 @@ final class PortNode extends DrivenNode {
         Optional.ofNullable(persist.snapshot()).ifPresent(snapshot -> stored.add(PortText.value(snapshot)));
         List<String> effects = new ArrayList<>(persist.isNothing() ? List.of() : List.of(stored.toString()));
         Map<String, List<String>> sent = new LinkedHashMap<>();
-        for (Map<String, Object> message : answer.send()) {
-            sent.computeIfAbsent(message.get("type") + " " + PortText.fields(message), same -> new ArrayList<>())
-                    .add(String.valueOf(message.get("to")));
+        for (PortMessage message : PortMessage.all(answer.send())) {
+            sent.computeIfAbsent(message.type() + " " + message.text(), same -> new ArrayList<>())
+                    .add(message.to());
         }
         sent.forEach((what, to) -> effects.add("sends " + what + " to " + String.join(", ", to)));
         LogChange applied = answer.apply();

@@ -10,11 +10,12 @@ import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Answer;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortText;
+import dev.checkedraft.port.StateReport;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.validate.ServerView;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -35,7 +36,9 @@ final class PortState {
     private @Nullable Snapshot snapshot = null;
 
     /** The last reported value of every state field since the node started. */
-    private final Map<String, Object> reported = new HashMap<>();
+    private StateReport report = new StateReport(Map.of());
+
+    private ReportedState reported = ReportedState.of(report.fields());
     /** Whether it has reported its commit index after its answer to start, which may be out of date. */
     private boolean hasReportedCommitIndex = false;
     /** The term of the last AppendEntries that it has sent since it started; 0 if none. */
@@ -74,20 +77,8 @@ final class PortState {
     // Persisted state -------------------------------------------------------------------------------------------------
 
     /** The field {@code durable} of the input {@code start}. */
-    Map<String, Object> durable() {
-        Map<String, Object> durable = fields(log.subList((int) snapshotIndex(), log.size()));
-        if (snapshot != null) {
-            durable.put("snapshot", snapshot);
-        }
-        return durable;
-    }
-
-    private Map<String, Object> fields(Object itsLog) {
-        Map<String, Object> fields = new LinkedHashMap<>();
-        fields.put("currentTerm", currentTerm);
-        fields.put("votedFor", votedFor);
-        fields.put("log", itsLog);
-        return fields;
+    StateReport durable() {
+        return StateReport.persisted(currentTerm, votedFor, log.subList((int) snapshotIndex(), log.size()), snapshot);
     }
 
     LogChange wholeLog() {
@@ -99,15 +90,13 @@ final class PortState {
      *
      * @return the state for the trace, in which fields that the port does not report have the persisted values
      */
-    Map<String, Object> restart(Map<String, Object> state) {
+    StateReport restart(Answer answer) {
         hasReportedCommitIndex = false;
         ledTerm = 0;
         applied = snapshotIndex();
-        reported.clear();
-        reported.putAll(state);
-        Map<String, Object> fields = fields(wholeLog());
-        fields.putAll(state);
-        return fields;
+        report = new StateReport(answer.state());
+        reported = ReportedState.of(report.fields());
+        return StateReport.persisted(currentTerm, votedFor, wholeLog(), null).then(answer);
     }
 
     /** Whether persisting this would change anything. Unchanged state may be persisted again. */
@@ -184,19 +173,10 @@ final class PortState {
 
     // Reported state --------------------------------------------------------------------------------------------------
 
-    void report(Map<String, Object> state) {
-        hasReportedCommitIndex |= state.containsKey("commitIndex");
-        state.forEach((field, value) -> reported.put(field, overlay(reported.get(field), value)));
-    }
-
-    /** The new value of a field. A matchIndex may be reported for some servers only. */
-    private static Object overlay(@Nullable Object older, Object newer) {
-        if (!(older instanceof Map<?, ?> before && newer instanceof Map<?, ?> now)) {
-            return newer;
-        }
-        Map<@Nullable Object, @Nullable Object> both = new HashMap<>(before);
-        both.putAll(now);
-        return both;
+    void report(Answer answer) {
+        hasReportedCommitIndex |= answer.state().containsKey("commitIndex");
+        report = report.then(answer);
+        reported = ReportedState.of(report.fields());
     }
 
     void sentEntries(long term) {
@@ -205,24 +185,23 @@ final class PortState {
 
     /** The term that the node has reported, or else persisted. */
     long likelyTerm() {
-        return reported.get("currentTerm") instanceof Long term ? term : currentTerm;
+        return reported.currentTerm() == ReportedMessage.UNKNOWN ? currentTerm : reported.currentTerm();
     }
 
     /** The vote that the node has reported, or else persisted; empty for nobody. */
     String likelyVote() {
-        Optional<?> vote = reported.get("votedFor") instanceof Optional<?> known ? known : votedFor;
-        return vote.map(String::valueOf).orElse("");
+        String vote = reported.votedFor();
+        return vote == null ? votedFor.orElse("") : vote;
     }
 
     /** Whether the node has reported that it leads, or else has acted as leader in its term. */
     boolean likelyLeads() {
-        Object role = reported.get("role");
-        return role == null ? ledTerm > 0 && ledTerm >= currentTerm : role.equals("Leader");
+        return reported.role().isEmpty() ? ledTerm > 0 && ledTerm >= currentTerm : reported.leads();
     }
 
     /** The commit index that the node has reported, or else what it has applied. */
     long likelyCommitIndex() {
-        return reported.get("commitIndex") instanceof Long index ? Math.max(index, applied) : applied;
+        return Math.max(reported.commitIndex(), applied);
     }
 
     /** The last configuration in some entries; {@code first} if they have none. */
@@ -237,21 +216,15 @@ final class PortState {
 
     /** Whether the node has reported a role other than leader. */
     boolean isKnownNotToLead() {
-        return !"Leader".equals(reported.getOrDefault("role", "Leader"));
+        return !reported.role().isEmpty() && !reported.leads();
     }
 
     /** Checks that no field differs from its last reported value. {@code what} says why, after the node's name. */
-    void checkUnchanged(Map<String, Object> state, String what) {
-        state.forEach((field, now) -> {
-            Object before = reported.get(field);
-            boolean isSame = now instanceof LogChange change
-                    ? change.from() == log.size() + 1L && change.entries().isEmpty()
-                    : before == null || overlay(before, now).equals(overlay(now, before));
-            if (!isSame) {
-                throw misbehaved(what + ", but changed " + field + " from " + PortText.value(before) + " to "
-                        + PortText.value(now));
-            }
-        });
+    void checkUnchanged(Answer answer, String what) {
+        String change = report.changeBy(answer, log.size());
+        if (change != null) {
+            throw misbehaved(what + ", but changed " + change);
+        }
     }
 
     // Applied entries -------------------------------------------------------------------------------------------------
@@ -266,8 +239,8 @@ final class PortState {
         if (apply.from() != applied + 1) {
             throw applied(
                     "entries from index " + apply.from() + " on, but the next index to apply is " + (applied + 1));
-        } else if (hasReportedCommitIndex && reported.get("commitIndex") instanceof Long index && last > index) {
-            throw applied("up to index " + last + ", but its commitIndex is " + index);
+        } else if (hasReportedCommitIndex && last > reported.commitIndex()) {
+            throw applied("up to index " + last + ", but its commitIndex is " + reported.commitIndex());
         } else if (isLogKnown && last > log.size()) {
             throw applied("up to index " + last + ", but its persisted log ends at index " + log.size());
         }

@@ -5,6 +5,7 @@ import static dev.checkedraft.drive.port.OptionChecks.broken;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.port.OptionMessages;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.Decision.Read;
 import java.util.HashMap;
 import java.util.List;
@@ -20,7 +21,7 @@ final class ReadChecks {
     /** The arrival times of the reads that no quorum has confirmed yet, by id. */
     private final Map<Long, Long> unconfirmed = new HashMap<>();
     /** The time at which each round of Confirm messages was first sent. */
-    private final Map<Object, Long> roundSent = new HashMap<>();
+    private final Map<Long, Long> roundSent = new HashMap<>();
     /** For each node, the time at which the latest round that it has confirmed was first sent. */
     private final Map<String, Long> confirmed = new HashMap<>();
 
@@ -71,9 +72,8 @@ final class ReadChecks {
         } else if (isOfTerm && exchange.is(OptionMessages.CONFIRM_RESPONSE)) {
             confirmed.merge(exchange.from(), roundSent.getOrDefault(exchange.number("round"), 0L), Math::max);
         }
-        exchange.sent(OptionMessages.CONFIRM)
-                .forEach(sent -> roundSent.putIfAbsent(sent.getOrDefault("round", 0L), now));
-        List<Map<String, Object>> responses = exchange.sent(OptionMessages.CONFIRM_RESPONSE);
+        exchange.sent(OptionMessages.CONFIRM).forEach(sent -> roundSent.putIfAbsent(sent.number("round"), now));
+        List<PortMessage> responses = exchange.sent(OptionMessages.CONFIRM_RESPONSE);
         if (!isOfTerm || !exchange.is(OptionMessages.CONFIRM)) {
             if (!responses.isEmpty()) {
                 throw broken("sent a ConfirmResponse without a Confirm of its term");

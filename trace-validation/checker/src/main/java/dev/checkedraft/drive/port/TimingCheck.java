@@ -7,7 +7,7 @@ import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.drive.RunCounts;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
-import dev.checkedraft.port.Messages;
+import dev.checkedraft.port.PortMessage;
 import dev.checkedraft.schedule.Decision.Timeout;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Setup;
@@ -15,7 +15,6 @@ import dev.checkedraft.text.Plurals;
 import dev.checkedraft.validate.ServerView;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 
 /**
  * Checks that a node's elections and heartbeats happen at the right time, by counting ticks (section 5.2; figure 2,
@@ -109,9 +108,9 @@ final class TimingCheck {
         boolean isTick = exchange.isTick();
         Arrays.setAll(sinceAppendEntries, peer -> sinceAppendEntries[peer] + (isTick ? 1 : 0));
         boolean hasSent = false;
-        for (Map<String, Object> message : exchange.answer().messages()) {
-            if (Messages.kind(message) == MessageKind.APPEND_ENTRIES) {
-                sinceAppendEntries[NodeIds.number(String.valueOf(message.get("to")))] = 0;
+        for (PortMessage message : exchange.messages()) {
+            if (message.kind() == MessageKind.APPEND_ENTRIES) {
+                sinceAppendEntries[NodeIds.number(message.to())] = 0;
                 hasSent = true;
             }
         }

@@ -1,7 +1,7 @@
 package dev.checkedraft.safety.recorded;
 
-import dev.checkedraft.core.Voters;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;

@@ -1,0 +1,28 @@
+package dev.checkedraft.port;
+
+import dev.checkedraft.core.Config;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Builds the input {@code start}, beginning with the fields that all versions of the protocol have. */
+public final class StartInput {
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+
+    public StartInput(Config config) {
+        fields.put("id", config.id());
+        fields.put("servers", config.servers());
+        fields.put("seed", config.seed());
+        fields.put("minElectionTimeout", config.minElectionTimeout());
+        fields.put("maxElectionTimeout", config.maxElectionTimeout());
+        fields.put("heartbeatInterval", config.heartbeatInterval());
+        fields.put("maxEntries", config.maxEntries());
+    }
+
+    public void put(String name, Object value) {
+        fields.put(name, value);
+    }
+
+    public Map<String, ?> fields() {
+        return fields;
+    }
+}
