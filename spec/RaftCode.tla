@@ -34,10 +34,6 @@ VARIABLES
     \* The arguments of a call.
     msg, proposed, upTo, peer
 
-AnyMessage == Any!Ind!RequestVotes \cup Any!Ind!RequestVoteResponses
-              \cup Any!Ind!AppendEntriesMessages \cup Any!Ind!AppendEntriesResponses
-              \cup Any!Heartbeats \cup Any!CommitIndexMessages
-
 \* Not assumed: it only tells the prover of which sort each variable is. A number may be negative.
 Sorts ==
     /\ self \in Server /\ servers \in Seq(Server) /\ place \in [Server -> Nat] /\ peers \in Seq(Server)

@@ -34,10 +34,6 @@ InCall == "InCall"
 Doomed == "Doomed"
 Down   == "Down"
 
-AnyMessage == Any!Ind!RequestVotes \cup Any!Ind!RequestVoteResponses
-              \cup Any!Ind!AppendEntriesMessages \cup Any!Ind!AppendEntriesResponses
-              \cup Any!Heartbeats \cup Any!CommitIndexMessages
-
 Log   == Seq(Any!Raft!Entry)
 Disks == [currentTerm : Nat, votedFor : Server \cup {Nil}, log : Log, compacted : Nat]
 

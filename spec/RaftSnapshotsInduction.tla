@@ -61,6 +61,10 @@ Chosen(t, k)   == Any!Chosen(t, k)
 Acked(t, j, k) == Any!Acked(t, j, k)
 Agree(a, b, k) == Any!Agree(a, b, k)
 
+AnyMessage == Any!Ind!RequestVotes \cup Any!Ind!RequestVoteResponses
+              \cup Any!Ind!AppendEntriesMessages \cup Any!Ind!AppendEntriesResponses
+              \cup Any!Heartbeats \cup Any!CommitIndexMessages
+
 SnapshotsOK == compacted \in [Server -> Nat] /\ offered \subseteq (Nat \X (Nat \ {0}))
 
 \* No server writes to itself, and no message is of term 0.

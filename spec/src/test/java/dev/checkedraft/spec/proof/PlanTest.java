@@ -59,7 +59,9 @@ class PlanTest {
                 "AnyRaftInduction",
                 "RaftMembershipInduction",
                 "ReadsInduction",
-                "AnyRaftMessagesInduction"
+                "AnyRaftMessagesInduction",
+                "RaftSnapshotsInduction",
+                "RaftRunsInduction"
             })
     @Tag("prover") // seconds of Z3
     void falseIsNotProved(String plan) throws Exception {
@@ -81,7 +83,9 @@ class PlanTest {
                 "RaftMembershipInduction",
                 "ReadsInduction",
                 "RaftMessagesInduction",
-                "AnyRaftMessagesInduction"
+                "AnyRaftMessagesInduction",
+                "RaftSnapshotsInduction",
+                "RaftRunsInduction"
             })
     @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {
@@ -105,7 +109,9 @@ class PlanTest {
                 "AnyRaftInduction",
                 "RaftMembershipInduction",
                 "ReadsInduction",
-                "AnyRaftMessagesInduction"
+                "AnyRaftMessagesInduction",
+                "RaftSnapshotsInduction",
+                "RaftRunsInduction"
             })
     @Tag("prover") // seconds of Z3
     void aStepThatAsksForWhatIsNotThereIsSeen(String plan) throws Exception {
@@ -187,6 +193,32 @@ class PlanTest {
         Path spec = with("RaftInduction", "Lie == " + formula, claim("Lie", sort, List.of()));
         IOException e = assertThrows(IOException.class, () -> Proof.read(spec, "RaftInduction"));
         assertTrue(String.valueOf(e.getMessage()).contains(".json: Lie " + reason), e::toString);
+    }
+
+    /** A symbol of the solver has the value of its argument in only one state. */
+    @Test
+    void aNamedOperatorMayPrimeItsParameter() throws Exception {
+        Path spec = with(
+                "RaftInduction",
+                "Same(x) == x' = x\nLie == \\A i \\in Server : Same(role[i])",
+                claim("Lie", "step", List.of()));
+        Path plan = spec.resolve("proof/RaftInduction.json");
+        Files.writeString(plan, Files.readString(plan).replace("\"named\": [", "\"named\": [\"Same\", "));
+        List<Obligation> restarts = Proof.read(spec, "RaftInduction").obligations("Lie"::equals, "Restart"::equals);
+        assertEquals(Set.of("Lie"), Proving.lost(Proving.prove(restarts)));
+    }
+
+    /** Adopt is a step of the module that RaftRunsInduction extends, but not of the one that proves TermLogGrows. */
+    @ParameterizedTest
+    @CsvSource({"Raft!Restart, true", "Adopt, false", "Crash, false"})
+    @Tag("prover") // four modules are read
+    void aClaimAboutStepsIsUsedOnlyOfTheStepsOfItsProof(String action, boolean isUsed) throws IOException {
+        assertEquals(
+                Set.of(isUsed),
+                Proof.read(SPEC.root(), "RaftRunsInduction").listed("ChosenRemain"::equals, action::equals).stream()
+                        .filter(one -> one.claim().equals("ChosenRemain"))
+                        .map(one -> one.uses().contains("Any!TermLogGrows"))
+                        .collect(Collectors.toSet()));
     }
 
     /** A step that begins with a definition is a step. */

@@ -152,7 +152,7 @@ public final class CodeProof {
     }
 
     /** The clauses that hold before a call. */
-    private List<Term> given(Call call, List<String> uses, CodeSpec module) {
+    List<Term> given(Call call, List<String> uses, CodeSpec module) {
         List<Term> given = new ArrayList<>(Query.prepared(module.optional(call.name() + "Given")));
         for (String use : uses) {
             if (!facts.contains(use)) {

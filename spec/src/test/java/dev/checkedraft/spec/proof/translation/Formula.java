@@ -20,6 +20,9 @@ record Formula(String type, String operator, List<Object> pieces, Set<String> bo
     /** The operator of an expression that is a name. */
     static final String NAME = "name";
 
+    /** The type of a formula about two states. */
+    static final String STEP = "Step";
+
     private static final Map<String, String> CONSTANTS = Map.of(
             "Bool",
             "TRUE",

@@ -25,7 +25,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
 
-/** No random formula that TLC finds false in a small model is proved. */
+/** No random formula that TLC finds false in a small model is proved, whatever the plan asks for. */
 class GeneratedFormulasTest {
     /** How many formulas the long run has. */
     private static final int MANY = Integer.getInteger("raft.formulas", 4_000);
@@ -78,7 +78,7 @@ class GeneratedFormulasTest {
         try {
             Random random = new Random(seed);
             int servers = 1 + random.nextInt(3);
-            GeneratedSpec spec = new GeneratedSpec(directory, servers);
+            GeneratedSpec spec = new GeneratedSpec(directory, servers, new GeneratedPlan(random));
             Grammar grammar = new Grammar(random);
             List<Map<String, Object>> states =
                     Stream.generate(() -> spec.state(random)).limit(STATES).toList();

@@ -58,7 +58,10 @@ final class GeneratedSpec {
     private final String module;
     private final List<Atom> servers;
 
-    GeneratedSpec(Path directory, int servers) throws IOException {
+    private final GeneratedPlan plan;
+
+    GeneratedSpec(Path directory, int servers, GeneratedPlan plan) throws IOException {
+        this.plan = plan;
         this.directory = directory;
         this.servers = Tlc.servers(servers);
         try (InputStream in = GeneratedSpec.class.getResourceAsStream("Generated.tla")) {
@@ -164,13 +167,19 @@ final class GeneratedSpec {
 
     // -------------------------------------------------------------------------------------------------------- verdicts
 
-    /** The claim that an expression does not have this value in a state; of that, the claim says what the expression mentions. */
+    /** The claim that an expression does not have this value in a state; of that, the claim says what the expression, the
+     * operators or the step depend on. */
     private String claim(Formula formula, Map<String, Object> state, Object value) {
         List<String> known = new ArrayList<>(List.of("Server = {" + String.join(", ", servers()) + "}"));
         for (int k = 1; k < servers.size(); k++) {
             known.add(NAMES.get(k) + " \\notin {" + String.join(", ", NAMES.subList(0, k)) + "}");
         }
-        String text = formula.toString();
+        boolean isStep = formula.type().equals(Formula.STEP);
+        if (isStep) {
+            // Even if the formula primes only constants, the claim is about a step.
+            known.add("count' > count");
+        }
+        String text = formula + " count ready number" + (isStep ? " known" : "");
         state.forEach((name, is) -> {
             if (text.contains(name)) {
                 equations(name, is, known);
@@ -219,7 +228,7 @@ final class GeneratedSpec {
             }
         }
         Files.writeString(directory.resolve("Generated.tla"), text + "\n====\n");
-        Files.writeString(directory.resolve("proof/Generated.json"), plan(claims));
+        Files.writeString(directory.resolve("proof/Generated.json"), plan.json(formulas, claims));
         Proof proof = Proof.read(directory, "Generated");
         Map<String, List<Obligation>> obligations = obligations(proof, supported(claims));
         List<Judged> judged = new ArrayList<>();
@@ -246,7 +255,11 @@ final class GeneratedSpec {
             List<Atom> arguments = new ArrayList<>(servers);
             arguments.add(Atom.VALUE);
             return IntStream.range(0, count)
-                    .mapToObj(k -> tlc.value("E" + k, arguments, tlc.bound(states.get(k % states.size()))))
+                    .mapToObj(k -> {
+                        Map<String, Object> before = states.get(k % states.size());
+                        Map<String, Object> after = tlc.successors("Next", before).get(0);
+                        return tlc.value("E" + k, arguments, tlc.bound(before), tlc.bound(after));
+                    })
                     .toList();
         } finally {
             TlcAgain.forgetNames();
@@ -261,26 +274,18 @@ final class GeneratedSpec {
         }
     }
 
-    private static String plan(List<String> claims) {
-        return IntStream.range(0, claims.size())
-                .filter(k -> !claims.get(k).isEmpty())
-                .mapToObj(k -> ", {\"name\": \"Claim" + k + "\", \"sort\": \"consequence\", \"uses\": [\"TypeOK\"]}")
-                .collect(Collectors.joining("\n", """
-                        {"module": "Generated", "init": "Init", "next": "ProofNext", "actions": "Next",
-                        "kinds": ["TypeOK"], "defined": ["TypeOK"],
-                        "claims": [{"name": "TypeOK", "sort": "invariant"}
-                        """, "]}"));
-    }
-
     /** The obligations for each claim, except for those that are refused. There may be none, if it is plainly so. */
     private static Map<String, List<Obligation>> obligations(Proof proof, List<String> claims) {
         Map<String, List<Obligation>> all = new HashMap<>();
         try {
-            List<Obligation> found = proof.obligations(claims::contains, ""::equals);
+            List<Obligation> found = proof.obligations(claims::contains, action -> !action.equals("Init"));
             claims.forEach(claim -> all.put(claim, new ArrayList<>()));
-            found.forEach(one -> Objects.requireNonNull(all.get(
-                            one.way().isEmpty() ? one.claim() : one.way().get(0)))
-                    .add(one));
+            for (Obligation one : found) {
+                String claim = one.claim().equals("DEFINED") ? one.way().get(0) : one.claim();
+                if (claims.contains(claim)) {
+                    all.get(claim).add(one);
+                }
+            }
         } catch (UntranslatableException e) {
             int half = claims.size() / 2;
             if (half > 0) {
@@ -294,7 +299,7 @@ final class GeneratedSpec {
     /** The names of the claims that can be translated, which is quickly said. */
     private List<String> supported(List<String> claims) throws IOException {
         TranslatedSpec spec = new TranslatedSpec(SpecTree.read(directory, "Generated"), List.of("TypeOK"), Set.of());
-        Translator translator = spec.state();
+        Translator translator = spec.states();
         List<String> supported = new ArrayList<>();
         for (int k = 0; k < claims.size(); k++) {
             if (!claims.get(k).isEmpty()) {

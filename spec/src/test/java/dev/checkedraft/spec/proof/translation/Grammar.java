@@ -70,6 +70,7 @@ final class Grammar {
                     .toList()
                     .forEach(type -> depths.put(type, most));
         }
+        depths.put(Formula.STEP, 2);
     }
 
     private void read(String line) {
@@ -108,7 +109,7 @@ final class Grammar {
         names = 0;
         Map<String, String> scope = new HashMap<>();
         servers.forEach(name -> scope.put(name, "Server"));
-        return of(random.nextInt(3) == 0 ? "Bool" : one(ANY), depth, scope);
+        return of(one(List.of("Bool", Formula.STEP, one(ANY), one(ANY))), depth, scope);
     }
 
     private <T> T one(List<T> list) {

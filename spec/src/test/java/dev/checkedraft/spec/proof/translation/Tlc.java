@@ -136,7 +136,7 @@ final class Tlc {
     }
 
     /** The value of an operator for these arguments; undefined where TLC says that there is an error. */
-    Object value(String operator, List<Atom> arguments, TLCState state) {
+    Object value(String operator, List<Atom> arguments, TLCState before, TLCState after) {
         OpDefNode definition = definition(operator);
         Context context = Context.Empty;
         for (int k = 0; k < arguments.size(); k++) {
@@ -144,7 +144,7 @@ final class Tlc {
         }
         try {
             return object(
-                    tool.eval(definition.getBody(), context, state, state, EvalControl.Clear, CostModel.DO_NOT_RECORD));
+                    tool.eval(definition.getBody(), context, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD));
         } catch (EvalException | Assert.TLCRuntimeException e) {
             return Kleene.UNDEFINED;
         }

@@ -43,10 +43,26 @@ Init == /\ count = 0 /\ flag = FALSE /\ ready = {} /\ queue = << >>
         /\ messages = {}
         /\ terms    = [t \in {} |-> << >>]
 
-Stay == UNCHANGED vars
-Next == Stay
+Change == /\ count' = count + 1 /\ flag' = ~flag /\ ready' = Server \ ready /\ queue' = Append(queue, count)
+          /\ number' = [i \in Server |-> known[i][i]]
+          /\ UNCHANGED <<vote, role, group, known, log, messages, terms>>
+Next == Change
 ProofNext == Next
 Spec == Init /\ [][Next]_vars
+
+\* Operators that a plan may name, close, or say to be total.
+Plus(x)     == x + count
+IsReady(i)  == i \in ready
+Above(x)    == {i \in Server : number[i] > x}
+Longer(s)   == Append(s, count)
+Top(s)      == s[Len(s)]
+Same(x)     == x' = x
+Stays(x)    == UNCHANGED x
+After(x)    == x'
+Reaches(x)  == x >= count'
+Grows(x)    == After(Plus(x)) > Plus(x)
+Later(x, y) == LET z == x IN z' = y
+Gains(x)    == Above(x)' \ Above(x)
 
 THEOREM Spec => []TypeOK
 
