@@ -257,6 +257,7 @@ KeepsLeader ==
 Reports(ready, action) ==
     /\ ready.action = action
     /\ IF action = "Action.HANDLE_APPEND_ENTRIES" /\ msg.term >= currentTerm[self] THEN leader' = msg.from ELSE KeepsLeader
+    /\ elapsed' <= elapsed + (IF action = "null" THEN 1 ELSE 0)
     /\ Saves(ready)
     /\ \A k \in 1..ready.messages.size : IsSent(ready.messages.at[k])
     /\ Applies(ready)
@@ -278,6 +279,7 @@ IsAddressed   == msg.to = self /\ msg.from \in Peers
 HasHeader == msg.term >= 1 /\ msg.from # msg.to
 HasEntries == \A k \in DOMAIN msg.entries :
                   msg.entries[k].term >= 1 /\ msg.entries[k].value \in Value \cup {NoOp} \cup Configurations
+HasTermsBetween == \A k \in DOMAIN msg.entries : msg.entries[k].term \in msg.prevLogTerm..msg.term
 IsPosition(index, term, most) == index >= 0 /\ term \in 0..most /\ (index = 0 <=> term = 0)
 
 VoteWellFormed     == HasHeader /\ IsPosition(msg.lastLogIndex, msg.lastLogTerm, msg.term - 1)
@@ -287,7 +289,7 @@ InstallWellFormed  ==
     HasHeader /\ IsPosition(Len(msg.entries), Raft!LastTerm(msg.entries), msg.term) /\ msg.leaderCommit >= 0
 AppendWellFormed   ==
     /\ HasHeader /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, msg.term) /\ msg.leaderCommit >= 0
-    /\ \A k \in DOMAIN msg.entries : msg.entries[k].term \in msg.prevLogTerm..msg.term
+    /\ HasTermsBetween
 AppendOrdered      == \A a, b \in DOMAIN msg.entries : a < b => msg.entries[a].term <= msg.entries[b].term
 
 VoteGiven     == Arrives("RequestVote")
@@ -355,9 +357,11 @@ ElectStep(ready) ==
     /\ Tells(ready, "Action.START_ELECTION")
     /\ \A j \in Peers : HasMessage(ready, "RequestVote", j)
 
-HeartbeatStep(ready) == UNCHANGED <<serverVars, messages>> /\ Tells(ready, "null")
+IsIdle(ready) == UNCHANGED <<serverVars, messages>> /\ Tells(ready, "null")
 
-TickStep(ready) == IF ready.action = "null" THEN HeartbeatStep(ready) ELSE ElectStep(ready)
+HeartbeatStep(ready) == IsIdle(ready) /\ elapsed' <= elapsed
+
+TickStep(ready) == IF ready.action = "null" THEN IsIdle(ready) ELSE ElectStep(ready)
 
 \* The empty string is NoOp, and any other is a value.
 ProposeGiven     == proposed \in Value \cup {NoOp}
@@ -380,12 +384,13 @@ ChangeStep(ready) ==
 \* The result is the new node. With the disk of a server that has never run, the step changes nothing.
 RestartArguments == <<JavaConfig, Disk>>
 RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
-RestartStep(node) == Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil
+RestartStep(node) == RestartAccepted /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ elapsed' = 0
 
 CompactArguments == <<upTo>>
 CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
 CompactStep(snapshot) ==
-    CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo) /\ KeepsLeader
+    /\ CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo)
+    /\ KeepsLeader /\ elapsed' <= elapsed
 
 \* A result is the steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, result.leaderCommit).
 OfferArguments == <<peer, upTo>>
@@ -448,6 +453,25 @@ IsNoOpResult     == proposed \in Configurations \/ proposed = NoOp
 NewSnapshotArguments == <<upTo, msg.term, JavaVoters(Initial)>>
 NewSnapshotAccepted  == IsPosition(upTo, msg.term, msg.term)
 NewSnapshotReturns(snapshot) == NewSnapshotAccepted /\ snapshot.index = upTo /\ snapshot.term = msg.term
+
+NewEntryArguments == <<upTo, proposed>>
+NewEntryGiven     == proposed \in Value \cup {NoOp}
+NewEntryAccepted  == upTo >= 1
+NewEntryReturns(entry) == NewEntryAccepted /\ IsEntry(entry, [term |-> upTo, value |-> proposed])
+
+NewHardStateArguments == <<upTo, leader>>
+NewHardStateAccepted  == upTo > 0 \/ (upTo = 0 /\ leader = Nil)
+NewHardStateReturns(state) == NewHardStateAccepted /\ state.currentTerm = upTo /\ state.votedFor = leader
+
+\* The message only lends its fields: a term, a snapshot's last position, and any entries.
+NewDiskGiven ==
+    msg.term >= 0 /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, Large) /\ HasEntries /\ Len(msg.entries) < Half
+NewDiskArguments ==
+    <<[currentTerm |-> msg.term, votedFor |-> Nil],
+      [isNull |-> msg.prevLogIndex = 0, index |-> msg.prevLogIndex, term |-> msg.prevLogTerm, voters |-> JavaVoters(Initial)],
+      JavaEntries(msg.entries, 0)>>
+NewDiskReturns(disk) == msg.prevLogTerm <= msg.term /\ HasTermsBetween
+NewDiskAccepted      == NewDiskReturns(Nil) /\ AppendOrdered
 
 WholeLogGiven     == compacted[self] = 0
 WholeLogArguments == <<Disk.hardState, Disk.log>>

@@ -14,7 +14,7 @@ public final class Compaction {
 
     /**
      * Replaces the entries up to an index by a snapshot. The caller must persist the returned snapshot and the state
-     * machine's data at that index in one step, after the Readys so far.
+     * machine's data at that index in one step, after the Readys so far and before later ones.
      *
      * @param index the index of an entry that a {@link Ready} has handed out
      */

@@ -15,6 +15,7 @@ import java.util.Set;
  * @param observers methods without parameters whose results are further fields of what a call returns
  * @param withinCalls the methods of which only their use by the calls is proved
  * @param assumed the code of which RaftCode.tla assumes what it does, with the checksum of the source that does so
+ * @param records the components of each public record. RaftCode.tla knows them by name, but callers by their order
  * @param notCovered the methods of which nothing is proved
  */
 record CodePlan(
@@ -26,6 +27,7 @@ record CodePlan(
         List<String> observers,
         List<String> withinCalls,
         Map<String, String> assumed,
+        Map<String, String> records,
         List<String> notCovered) {
     /**
      * A call of a method.

@@ -12,6 +12,7 @@ import dev.checkedraft.spec.proof.smt.NormalForm;
 import dev.checkedraft.spec.proof.smt.Query;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.smt.Theory;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
@@ -148,6 +149,8 @@ public final class CodeProof {
             });
         } catch (Refusal e) {
             throw e.at(machine.place);
+        } catch (UntranslatableException e) {
+            throw new Refusal(call.method() + ": RaftCode.tla cannot describe a value of this call: " + e.getMessage());
         }
     }
 

@@ -133,6 +133,22 @@ final class Coverage {
             }
         });
         unexecuted.forEach(this::checkUnchanged);
+        source.classes.stream()
+                .filter(type -> type.getKind() == ElementKind.RECORD && isPublic(type))
+                .forEach(this::checkComponents);
+    }
+
+    private static boolean isPublic(TypeElement type) {
+        return type.getModifiers().contains(Modifier.PUBLIC)
+                && (!(type.getEnclosingElement() instanceof TypeElement outer) || isPublic(outer));
+    }
+
+    private void checkComponents(TypeElement type) {
+        String names = String.join(
+                ", ", Source.fields(type).stream().map(Object::toString).toList());
+        if (!names.equals(plan.records().get(Source.name(type)))) {
+            throw refusal(type, "has other components than \"records\" in proof/RaftCode.json says: " + names);
+        }
     }
 
     /** Whether a method gets an object of a class of the core. Only a class, unlike a record, can be or hold a node. */

@@ -305,7 +305,7 @@ final class Library {
     Seq elements(Value collection) {
         if (collection instanceof SubList part
                 && part.list().cell().writes == part.writes()
-                && machine.loops == part.loops()) {
+                && machine.round.equals(part.round())) {
             return Sequences.part(elements(part.list()), part.from(), part.to());
         } else if (collection instanceof ReadOnly view) {
             return elements(view.list());
@@ -322,7 +322,7 @@ final class Library {
     private Value subList(Value list, Term from, Term to) {
         machine.check(isRange(from, to, elements(list).size()), "no IndexOutOfBoundsException");
         if (list instanceof Ref ref) {
-            return new SubList(ref, from, to, ref.cell().writes, machine.loops);
+            return new SubList(ref, from, to, ref.cell().writes, machine.round);
         } else if (list instanceof Seq all) {
             return Sequences.part(all, from, to);
         }

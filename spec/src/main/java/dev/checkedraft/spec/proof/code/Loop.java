@@ -67,7 +67,8 @@ record Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body
         Term round = machine.fresh("round", Term.INT);
         machine.assume(Term.and(between(first, round, MOST_ROUNDS), invariant.holds.apply(round)));
         machine.store.putAll(invariant.cells.apply(round));
-        machine.loops++;
+        Term outer = machine.round;
+        machine.round = round;
         try {
             machine.under(test(round), () -> {
                 body.accept(round);
@@ -76,7 +77,7 @@ record Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body
                 throw machine.dead();
             });
         } finally {
-            machine.loops--;
+            machine.round = outer;
         }
     }
 

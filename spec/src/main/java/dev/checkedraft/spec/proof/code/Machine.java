@@ -73,8 +73,8 @@ final class Machine {
     /** See {@link Check}. */
     int forgotten;
 
-    /** In how many loops the run is that are proved by induction. */
-    int loops;
+    /** The symbol for the round of the innermost loop that is being proved by induction; 0 outside of all. */
+    Term round = Arithmetic.ZERO;
 
     private final List<Exit> exits = new ArrayList<>();
 

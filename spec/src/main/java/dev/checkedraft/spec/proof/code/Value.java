@@ -73,8 +73,8 @@ sealed interface Value {
     /** A reference to something that can change. Two references are aliases if they have the same cell. */
     record Ref(Machine.Cell cell) implements Value {}
 
-    /** A subList of an ArrayList, valid until the list is written again, and outside of further loops. */
-    record SubList(Ref list, Term from, Term to, int writes, int loops) implements Value {}
+    /** A subList of an ArrayList, valid until the list is written again, and only in its own {@link Machine#round}. */
+    record SubList(Ref list, Term from, Term to, int writes, Term round) implements Value {}
 
     /** A view of a list, through which the list cannot be modified. */
     record ReadOnly(Ref list) implements Value {}

@@ -20,10 +20,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/**
- * The core's sources with some changes.
- *
- */
+/** The core's sources with some changes. */
 record EditedCore(String what, Outcome expect, List<Edit> edits) {
     static final Path SPEC = Path.of("").toAbsolutePath();
     static final Path CORE = SPEC.resolve("../impl/src/main/java/dev/checkedraft/core");

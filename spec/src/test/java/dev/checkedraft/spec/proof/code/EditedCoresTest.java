@@ -35,7 +35,9 @@ class EditedCoresTest {
     record Bug(String id, String what, String breaks, List<Edit> edits) {}
 
     static List<EditedCore> edited() throws IOException {
-        return JsonFile.read(EDITS, Cores.class).cores();
+        return JsonFile.read(EDITS, Cores.class).cores().stream()
+                .filter(core -> core.what().matches(System.getProperty("raft.cores", ".*")))
+                .toList();
     }
 
     /** The bugs with which the other checks are tested, as far as they are in the core and break safety. */
@@ -79,7 +81,7 @@ class EditedCoresTest {
         }
         if (result.outcome() == Outcome.REFUSED) {
             assertTrue(
-                    result.why().matches("(\\w+\\.java:\\d+|\\w+\\.\\w+\\(.*\\)|proof/RaftCode.json).*"), result.why());
+                    result.why().matches("(\\w+\\.java:\\d+|[\\w.<>]+\\(.*\\)|proof/RaftCode.json).*"), result.why());
         }
     }
 }

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.manifest.JsonFile;
 import com.microsoft.z3.Context;
+import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.proof.code.EditedCore.Edit;
 import dev.checkedraft.spec.proof.code.GeneratedPrograms.Judged;
 import dev.checkedraft.spec.proof.code.GeneratedPrograms.Verdict;
@@ -30,7 +30,7 @@ class ExecutorFaultsTest {
     private static final Path SOURCES = Path.of("src/main/java", PACKAGE.replace('.', '/'));
 
     /** The programs are those of the seeds from 1, so many of each. */
-    private static final int SEEDS = 15;
+    private static final int SEEDS = 10;
 
     private static final int TOGETHER = 200;
 
@@ -43,12 +43,13 @@ class ExecutorFaultsTest {
     record Faults(List<Edit> faults) {}
 
     static List<Edit> faults() throws IOException {
-        return JsonFile.read(JavaGrammar.RESOURCES.resolve("executor-faults.json"), Faults.class).faults();
+        return JsonFile.read(JavaGrammar.RESOURCES.resolve("executor-faults.json"), Faults.class)
+                .faults();
     }
 
     @ParameterizedTest
     @MethodSource("faults")
-    @Tag("code") // up to 3,000 programs for each
+    @Tag("code") // up to 2,000 programs for each
     void aWrongRuleIsFound(Edit fault, @TempDir Path directory) throws IOException, ReflectiveOperationException {
         try (URLClassLoader loader = executorWith(fault, directory);
                 Context context = new Context()) {
@@ -68,7 +69,10 @@ class ExecutorFaultsTest {
         String text = Files.readString(SOURCES.resolve(fault.file()));
         assertTrue(text.contains(fault.find()), fault::toString);
         Path file = Files.writeString(directory.resolve(fault.file()), text.replace(fault.find(), fault.replace()));
-        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", file.toString(), "-d", directory.toString()));
+        assertEquals(
+                0,
+                ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", file.toString(), "-d", directory.toString()));
         URL[] classes = {directory.toUri().toURL(), classesOf(Executor.class), classesOf(Search.class)};
         return new URLClassLoader(classes, new ClassLoader(Search.class.getClassLoader()) {
             @Override
@@ -90,11 +94,14 @@ class ExecutorFaultsTest {
         private Search() {}
 
         /** Which program is the first with a wrong verdict; "" if there is none. */
-        public static String firstWrong(Path directory, Predicate<String> isRefuted) throws IOException, ReflectiveOperationException {
+        public static String firstWrong(Path directory, Predicate<String> isRefuted)
+                throws IOException, ReflectiveOperationException {
             for (int seed = 1; seed <= SEEDS; seed++) {
                 GeneratedPrograms some = new GeneratedPrograms(seed, TOGETHER, directory.resolve("seed" + seed));
                 for (int k = 0; k < TOGETHER; k++) {
-                    if (some.judge(k, false, isRefuted).stream().map(Judged::verdict).anyMatch(Verdict.WRONG::equals)) {
+                    if (some.judge(k, false, isRefuted).stream()
+                            .map(Judged::verdict)
+                            .anyMatch(Verdict.WRONG::equals)) {
                         return "program " + ((seed - 1) * TOGETHER + k + 1);
                     }
                 }

@@ -5,16 +5,15 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.manifest.SpecFiles;
-import dev.checkedraft.spec.manifest.SpecCopy;
-import net.jqwik.api.Example;
-import dev.checkedraft.spec.manifest.Cleanup;
-import dev.checkedraft.spec.proof.smt.Lists;
 import com.microsoft.z3.Context;
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.SpecCopy;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import dev.checkedraft.spec.proof.code.Execution.Ending;
 import dev.checkedraft.spec.proof.code.Machine.Cell;
 import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Query;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.translation.Translation;
@@ -43,6 +42,7 @@ import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.type.TypeMirror;
 import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -86,7 +86,8 @@ class RealCallsTest {
         }
     }
 
-    private void compare(Path spec, Predicate<String> chosen, long seed) throws IOException, ReflectiveOperationException {
+    private void compare(Path spec, Predicate<String> chosen, long seed)
+            throws IOException, ReflectiveOperationException {
         Path directory = Cleanup.temporaryDirectory("calls");
         try (URLClassLoader loader = compiled(directory)) {
             @SuppressWarnings("unchecked") // RandomCalls.java.txt says so
@@ -139,7 +140,8 @@ class RealCallsTest {
                     input.add(agreement.of(symbols.get(k), before, real.get(k)));
                 }
                 Object result = call(method, real.subList(1, real.size()), loader);
-                String exception = result instanceof Throwable ? result.getClass().getName() : Execution.RETURNS;
+                String exception =
+                        result instanceof Throwable ? result.getClass().getName() : Execution.RETURNS;
                 Function<Ending, Term> outcome = end -> Term.and(
                         agreement.of(end.result(), end.store(), result),
                         agreement.of(symbols.get(0), end.store(), real.get(0)));
@@ -155,7 +157,8 @@ class RealCallsTest {
                         isProved.test(execution.endsNever(exception, outcome)),
                         () -> where + " of " + real.subList(1, real.size()) + " is proved not to give " + result);
                 boolean isExact = isProved.test(execution.endsOnly(exception, outcome));
-                verdicts.merge((exception.isEmpty() ? "returns" : "throws") + (isExact ? " exactly" : ""), 1, Integer::sum);
+                verdicts.merge(
+                        (exception.isEmpty() ? "returns" : "throws") + (isExact ? " exactly" : ""), 1, Integer::sum);
                 if (isExact) {
                     neverExact.remove(call.name());
                 }
@@ -170,7 +173,8 @@ class RealCallsTest {
     /** The server, followed by the receiver and the arguments, as RaftCode.tla describes them. */
     private static List<Value> symbols(CodeProof proof, Call call, Bridge bridge) {
         ExecutableElement method = proof.coverage.method(call.method());
-        TypeMirror nodes = proof.coverage.method("RaftNode.tick()").getEnclosingElement().asType();
+        TypeMirror nodes =
+                proof.coverage.method("RaftNode.tick()").getEnclosingElement().asType();
         List<TypeMirror> types = new ArrayList<>();
         if (hasReceiver(method)) {
             types.add(method.getEnclosingElement().asType());
@@ -193,7 +197,8 @@ class RealCallsTest {
         Class<?> owner = loader.loadClass(declared.getEnclosingElement().toString());
         Executable found = Stream.<Executable>concat(Stream.of(owner.getMethods()), Stream.of(owner.getConstructors()))
                 .filter(one -> declared.getSimpleName().contentEquals(one instanceof Method ? one.getName() : "<init>"))
-                .filter(one -> one.getParameterCount() == declared.getParameters().size())
+                .filter(one ->
+                        one.getParameterCount() == declared.getParameters().size())
                 .findFirst()
                 .orElseThrow();
         try {
@@ -201,7 +206,10 @@ class RealCallsTest {
                 return constructor.newInstance(arguments.toArray());
             }
             int first = Modifier.isStatic(found.getModifiers()) ? 0 : 1;
-            return ((Method) found).invoke(arguments.get(0), arguments.subList(first, arguments.size()).toArray());
+            return ((Method) found)
+                    .invoke(
+                            arguments.get(0),
+                            arguments.subList(first, arguments.size()).toArray());
         } catch (InvocationTargetException e) {
             return e.getCause();
         }

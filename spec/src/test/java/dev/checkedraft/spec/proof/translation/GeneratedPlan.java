@@ -11,7 +11,8 @@ import java.util.TreeMap;
 /** A plan for Generated.tla that asks at random for all that helps the solver. None of it may make a false claim provable. */
 final class GeneratedPlan {
     private static final List<String> OPERATORS = List.of(
-            "Plus", "IsReady", "Above", "Longer", "Top", "Same", "Stays", "After", "Reaches", "Grows", "Later", "Gains");
+            "Plus", "IsReady", "Above", "Longer", "Top", "Same", "Stays", "After", "Reaches", "Grows", "Later",
+            "Gains");
     private static final List<String> TOTAL = List.of("Plus", "IsReady", "Above", "Longer");
     private static final List<String> CHANGED = List.of("count", "flag", "ready", "queue", "number");
     private static final List<String> NUMBERS = List.of("0", "count", "Plus(1)", "Top(queue)", "queue[7]");
@@ -35,10 +36,28 @@ final class GeneratedPlan {
                 all.add(claim("Claim" + k, formulas.get(k)));
             }
         }
-        return new ObjectMapper().writeValueAsString(Map.of(
-                "module", "Generated", "init", "Init", "next", "ProofNext", "actions", "Next",
-                "kinds", List.of("TypeOK"), "defined", List.of("TypeOK"),
-                "named", named, "closed", closed, "total", total, "claims", all));
+        return new ObjectMapper()
+                .writeValueAsString(Map.of(
+                        "module",
+                        "Generated",
+                        "init",
+                        "Init",
+                        "next",
+                        "ProofNext",
+                        "actions",
+                        "Next",
+                        "kinds",
+                        List.of("TypeOK"),
+                        "defined",
+                        List.of("TypeOK"),
+                        "named",
+                        named,
+                        "closed",
+                        closed,
+                        "total",
+                        total,
+                        "claims",
+                        all));
     }
 
     /** A formula gets the same help wherever it stands, so that a failure can be simplified. */
@@ -46,15 +65,35 @@ final class GeneratedPlan {
         Random random = new Random(formula.toString().hashCode());
         boolean isStep = formula.type().equals(Formula.STEP);
         Map<String, String> witnesses = new TreeMap<>();
-        formula.all().filter(GeneratedPlan::bindsNumber).forEach(part -> some(NUMBERS, 10, random)
-                .forEach(witness -> witnesses.put(part.bound().iterator().next(), witness)));
+        formula.all()
+                .filter(GeneratedPlan::bindsNumber)
+                .forEach(part -> some(NUMBERS, 10, random)
+                        .forEach(
+                                witness -> witnesses.put(part.bound().iterator().next(), witness)));
         Map<String, Object> help = Map.of(
-                "action", isStep ? "Change" : "", "because", "of chance",
-                "hints", some(NUMBERS, 10, random), "cases", some(CASES, 10, random));
+                "action",
+                isStep ? "Change" : "",
+                "because",
+                "of chance",
+                "hints",
+                some(NUMBERS, 10, random),
+                "cases",
+                some(CASES, 10, random));
         return Map.of(
-                "name", name, "sort", isStep ? "step" : "consequence", "uses", List.of("TypeOK"),
-                "hides", some(CHANGED, isStep ? 5 : 0, random), "opens", some(closed, 70, random),
-                "witnesses", witnesses, "help", List.of(help));
+                "name",
+                name,
+                "sort",
+                isStep ? "step" : "consequence",
+                "uses",
+                List.of("TypeOK"),
+                "hides",
+                some(CHANGED, isStep ? 5 : 0, random),
+                "opens",
+                some(closed, 70, random),
+                "witnesses",
+                witnesses,
+                "help",
+                List.of(help));
     }
 
     private static boolean bindsNumber(Formula formula) {

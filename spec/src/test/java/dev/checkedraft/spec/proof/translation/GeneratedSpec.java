@@ -257,7 +257,8 @@ final class GeneratedSpec {
             return IntStream.range(0, count)
                     .mapToObj(k -> {
                         Map<String, Object> before = states.get(k % states.size());
-                        Map<String, Object> after = tlc.successors("Next", before).get(0);
+                        Map<String, Object> after =
+                                tlc.successors("Next", before).get(0);
                         return tlc.value("E" + k, arguments, tlc.bound(before), tlc.bound(after));
                     })
                     .toList();

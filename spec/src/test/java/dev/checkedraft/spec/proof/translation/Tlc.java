@@ -143,8 +143,8 @@ final class Tlc {
             context = context.cons(definition.getParams()[k], value(arguments.get(k)));
         }
         try {
-            return object(
-                    tool.eval(definition.getBody(), context, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD));
+            return object(tool.eval(
+                    definition.getBody(), context, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD));
         } catch (EvalException | Assert.TLCRuntimeException e) {
             return Kleene.UNDEFINED;
         }
