@@ -463,15 +463,27 @@ NewHardStateArguments == <<upTo, leader>>
 NewHardStateAccepted  == upTo > 0 \/ (upTo = 0 /\ leader = Nil)
 NewHardStateReturns(state) == NewHardStateAccepted /\ state.currentTerm = upTo /\ state.votedFor = leader
 
-\* The message only lends its fields: a term, a snapshot's last position, and any entries.
+\* Below, the message only lends its fields: a term, a snapshot's last position, any entries, and whether a part is null.
+FullEntryArguments == <<upTo, proposed, [isNull |-> msg.success, key |-> Initial]>>
+FullEntryGiven     == NewEntryGiven
+FullEntryAccepted  == upTo >= 1 /\ (msg.success \/ proposed = NoOp)
+FullEntryReturns(entry) == FullEntryAccepted
+
 NewDiskGiven ==
-    msg.term >= 0 /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, Large) /\ HasEntries /\ Len(msg.entries) < Half
+    /\ msg.term > 0 \/ (msg.term = 0 /\ leader = Nil)
+    /\ IsPosition(msg.prevLogIndex, msg.prevLogTerm, Large) /\ (msg.success => msg.prevLogIndex = 0)
+    /\ HasEntries /\ Len(msg.entries) < Half
 NewDiskArguments ==
-    <<[currentTerm |-> msg.term, votedFor |-> Nil],
-      [isNull |-> msg.prevLogIndex = 0, index |-> msg.prevLogIndex, term |-> msg.prevLogTerm, voters |-> JavaVoters(Initial)],
+    <<[currentTerm |-> msg.term, votedFor |-> leader],
+      [isNull |-> msg.success, index |-> msg.prevLogIndex, term |-> msg.prevLogTerm, voters |-> JavaVoters(Initial)],
       JavaEntries(msg.entries, 0)>>
 NewDiskReturns(disk) == msg.prevLogTerm <= msg.term /\ HasTermsBetween
 NewDiskAccepted      == NewDiskReturns(Nil) /\ AppendOrdered
+
+NewLogGiven     == NewDiskGiven /\ msg.success
+NewLogArguments == <<[currentTerm |-> msg.term, votedFor |-> leader], JavaEntries(msg.entries, 0)>>
+NewLogAccepted  == NewDiskAccepted
+NewLogReturns(disk) == HasTermsBetween
 
 WholeLogGiven     == compacted[self] = 0
 WholeLogArguments == <<Disk.hardState, Disk.log>>

@@ -55,8 +55,8 @@ import picocli.CommandLine.Option;
         },
         mixinStandardHelpOptions = true)
 final class VerifyCommand implements Callable<Integer> {
-    /** Two servers with a third term and a restart, and three servers without. */
-    private static final List<Bounds> BOUNDS = List.of(new Bounds(2, 3, 2, 1), new Bounds(3, 2, 2, 0));
+    /** The proof covers the source for any size. These show the same of the compiled core; {@code raft explore} has more. */
+    private static final Bounds BOUNDS = new Bounds(2, 3, 2, 1);
 
     /** What precedes the report on a failed run. */
     static final String FIRST_FAILURE = "; the first of them:\n";
@@ -98,9 +98,7 @@ final class VerifyCommand implements Callable<Integer> {
         boolean holds = true;
         if (part == null) {
             holds = checkAndProve();
-            for (Bounds bounds : BOUNDS) {
-                holds &= explore(bounds);
-            }
+            holds &= explore(BOUNDS);
         }
         holds &= runAndReplay();
         holds &= runInTwoProcesses();

@@ -73,6 +73,7 @@ final class Expressions {
         executor.subset.checkType(type);
         Value value = evaluate(tree);
         machine.check(Term.bool(type.getKind() == TypeKind.VOID || !value.equals(NEVER)), "not reached");
+        machine.check(Term.not(value.is(one -> isPrimitive(tree) && one.equals(NULL))), "no unboxing of null");
         return value;
     }
 
@@ -149,6 +150,10 @@ final class Expressions {
 
     private boolean isPrimitive(Tree tree) {
         return source.type(tree).getKind().isPrimitive();
+    }
+
+    private boolean isString(Tree tree) {
+        return String.valueOf(source.types.asElement(source.type(tree))).equals("java.lang.String");
     }
 
     private Value constant(@Nullable Object value) {
@@ -327,7 +332,9 @@ final class Expressions {
     Value text(ExpressionTree tree) {
         if (tree instanceof ParenthesizedTree inner) {
             return text(inner.getExpression());
-        } else if (tree instanceof ConditionalExpressionTree choice) {
+        } else if (tree instanceof ConditionalExpressionTree choice
+                && (isString(choice.getTrueExpression()) || isString(choice.getFalseExpression()))) {
+            // Its type may be outside of the subset, but nothing is unboxed.
             return machine.choose(
                     condition(choice.getCondition()),
                     () -> text(choice.getTrueExpression()),

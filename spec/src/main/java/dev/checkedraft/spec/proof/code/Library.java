@@ -48,7 +48,7 @@ final class Library {
     private final Values values;
     private final Sequences sequences;
 
-    /** The size of the list that was asked for its size last. */
+    /** The size of the list that was asked for its size last; 0 in runs that did not ask. */
     private Term lastSize = ZERO;
 
     Library(Machine machine) {
@@ -197,6 +197,9 @@ final class Library {
                             .toList());
         } else if (!Heap.isImmutable(a) || !Heap.isImmutable(b)) {
             throw new Refusal("equals of objects that can change", "compare their fields");
+        } else if ((a.mayBeUnknown() || b.mayBeUnknown()) && !(a instanceof Prim || b instanceof Prim)) {
+            // It may be a subList whose list has changed, which throws.
+            throw new Refusal("equals of an object that RaftCode.tla does not describe", "describe it in Node");
         }
         return machine.fresh("any", Term.BOOL);
     }
@@ -330,8 +333,9 @@ final class Library {
     }
 
     Value size(Value list) {
-        lastSize = elements(list).size();
-        return new Prim(lastSize);
+        Term size = elements(list).size();
+        lastSize = values.isTrial ? lastSize : Term.ite(machine.live(), size, ZERO);
+        return new Prim(size);
     }
 
     Value newArray(Term size) {

@@ -94,7 +94,7 @@ final class Machine {
     }
 
     /** The condition that the run gets here. */
-    private Term live() {
+    Term live() {
         List<Term> all = new ArrayList<>(List.of(path));
         for (Exit exit : exits.subList(outerExits, exits.size())) {
             exit.jumps.forEach(jump -> all.add(Term.not(jump.condition)));
