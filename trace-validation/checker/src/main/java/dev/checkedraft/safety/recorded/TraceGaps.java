@@ -92,12 +92,20 @@ final class TraceGaps {
     private final Set<Long> pairs = new HashSet<>();
 
     private final Set<List<String>> openReads = new HashSet<>();
+    
+    /** The names of the reads: null for one that has started, otherwise the line of its answer. */
+    private final Map<String, @Nullable Source> reads = new LinkedHashMap<>();
+
+    /** Whether a server leads at the start, so that reads may have arrived before. */
+    private final boolean beginsLate;
+
     private int previousLine;
     private boolean hasGoneBack;
 
     private @Nullable Line first;
 
     TraceGaps(TraceHeader header) {
+        beginsLate = header.initial().values().stream().anyMatch(state -> ReportedState.of(state).leads());
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
         }
@@ -111,6 +119,12 @@ final class TraceGaps {
         String sign = isRepeated(step, before) ? "repeats earlier lines" : logWithoutEvent(step, before);
         sign = sign == null ? roleWithoutEvent(step, before) : sign;
         first = sign == null ? null : source.says(before.name() + " " + sign);
+        String read = String.valueOf(step.event().value());
+        if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
+            reads.put(read, null);
+        } else if (step.action() == TraceAction.ANSWER_READ && !beginsLate && reads.size() < MEMORY && !reads.containsKey(read)) {
+            reads.put(read, source);
+        }
         ReportedMessage out = step.sent();
         ReportedMessage in = step.received();
         Key outKey = out == null ? null : Key.of(out);
@@ -221,6 +235,11 @@ final class TraceGaps {
      */
     @Nullable
     Line first(Map<String, Long> firstTerms) {
+        for (Source answer : reads.values()) {
+            if (first == null && answer != null) {
+                return answer.says("no event has started this read");
+            }
+        }
         return first != null
                 ? first
                 : unsent.values().stream()
