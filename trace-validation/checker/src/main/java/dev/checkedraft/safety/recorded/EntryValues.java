@@ -78,19 +78,26 @@ final class EntryValues {
      * @param holder the receiver, which is empty if it is unknown; or else the server
      */
     void add(String server, String holder, long index, List<Entry> entries, Source source) {
+        boolean isWitness = !witnesses.isEmpty() && witnesses.contains(holder);
+        boolean isNoted = holder.isEmpty() || isWitness;
         for (int k = 0; k < entries.size(); k++) {
-            add(server, holder, new Position(entries.get(k).term(), index + k), entries.get(k), source);
+            Entry entry = entries.get(k);
+            hasConfiguration |= entry.voters() != null;
+            if (!isNoted && !entry.isNoOp()) {
+                isNoted = true;
+                withValues.add(holder);
+            }
+            if (!isWitness) {
+                add(server, holder, new Position(entry.term(), index + k), entry, source);
+            }
         }
     }
 
     private void add(String server, String holder, Position position, Entry entry, Source source) {
         Voters voters = entry.voters();
         boolean isNoOp = entry.isNoOp() && voters == null;
-        hasConfiguration |= voters != null;
-        if (witnesses.contains(holder) || (isNoOp && holder.isEmpty() && !witnesses.isEmpty())) {
+        if (isNoOp && holder.isEmpty() && !witnesses.isEmpty()) {
             return;
-        } else if (!entry.isNoOp() && !holder.isEmpty()) {
-            withValues.add(holder);
         }
         int slot = (int) (position.index() % PAGE_SIZE);
         Page page = page(position.term(), position.index() - slot);

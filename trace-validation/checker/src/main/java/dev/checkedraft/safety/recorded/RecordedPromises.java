@@ -174,12 +174,15 @@ final class RecordedPromises implements Promises {
 
     @Override
     public void lead(String server, long term, ReportedMessage request) {
-        in(term).hasLeader = true;
-        if (!server.isEmpty()) {
-            in(term).senders.putIfAbsent(server, source);
+        TermPromises its = in(term);
+        its.hasLeader = true;
+        if (!server.isEmpty() && its.sendersOfEntries.contains(server)) {
+            return;
+        } else if (!server.isEmpty()) {
+            its.senders.putIfAbsent(server, source);
         }
         if (request.hasEntries()) {
-            in(term).sendersOfEntries.add(server);
+            its.sendersOfEntries.add(server);
         }
     }
 

@@ -92,7 +92,7 @@ final class TraceGaps {
     private final Set<Long> pairs = new HashSet<>();
 
     private final Set<List<String>> openReads = new HashSet<>();
-    
+
     /** The names of the reads: null for one that has started, otherwise the line of its answer. */
     private final Map<String, @Nullable Source> reads = new LinkedHashMap<>();
 
@@ -105,7 +105,8 @@ final class TraceGaps {
     private @Nullable Line first;
 
     TraceGaps(TraceHeader header) {
-        beginsLate = header.initial().values().stream().anyMatch(state -> ReportedState.of(state).leads());
+        beginsLate = header.initial().values().stream()
+                .anyMatch(state -> ReportedState.of(state).leads());
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
         }
@@ -122,7 +123,10 @@ final class TraceGaps {
         String read = String.valueOf(step.event().value());
         if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
             reads.put(read, null);
-        } else if (step.action() == TraceAction.ANSWER_READ && !beginsLate && reads.size() < MEMORY && !reads.containsKey(read)) {
+        } else if (step.action() == TraceAction.ANSWER_READ
+                && !beginsLate
+                && reads.size() < MEMORY
+                && !reads.containsKey(read)) {
             reads.put(read, source);
         }
         ReportedMessage out = step.sent();
