@@ -213,10 +213,10 @@ class PlanTest {
     @CsvSource({"Raft!Restart, true", "Adopt, false", "Crash, false"})
     @Tag("prover") // four modules are read
     void aClaimAboutStepsIsUsedOnlyOfTheStepsOfItsProof(String action, boolean isUsed) throws IOException {
-        assertEquals(
-                Set.of(isUsed),
-                Proof.read(SPEC.root(), "RaftRunsInduction").listed("ChosenRemain"::equals, action::equals).stream()
-                        .filter(one -> one.claim().equals("ChosenRemain"))
+        String lie = "Lie == \\A i \\in Server : commitIndex'[i] > 7";
+        Path spec = with("RaftRunsInduction", lie, claim("Lie", "step", List.of("Any!TermLogGrows")));
+        assertEquals(Set.of(isUsed), Proof.read(spec, "RaftRunsInduction").listed("Lie"::equals, action::equals).stream()
+                        .filter(one -> one.claim().equals("Lie"))
                         .map(one -> one.uses().contains("Any!TermLogGrows"))
                         .collect(Collectors.toSet()));
     }
