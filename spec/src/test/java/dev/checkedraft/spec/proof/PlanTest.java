@@ -215,7 +215,9 @@ class PlanTest {
     void aClaimAboutStepsIsUsedOnlyOfTheStepsOfItsProof(String action, boolean isUsed) throws IOException {
         String lie = "Lie == \\A i \\in Server : commitIndex'[i] > 7";
         Path spec = with("RaftRunsInduction", lie, claim("Lie", "step", List.of("Any!TermLogGrows")));
-        assertEquals(Set.of(isUsed), Proof.read(spec, "RaftRunsInduction").listed("Lie"::equals, action::equals).stream()
+        assertEquals(
+                Set.of(isUsed),
+                Proof.read(spec, "RaftRunsInduction").listed("Lie"::equals, action::equals).stream()
                         .filter(one -> one.claim().equals("Lie"))
                         .map(one -> one.uses().contains("Any!TermLogGrows"))
                         .collect(Collectors.toSet()));
