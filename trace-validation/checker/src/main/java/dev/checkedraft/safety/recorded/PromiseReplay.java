@@ -336,8 +336,9 @@ final class PromiseReplay {
                 < (sizes == null ? coverage.servers().size() / 2 + 1 : sizes.election());
         check(leaders.getOrDefault(leader, current), () -> monitor.lead(leader, term.term, base, missing));
         term.votes.forEach((ballot, source) -> {
-            if (ballot.voter().equals(leader) && mayNeedOwnVote) {
-                String text = leader + " leads term " + term.term + ", and votes there for " + ballot.candidate();
+            if (ballot.voter().equals(leader) ? mayNeedOwnVote : leaders.containsKey(ballot.voter())) {
+                String text =
+                        ballot.voter() + " leads term " + term.term + ", and votes there for " + ballot.candidate();
                 suspect(Rule.VOTE, source, text, "it was elected without its own vote");
             }
         });
