@@ -15,7 +15,8 @@ import java.util.Set;
  * @param observers methods without parameters whose results are further fields of what a call returns
  * @param withinCalls the methods of which only their use by the calls is proved
  * @param assumed the code of which RaftCode.tla assumes what it does, with the checksum of the source that does so
- * @param records the components of each public record. RaftCode.tla knows them by name, but callers by their order
+ * @param parts the components of each public record, which RaftCode.tla knows by name but callers by their order; and
+ *     the kinds of each public sealed interface, each of which needs a call
  * @param notCovered the methods of which nothing is proved
  */
 record CodePlan(
@@ -27,7 +28,7 @@ record CodePlan(
         List<String> observers,
         List<String> withinCalls,
         Map<String, String> assumed,
-        Map<String, String> records,
+        Map<String, String> parts,
         List<String> notCovered) {
     /**
      * A call of a method.

@@ -134,8 +134,8 @@ final class Coverage {
         });
         unexecuted.forEach(this::checkUnchanged);
         source.classes.stream()
-                .filter(type -> type.getKind() == ElementKind.RECORD && isPublic(type))
-                .forEach(this::checkComponents);
+                .filter(type -> isPublic(type) && !parts(type).isEmpty())
+                .forEach(this::checkParts);
     }
 
     private static boolean isPublic(TypeElement type) {
@@ -143,11 +143,21 @@ final class Coverage {
                 && (!(type.getEnclosingElement() instanceof TypeElement outer) || isPublic(outer));
     }
 
-    private void checkComponents(TypeElement type) {
-        String names = String.join(
-                ", ", Source.fields(type).stream().map(Object::toString).toList());
-        if (!names.equals(plan.records().get(Source.name(type)))) {
-            throw refusal(type, "has other components than \"records\" in proof/RaftCode.json says: " + names);
+    /** The components of a record, or the kinds of a sealed interface. */
+    private List<String> parts(TypeElement type) {
+        return type.getKind() == ElementKind.RECORD
+                ? Source.fields(type).stream().map(Object::toString).toList()
+                : type.getPermittedSubclasses().stream()
+                        .map(kind -> kind.toString().replaceFirst(".*\\.", ""))
+                        .sorted()
+                        .toList();
+    }
+
+    private void checkParts(TypeElement type) {
+        String names = String.join(", ", parts(type));
+        if (!names.equals(plan.parts().get(Source.name(type)))) {
+            throw refusal(
+                    type, "has other parts than proof/RaftCode.json says, so RaftCode.tla may omit one: " + names);
         }
     }
 
@@ -195,6 +205,22 @@ final class Coverage {
             } else if (used instanceof TypeElement || isProvedConstructor) {
                 texts.add(Source.name(used));
             }
+            if (isProvedConstructor) {
+                addInitializers(used, texts, new HashSet<>());
+            }
+        }
+    }
+
+    /** Adds the initializers of classes that proved code may start. In a cycle, one would find a field of another null. */
+    private void addInitializers(Element code, Set<String> texts, Set<Element> seen) {
+        Tree tree = source.declaration(code);
+        if (tree != null && code.getEnclosingElement() instanceof TypeElement owner && seen.add(code)) {
+            if (unexecuted.containsKey(Source.name(owner) + ".<clinit>")) {
+                texts.add(Source.name(owner));
+            }
+            source.used(tree).stream()
+                    .filter(used -> !(used instanceof TypeElement))
+                    .forEach(used -> addInitializers(used, texts, seen));
         }
     }
 

@@ -205,6 +205,9 @@ final class Expressions {
         if (local != null) {
             return new Variable(() -> machine.read(local), value -> machine.write(local, value));
         }
+        if (!variable.getKind().isField()) {
+            throw new Refusal("a variable that several cases share", "put the case into braces");
+        }
         Value owner = owner(tree, variable);
         return new Variable(() -> field(owner, variable), value -> executor.setField(owner, variable, value));
     }

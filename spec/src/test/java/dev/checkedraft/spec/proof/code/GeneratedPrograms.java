@@ -202,7 +202,7 @@ final class GeneratedPrograms {
         List<String> names = new ArrayList<>(SERVERS);
         Collections.shuffle(names, random);
         if (random.nextInt(4) == 0) {
-            names.set(1, names.get(0));
+            names.set(2, names.get(0));
         }
         List<Object> points = new ArrayList<>();
         for (int k = random.nextInt(4); k > 0; k--) {
