@@ -19,6 +19,10 @@ import java.util.Set;
 
 /** Parses the first line of a trace as its header. */
 final class HeaderParser extends StateParser {
+    private static final String TOO_MANY_WITNESSES =
+            "expected fewer \"witnesses\": these alone are a commit quorum, so no"
+                    + " server might have the value of a committed entry";
+
     private static final int MAX_SERVERS = 64;
 
     /** The maximum number of servers in version 1. */
@@ -90,11 +94,16 @@ final class HeaderParser extends StateParser {
             lookAhead(this::servers, "servers");
             KnownFields header = MESSAGES_HEADER.read(this);
             checkRequired(header);
+            Quorums quorums = header.get("quorums", Quorums.majorities(servers.all.size()));
+            Set<String> witnesses = header.get("witnesses", Set.of());
+            if (witnesses.size() >= quorums.commit()) {
+                throw problem(TOO_MANY_WITNESSES);
+            }
             return new MessageLogHeader(
                     servers.all,
-                    header.get("quorums", Quorums.majorities(servers.all.size())),
+                    quorums,
                     Completeness.valueOf(header.get("complete", "unknown").toUpperCase(Locale.ROOT)),
-                    header.get("witnesses", Set.of()));
+                    witnesses);
         });
     }
 
@@ -145,8 +154,7 @@ final class HeaderParser extends StateParser {
                 late,
                 header.get("witnesses", Set.of()));
         if (!parsed.witnesses().isEmpty() && witnessesCanCommit(parsed)) {
-            throw problem("expected fewer \"witnesses\": these alone are a commit quorum, so no server might have the"
-                    + " value of a committed entry");
+            throw problem(TOO_MANY_WITNESSES);
         }
         return parsed;
     }

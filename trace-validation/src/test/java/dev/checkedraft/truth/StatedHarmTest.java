@@ -33,6 +33,9 @@ class StatedHarmTest {
         no-op-and-value                    | 3 | witnesses
         two-senders-of-heartbeats          | 3 | b both follows and sends
         leader-votes-for-another           | 3 | a leads term 1
+        vote-in-a-term-read-late           | 3 | no rule is certainly broken
+        value-for-an-unnamed-receiver      | 3 | went to a witness
+        witnesses-that-are-a-quorum        | 2 | expected fewer
         read-at-two-leaders                | 0 | of 1 reads
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {

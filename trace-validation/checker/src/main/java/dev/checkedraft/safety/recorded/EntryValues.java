@@ -30,7 +30,7 @@ final class EntryValues {
     private static final class Page {
         final int[] hashes = new int[PAGE_SIZE];
         final @Nullable String[] files = new @Nullable String[PAGE_SIZE];
-        /** The server that had a no-op; null for a value. */
+        /** The server that had a no-op, or "" if an unnamed one may have been a witness; null for a value. */
         final @Nullable String[] noOps = new @Nullable String[PAGE_SIZE];
 
         final long[] lines = new long[PAGE_SIZE];
@@ -96,26 +96,28 @@ final class EntryValues {
     private void add(String server, String holder, Position position, Entry entry, Source source) {
         Voters voters = entry.voters();
         boolean isNoOp = entry.isNoOp() && voters == null;
-        if (isNoOp && holder.isEmpty() && !witnesses.isEmpty()) {
+        boolean mayBeWitness = holder.isEmpty() && !witnesses.isEmpty();
+        if (isNoOp && mayBeWitness) {
             return;
         }
+        boolean mayLackValue = isNoOp || mayBeWitness;
         int slot = (int) (position.index() % PAGE_SIZE);
         Page page = page(position.term(), position.index() - slot);
         String file = page.files[slot];
         String noOp = page.noOps[slot];
         int hash = hash(voters == null ? entry.value() : voters.sets().toString());
-        boolean differs = file != null && (page.hashes[slot] != hash || isNoOp != (noOp != null));
+        boolean differs = file != null && page.hashes[slot] != hash;
         if (file != null && differs) {
             Source earlier = new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
             String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
                     + " another value at " + position + " than that entry had before";
             differences.putIfAbsent(
-                    noOp != null ? noOp : isNoOp ? holder : NO_NO_OP,
+                    noOp != null ? noOp : mayLackValue ? holder : NO_NO_OP,
                     new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
         }
         if (file == null || (noOp != null && (differs || withValues.contains(holder)))) {
             page.hashes[slot] = hash;
-            page.noOps[slot] = isNoOp ? holder : null;
+            page.noOps[slot] = mayLackValue ? holder : null;
             page.files[slot] = source.where().file();
             page.lines[slot] = source.where().line();
             page.orders[slot] = source.order();
@@ -152,8 +154,10 @@ final class EntryValues {
                 .limit(difference() == null ? 1 : 0)
                 .map(pair -> PromiseReplay.doubt(
                         pair.getValue(),
-                        (pair.getKey().isEmpty() ? "the receiver of the no-op" : pair.getKey())
-                                + " stores no values, and belongs in \"witnesses\" of the header"))
+                        pair.getKey().isEmpty() && !witnesses.isEmpty()
+                                ? "the message without \"to\" went to a witness"
+                                : (pair.getKey().isEmpty() ? "the receiver of the no-op" : pair.getKey())
+                                        + " stores no values, and belongs in \"witnesses\" of the header"))
                 .toList();
     }
 }

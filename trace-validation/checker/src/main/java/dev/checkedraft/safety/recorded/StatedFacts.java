@@ -139,9 +139,11 @@ public final class StatedFacts {
         long term = step.state().currentTerm();
         Long before = lastTerms.put(name, term);
         boolean isTermLate = header.late().contains("currentTerm");
+        long ofMessages = Math.max(step.sentTerm(), step.receivedTerm());
         boolean mayHaveLeft = isTermLate
                 && (step.action() == TraceAction.START_ELECTION
-                        || Math.max(step.sentTerm(), step.receivedTerm()) > term);
+                        || ofMessages > term
+                        || (ofMessages == UNKNOWN && step.received() != null));
         Set<String> outdated = new HashSet<>(header.late());
         if (step.action() != TraceAction.RESTART) {
             outdated.remove("commitIndex");
