@@ -124,8 +124,7 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
      */
     Translation toTla(Value copy, TypeMirror type, String field, Set<Term.Variable> free) {
         TypeElement own = source.ownClass(type);
-        String name =
-                source.types.erasure(type).toString().replaceFirst(".*\\.", "").replaceFirst("@.* ", "");
+        String name = Source.simpleName(type);
         if (type.getKind().isPrimitive()) {
             return scalar(copy, type.getKind() == TypeKind.BOOLEAN ? Kinds.BOOL : Kinds.INT, free);
         } else if (own == null && name.equals("String")) {

@@ -144,10 +144,10 @@ final class CallProof {
                             rec.type().getEnclosedElements())
                     .stream()
                     .filter(one -> one.getParameters().stream()
-                            .map(part -> part.asType().toString())
+                            .map(part -> Source.simpleName(part.asType()))
                             .toList()
                             .equals(Source.fields(rec.type()).stream()
-                                    .map(part -> part.asType().toString())
+                                    .map(part -> Source.simpleName(part.asType()))
                                     .toList()))
                     .findFirst()
                     .orElseThrow();

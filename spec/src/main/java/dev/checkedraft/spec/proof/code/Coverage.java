@@ -229,7 +229,9 @@ final class Coverage {
         Tree tree = source.declaration(element);
         return tree == null
                 ? ""
-                : source.text(tree).replaceAll("(?m)^\\s*//[^\\\\\\r\\n]*$", "").replaceAll("\\s*\\R\\s*", "\n");
+                : source.text(tree)
+                        .replaceAll("(?md)^[ \\t]*//[^\\\\\\r\\n]*\\r?$", "")
+                        .replaceAll("[ \\t]*[\\r\\n][ \\t\\r\\n]*", "\n");
     }
 
     private static String checksum(String text) {

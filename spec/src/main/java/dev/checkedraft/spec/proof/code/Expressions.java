@@ -153,7 +153,7 @@ final class Expressions {
     }
 
     private boolean isString(Tree tree) {
-        return String.valueOf(source.types.asElement(source.type(tree))).equals("java.lang.String");
+        return Source.simpleName(source.type(tree)).equals("String");
     }
 
     private Value constant(@Nullable Object value) {

@@ -52,7 +52,7 @@ final class Heap {
     /** The same for a value of this type. An unknown one may be any object. */
     static boolean isImmutable(Value value, TypeMirror type) {
         boolean isPlain =
-                type.getKind().isPrimitive() || type.toString().matches("(@\\S+ )?java\\.lang\\.(@\\S+ )?String");
+                type.getKind().isPrimitive() || Source.simpleName(type).equals("String");
         return isImmutable(value) && (isPlain || !value.mayBeUnknown());
     }
 }

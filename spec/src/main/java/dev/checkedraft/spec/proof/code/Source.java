@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import javax.lang.model.element.Element;
@@ -23,7 +24,10 @@ import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.ArrayType;
+import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeMirror;
+import javax.lang.model.type.TypeVariable;
 import javax.lang.model.util.ElementFilter;
 import javax.lang.model.util.Elements;
 import javax.lang.model.util.Types;
@@ -140,11 +144,23 @@ final class Source {
                 .toList();
     }
 
+    /** Such as {@code List}. It is not cut from the type's text, into which an annotation can put anything. */
+    static String simpleName(TypeMirror type) {
+        if (type instanceof ArrayType array) {
+            return simpleName(array.getComponentType()) + "[]";
+        } else if (type instanceof DeclaredType declared) {
+            return declared.asElement().getSimpleName().toString();
+        }
+        return type instanceof TypeVariable variable
+                ? variable.asElement().getSimpleName().toString()
+                : type.getKind().name().toLowerCase(Locale.ROOT);
+    }
+
     /** Such as {@code subList(int,int)}. */
     static String signature(ExecutableElement method) {
         return method.getSimpleName()
                 + method.getParameters().stream()
-                        .map(parameter -> parameter.asType().toString().replaceAll("<.*>|@\\S+ |\\w+\\.(?!\\.)", ""))
+                        .map(parameter -> simpleName(parameter.asType()))
                         .collect(Collectors.joining(",", "(", ")"));
     }
 
