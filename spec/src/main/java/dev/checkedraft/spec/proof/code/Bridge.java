@@ -93,6 +93,8 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
                     declared,
                     key.term(),
                     one -> toJava(spec.value(fields, Moment.BEFORE, List.of(new Scalar(one, Kinds.VALUE))), type));
+        } else if (variants(declared).isEmpty()) {
+            throw new Refusal("the open interface " + declared.getSimpleName() + " in Node or an argument", "seal it");
         } else {
             for (TypeElement variant : variants(declared)) {
                 Term is = given.get("class") instanceof Scalar name

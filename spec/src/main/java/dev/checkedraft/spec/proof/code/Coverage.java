@@ -171,6 +171,10 @@ final class Coverage {
     private void checkUnchanged(String name, List<Element> code) {
         Set<String> texts = new TreeSet<>();
         code.forEach(element -> collect(element, texts));
+        if (code.size() > 1) {
+            // Initializers run in this order.
+            texts.add(code.stream().map(Source::name).toList().toString());
+        }
         String checksum = checksum(String.join("\n", texts));
         if (!checksum.equals(plan.assumed().get(name))) {
             throw refusal(
