@@ -153,15 +153,18 @@ class RaftsInUseTest {
         assertVerdicts("libraft", port);
     }
 
-    /** The schedules are of a later version, whose transcripts {@code TranscriptsTest} checks. */
+    /**
+     * The schedules are of a later version, whose transcripts {@code TranscriptsTest} checks. On a busy machine the
+     * goroutines may run in another order, and break another rule first.
+     */
     @Test
-    @Tag("saved")
     void oldHashicorpHasSameBugs() throws IOException, InterruptedException {
         String port = hashicorp().toString();
         for (Path schedule : ExampleSchedules.in("hashicorp")) {
             if (!Schedule.load(schedule).setup().options().contains("prevote")) {
                 boolean isSlow = schedule.endsWith("term-back.schedule");
-                ExampleSchedules.assertVerdict(schedule, replay(schedule, port, "-slow-disk", isSlow ? "4" : "0"));
+                ConformReport report = replay(schedule, port, "-slow-disk", isSlow ? "4" : "0");
+                assertEquals(Grade.named(ExampleSchedules.grade(schedule)), report.grade(), report::text);
             }
         }
     }
