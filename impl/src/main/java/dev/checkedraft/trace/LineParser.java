@@ -155,16 +155,15 @@ abstract class LineParser {
     private @Nullable String nextKey() throws IOException {
         while (in.next() == JsonToken.FIELD_NAME) {
             String key = in.text();
-            if (toValue(key)) {
+            if (in.next() != JsonToken.VALUE_NULL || isNullAValue(key)) {
                 return key;
             }
         }
         return null;
     }
 
-    /** Advances from a key to its value; returns false if that is a null which counts as an absent key. */
-    boolean toValue(String key) throws IOException {
-        return in.next() != JsonToken.VALUE_NULL || NULL_IS_A_VALUE.contains(key);
+    static boolean isNullAValue(String key) {
+        return NULL_IS_A_VALUE.contains(key);
     }
 
     /** Reads the value at a path of keys from the line's object, without advancing; null if it is absent. */
@@ -316,7 +315,7 @@ abstract class LineParser {
     /** Reads a string, and returns its index among the names; -1 if it is none of them. */
     int indexIn(Names names, String what) throws IOException {
         require(JsonToken.VALUE_STRING, what);
-        return in.indexIn(names, 0);
+        return in.indexIn(names);
     }
 
     // -------------------------------------------------------------------------------------------------------- errors

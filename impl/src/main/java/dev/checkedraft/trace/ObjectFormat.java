@@ -51,10 +51,19 @@ final class ObjectFormat<P extends LineParser> {
         @Nullable Object[] values = new @Nullable Object[keys.length];
         int position = -1;
         Tokens in = parser.in;
-        while (in.next() != JsonToken.END_OBJECT) {
-            position = in.indexIn(names, position + 1); // keys usually come in the order of the table
-            String name = position < 0 ? in.text() : keys[position].name;
-            if (parser.toValue(name)) {
+        while (true) {
+            position = in.toValueOf(names, position + 1); // keys usually come in the order of the table
+            String name;
+            if (position >= 0) {
+                name = keys[position].name;
+            } else if (in.next() == JsonToken.END_OBJECT) {
+                return new KnownFields(this, values);
+            } else {
+                name = in.text();
+                position = position(name);
+                in.next();
+            }
+            if (in.current != JsonToken.VALUE_NULL || LineParser.isNullAValue(name)) {
                 if (position < 0 || keys[position].since > parser.version) {
                     throw parser.unknownKey(name, this);
                 }
@@ -64,7 +73,6 @@ final class ObjectFormat<P extends LineParser> {
                 values[position] = keys[position].value.read(parser);
             }
         }
-        return new KnownFields(this, values);
     }
 
     /** The position of a key in the table; -1 if there is no such key. */

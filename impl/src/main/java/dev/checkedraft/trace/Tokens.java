@@ -79,10 +79,32 @@ final class Tokens {
             isOpen = true;
             current = isKey ? JsonToken.FIELD_NAME : JsonToken.VALUE_STRING;
         } else {
-            from = at - 1;
             current = otherValue(isKey ? 0 : next);
         }
         return current;
+    }
+
+    /**
+     * Within an object, advances past the next key to its value, and returns the position of the key among some names. For
+     * anything but such a key after at most one space, and directly before its colon, returns -1, and does not advance.
+     */
+    int toValueOf(Names names, int likely) throws IOException {
+        byte[] line = bytes;
+        int next = at;
+        if (isOpen || next + 2 >= end || (current != JsonToken.START_OBJECT && line[next++] != ',')) {
+            return -1;
+        }
+        next += line[next] == ' ' ? 1 : 0;
+        int position = line[next++] == '"' ? names.find(line, next, end - 1, likely) : -1;
+        if (position < 0 || line[next += names.length(position)] != ':') {
+            return -1;
+        }
+        at = next + 1;
+        int first = read();
+        from = at;
+        isOpen = first == '"';
+        current = isOpen ? JsonToken.VALUE_STRING : otherValue(first);
+        return position;
     }
 
     /** The next byte that is no space; 0 at the end. */
@@ -97,6 +119,7 @@ final class Tokens {
     }
 
     private JsonToken otherValue(int first) throws IOException {
+        from = at - 1;
         if (first >= '0' && first <= '9') {
             at--;
             boolean hasLeadingZero = digits() > 1 && first == '0';
@@ -180,9 +203,9 @@ final class Tokens {
         return isString ? closeString() : new String(bytes, from, at - from, UTF_8);
     }
 
-    /** The position of the current string or key among some names; -1 if it is none of them. */
-    int indexIn(Names names, int likely) throws IOException {
-        int position = jackson == null ? names.find(bytes, from, end, likely) : -1;
+    /** The position of the current string among some names; -1 if it is none of them. */
+    int indexIn(Names names) throws IOException {
+        int position = jackson == null ? names.find(bytes, from, end, 0) : -1;
         if (position < 0) {
             return names.all.indexOf(text());
         }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import java.util.ArrayDeque;
+import java.util.Deque;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
@@ -29,21 +31,26 @@ class TokensTest {
     private static @Nullable List<Object> read(Tokens in) {
         List<Object> tokens = new ArrayList<>();
         try {
-            int depth = 0;
+            Deque<JsonToken> open = new ArrayDeque<>();
             do {
-                JsonToken token = in.next();
+                boolean isAtKey = open.peek() == JsonToken.START_OBJECT && in.current != JsonToken.FIELD_NAME;
+                int key = isAtKey ? in.toValueOf(NAMES, tokens.size() % NAMES.all.size()) : -1;
+                tokens.addAll(key < 0 ? List.of() : List.of(JsonToken.FIELD_NAME, key));
+                JsonToken token = key < 0 ? in.next() : in.current;
                 tokens.add(token);
-                if (token == null || (depth == 0 && token != JsonToken.START_OBJECT)) {
+                if (token == null || (open.isEmpty() && token != JsonToken.START_OBJECT)) {
                     return null;
-                } else if (token.isStructStart() || token.isStructEnd()) {
-                    depth += token.isStructStart() ? 1 : -1;
+                } else if (token.isStructStart()) {
+                    open.push(token);
+                } else if (token.isStructEnd()) {
+                    open.pop();
                 } else if (token == JsonToken.VALUE_STRING || token == JsonToken.FIELD_NAME) {
-                    int position = in.indexIn(NAMES, tokens.size() % NAMES.all.size());
+                    int position = in.indexIn(NAMES);
                     tokens.add(position < 0 ? in.text() : position);
                 } else {
                     tokens.add(token == JsonToken.VALUE_NUMBER_INT ? Math.min(in.integer(), 1L << 31) : in.text());
                 }
-            } while (depth > 0);
+            } while (!open.isEmpty());
             return tokens;
         } catch (IOException e) {
             return null;
