@@ -30,8 +30,8 @@ final class EntryValues {
     private static final class Page {
         final int[] hashes = new int[PAGE_SIZE];
         final @Nullable String[] files = new @Nullable String[PAGE_SIZE];
-        /** The server that had a no-op, or "" if an unnamed one may have been a witness; null for a value. */
-        final @Nullable String[] noOps = new @Nullable String[PAGE_SIZE];
+        /** The holder, if it had a no-op, or "" if an unnamed one may have been a witness; otherwise null. */
+        final @Nullable String[] doubtfulHolders = new @Nullable String[PAGE_SIZE];
 
         final long[] lines = new long[PAGE_SIZE];
         final long[] orders = new long[PAGE_SIZE];
@@ -104,7 +104,7 @@ final class EntryValues {
         int slot = (int) (position.index() % PAGE_SIZE);
         Page page = page(position.term(), position.index() - slot);
         String file = page.files[slot];
-        String noOp = page.noOps[slot];
+        String doubtful = page.doubtfulHolders[slot];
         int hash = hash(voters == null ? entry.value() : voters.sets().toString());
         boolean differs = file != null && page.hashes[slot] != hash;
         if (file != null && differs) {
@@ -112,12 +112,12 @@ final class EntryValues {
             String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
                     + " another value at " + position + " than that entry had before";
             differences.putIfAbsent(
-                    noOp != null ? noOp : mayLackValue ? holder : NO_NO_OP,
+                    doubtful != null ? doubtful : mayLackValue ? holder : NO_NO_OP,
                     new Violation(Rule.LOG, source.says(text), List.of(earlier.says("the earlier value"))));
         }
-        if (file == null || (noOp != null && (differs || withValues.contains(holder)))) {
+        if (file == null || (doubtful != null && (differs || withValues.contains(holder)))) {
             page.hashes[slot] = hash;
-            page.noOps[slot] = mayLackValue ? holder : null;
+            page.doubtfulHolders[slot] = mayLackValue ? holder : null;
             page.files[slot] = source.where().file();
             page.lines[slot] = source.where().line();
             page.orders[slot] = source.order();

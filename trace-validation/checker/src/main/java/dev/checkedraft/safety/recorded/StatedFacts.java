@@ -179,7 +179,7 @@ public final class StatedFacts {
         ReportedMessage in = step.arrived();
         ReportedMessage out = step.sent();
         if (in != null && in.isFromLeader()) {
-            addRequest(in, in.term(), !wasSent && in.hasEntries());
+            addRequest(in, in.term(), !wasSent && in.hasEntries() ? Basis.CONFORMING : null);
         } else if (in != null && in.isOfElection() && in.accepts() && !wasSent) {
             // Some Rafts answer with the term that they had before the request.
             boolean isCurrent = in.term() == server.term;
@@ -187,8 +187,9 @@ public final class StatedFacts {
         }
         if (out != null && out.isFromLeader()) {
             long term = out.term() == UNKNOWN && server.termBasis == Basis.LINE ? server.term : out.term();
-            // In some Rafts, followers send heartbeats, or pass entries on.
-            addRequest(out, term, term != server.term || !server.role.equals("Follower"));
+            // In some Rafts, followers send heartbeats, or pass entries on. Or else the election is in lost lines.
+            boolean follows = term == server.term && server.role.equals("Follower");
+            addRequest(out, term, !follows ? Basis.CONFORMING : out.hasEntries() ? Basis.LAST_REPORTED : null);
         } else if (out != null && in != null && out.isOfElection() && out.accepts()) {
             long term = Math.max(out.term(), in.term());
             Basis basis = out.term() == in.term() ? Basis.LINE : Basis.CONFORMING;
@@ -284,8 +285,8 @@ public final class StatedFacts {
         }
     }
 
-    /** @param showsLeader whether its sender claims the term by it */
-    private void addRequest(ReportedMessage request, long term, boolean showsLeader) {
+    /** @param ofLeader on which basis its sender claims the term by it; null if it does not */
+    private void addRequest(ReportedMessage request, long term, @Nullable Basis ofLeader) {
         values.add(
                 request.from(),
                 request.to(),
@@ -294,8 +295,8 @@ public final class StatedFacts {
                 source);
         if (term == UNKNOWN || request.from().isEmpty()) {
             return;
-        } else if (showsLeader) {
-            claim(new Seat(term, ""), request.from(), Basis.CONFORMING);
+        } else if (ofLeader != null) {
+            claim(new Seat(term, ""), request.from(), ofLeader);
         }
         Sender sender = new Sender(request.from(), term);
         if (request.hasEntries() && !header.witnesses().contains(request.to())) {
