@@ -32,7 +32,7 @@ final class LogHints extends Hints {
         keepsConflict();
         followerAppends();
         noOp();
-        acknowledgedBeforeStored();
+        acknowledgesWhatItLacks();
     }
 
     /** The part of the log that a crash must not lose. Only AnyRaft.tla models disks. */
@@ -141,10 +141,14 @@ final class LogHints extends Hints {
         }
     }
 
-    /** A server that acknowledges entries which are not on its disk, so that a crash can lose them. */
-    private void acknowledgedBeforeStored() {
+    /** A server that acknowledges entries which are not in its log, or not on its disk, so that a crash can lose them. */
+    private void acknowledgesWhatItLacks() {
         long acknowledged = Differences.acknowledged(event);
-        if (event.state().get(TraceEvent.STORED) instanceof Long stored && stored < acknowledged) {
+        Integer length = values.logLength();
+        if (length != null && length < acknowledged && acknowledged <= LogValue.length(after("log"))) {
+            fact(node + " acknowledges index " + acknowledged + ", but its log ends at index " + length
+                    + ". After a snapshot, the log ends at least where the snapshot does (7)");
+        } else if (event.state().get(TraceEvent.STORED) instanceof Long stored && stored < acknowledged) {
             cause(node + " acknowledged the log up to index " + acknowledged + ", but its disk has it only up to index "
                     + stored);
         }

@@ -35,6 +35,7 @@ final class RoleHints extends Hints {
         if (divergence.any() && event.action().is(Action.RESTART)) {
             lostTermOrVote();
         } else if (!event.action().is(Action.RESTART)) {
+            termGoesBack();
             forgetsVote();
         }
     }
@@ -199,7 +200,13 @@ final class RoleHints extends Hints {
         }
     }
 
-    /** A crash that loses a term or vote on which others may already depend, or leaves a vote that was never given. */
+    private void termGoesBack() {
+        if (event.state().get("currentTerm") instanceof Long term && term < term()) {
+            fact("a server's term never goes back (5.1), but " + node + " goes from term " + term() + " to " + term
+                    + ", in which it could vote again");
+        }
+    }
+
     private void forgetsVote() {
         Difference vote = difference("votedFor");
         boolean staysInTerm = !(event.state().get("currentTerm") instanceof Long reported) || reported == term();
@@ -212,6 +219,7 @@ final class RoleHints extends Hints {
         }
     }
 
+    /** A crash that loses a term or vote on which others may already depend, or leaves a vote that was never given. */
     private void lostTermOrVote() {
         long term = event.state().get("currentTerm") instanceof Long reported ? reported : term();
         Difference vote = difference("votedFor");
