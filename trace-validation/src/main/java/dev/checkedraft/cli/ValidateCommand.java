@@ -368,15 +368,16 @@ final class ValidateCommand implements Callable<Integer> {
     private static String summary(List<TraceReport> reports) {
         Map<TraceReport.Kind, Long> byKind =
                 reports.stream().collect(Collectors.groupingBy(TraceReport::kind, Collectors.counting()));
+        long events = evidence(reports).events(); // logs of messages have none
         return String.format(
                 Locale.ROOT,
-                "%,d traces: %,d accepted, %,d diverged, %,d unsafe, %,d undecided, %,d unreadable; %,d events",
+                "%,d traces: %,d accepted, %,d diverged, %,d unsafe, %,d undecided, %,d unreadable%s",
                 reports.size(),
                 byKind.getOrDefault(TraceReport.Kind.ACCEPTED, 0L),
                 byKind.getOrDefault(TraceReport.Kind.DIVERGED, 0L),
                 byKind.getOrDefault(TraceReport.Kind.UNSAFE, 0L),
                 byKind.getOrDefault(TraceReport.Kind.UNDECIDED, 0L),
                 byKind.getOrDefault(TraceReport.Kind.UNREADABLE, 0L),
-                evidence(reports).events());
+                events == 0 ? "" : String.format(Locale.ROOT, "; %,d events", events));
     }
 }
