@@ -187,9 +187,10 @@ public final class StatedFacts {
         }
         if (out != null && out.isFromLeader()) {
             long term = out.term() == UNKNOWN && server.termBasis == Basis.LINE ? server.term : out.term();
-            // In some Rafts, followers send heartbeats, or pass entries on. Or else the election is in lost lines.
+            // In some Rafts, followers send heartbeats, or pass entries on. One that has more may lead by lost lines.
             boolean follows = term == server.term && server.role.equals("Follower");
-            addRequest(out, term, !follows ? Basis.CONFORMING : out.hasEntries() ? Basis.LAST_REPORTED : null);
+            boolean hasMore = out.hasEntries() && out.lastIndex() > server.log.length();
+            addRequest(out, term, !follows ? Basis.CONFORMING : hasMore ? Basis.LAST_REPORTED : null);
         } else if (out != null && in != null && out.isOfElection() && out.accepts()) {
             long term = Math.max(out.term(), in.term());
             Basis basis = out.term() == in.term() ? Basis.LINE : Basis.CONFORMING;

@@ -88,6 +88,9 @@ final class TraceGaps {
     /** The greatest length of each server's log. One that wrongly reports less, and goes on as before, shows no gap. */
     private final Map<String, Long> longest = new HashMap<>();
 
+    /** The last number that each server has reported for a field, whether or not the header observes that. */
+    private final Map<List<String>, Long> lastReported = new HashMap<>();
+
     /** The hashes of all pairs of consecutive lines. */
     private final Set<Long> pairs = new HashSet<>();
 
@@ -154,16 +157,20 @@ final class TraceGaps {
     private boolean isRepeated(TraceStep step, TracedServer before) {
         ReportedState state = step.state();
         Position end = TracedServer.end(state);
-        List<String> read = List.of(before.name(), String.valueOf(step.event().value()));
+        String name = before.name();
+        if (step.action() == TraceAction.RESTART) {
+            lastReported.remove(List.of(name, "commitIndex"));
+            lastReported.remove(List.of(name, "log"));
+        }
+        boolean termFalls = falls(name, "currentTerm", state.currentTerm());
+        boolean commitFalls = falls(name, "commitIndex", state.commitIndex());
+        boolean logShrinks = falls(name, "log", end == null ? UNKNOWN : end.index());
+        List<String> read = List.of(name, String.valueOf(step.event().value()));
         boolean goesBack = switch (step.action()) {
-            case RESTART -> state.currentTerm() != UNKNOWN && state.currentTerm() < before.term();
             case START_ELECTION -> step.sentTerm() != UNKNOWN;
             case START_READ -> openReads.size() < MEMORY && !openReads.add(read);
             case ANSWER_READ -> !openReads.remove(read);
-            default ->
-                (state.currentTerm() != UNKNOWN && state.currentTerm() < before.term())
-                        || (state.commitIndex() != UNKNOWN && state.commitIndex() < before.commitIndex())
-                        || (end != null && end.index() < before.length());
+            default -> termFalls || commitFalls || logShrinks;
         };
         int line = step.event().toString().hashCode();
         long pair = ((long) previousLine << Integer.SIZE) | Integer.toUnsignedLong(line);
@@ -174,6 +181,12 @@ final class TraceGaps {
         previousLine = line;
         hasGoneBack = goesBack;
         return shows;
+    }
+
+    /** Notes a number that a server reports, which may be unknown. Returns whether it is less than the last one. */
+    private boolean falls(String server, String field, long number) {
+        Long last = number == UNKNOWN ? null : lastReported.put(List.of(server, field), number);
+        return last != null && number < last;
     }
 
     private @Nullable String logWithoutEvent(TraceStep step, TracedServer before) {
