@@ -79,7 +79,8 @@ class TruthTest {
     @Example
     void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
         for (long run : List.of(
-                118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541, 203094, 205389, 218164, 222001, 300392)) {
+                118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541, 203094, 205389, 218164, 222001,
+                300392)) {
             verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
         }
     }

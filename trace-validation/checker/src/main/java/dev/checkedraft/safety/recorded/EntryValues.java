@@ -6,6 +6,7 @@ import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.TraceLocation;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,11 @@ final class EntryValues {
 
     private @Nullable Page recent;
 
+    /** For each term, the first index of the last page that is forgotten. */
+    private final Map<Long, Long> forgotten = new HashMap<>();
+    /** The first line with an entry that such a page may have had. */
+    private @Nullable Source uncompared;
+
     private final Set<String> witnesses;
     private final Set<String> withValues = new HashSet<>();
     /** The first two values that differ, by the holder of the one that is a no-op, or by {@link #NO_NO_OP}. */
@@ -60,13 +66,22 @@ final class EntryValues {
         this.witnesses = witnesses;
     }
 
-    private Page page(long term, long first) {
+    private Page newPage(long term, long first, Source source) {
+        if (uncompared == null && first <= forgotten.getOrDefault(term, -1L)) {
+            uncompared = source;
+        }
+        return new Page(term, first);
+    }
+
+    private Page page(long term, long first, Source source) {
         Page page = recent;
         if (page == null || page.term != term || page.first != first) {
-            page = pages.computeIfAbsent((term << Integer.SIZE) | first, key -> new Page(term, first));
+            page = pages.computeIfAbsent((term << Integer.SIZE) | first, key -> newPage(term, first, source));
             recent = page;
             if (pages.size() > MAX_PAGES) {
-                pages.remove(pages.keySet().iterator().next());
+                Page oldest = pages.values().iterator().next();
+                forgotten.merge(oldest.term, oldest.first, Math::max);
+                pages.values().remove(oldest);
             }
         }
         return page;
@@ -102,7 +117,7 @@ final class EntryValues {
         }
         boolean mayLackValue = isNoOp || mayBeWitness;
         int slot = (int) (position.index() % PAGE_SIZE);
-        Page page = page(position.term(), position.index() - slot);
+        Page page = page(position.term(), position.index() - slot, source);
         String file = page.files[slot];
         String doubtful = page.doubtfulHolders[slot];
         int hash = hash(voters == null ? entry.value() : voters.sets().toString());
@@ -146,6 +161,15 @@ final class EntryValues {
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);
+    }
+
+    /** The values that could not be compared with earlier ones. */
+    List<String> unchecked() {
+        Source line = uncompared;
+        return line == null
+                ? List.of()
+                : List.of("values such as those at " + line.where() + ", because only about the last "
+                        + MAX_PAGES * PAGE_SIZE + " positions are remembered");
     }
 
     /** A no-op in the place of a value, if that is the only difference, and a witness would explain it. */

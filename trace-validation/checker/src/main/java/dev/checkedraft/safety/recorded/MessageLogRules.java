@@ -160,6 +160,7 @@ public final class MessageLogRules {
                     "the votes and acknowledgements of " + String.join(", ", missing)
                             + ", which may have been sent before the log begins; an election while you record leads to a term that is checked in full");
         }
+        doubts.addAll(values.unchecked());
         return new RuleVerdict(violations, doubts, isUndecided, checked);
     }
 

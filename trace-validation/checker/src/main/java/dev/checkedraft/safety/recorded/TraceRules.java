@@ -201,6 +201,7 @@ public final class TraceRules {
         if (quorums != null && conflicts.isEmpty() && (unchecked.isEmpty() || gap != null)) {
             unchecked.addAll(doubts(quorums, why, certain));
         }
+        unchecked.addAll(facts.values.unchecked());
         Checked checked = certain.checked();
         checked.add(reads);
         return new RuleVerdict(certain.violations(), unchecked, !conflicts.isEmpty(), checked);

@@ -190,6 +190,17 @@ class MessageLogRulesTest {
 
     /** The log of the last leader has an entry of each term, so its entries are looked up through all earlier leaders. */
     @Test
+    void saysIfAValueIsSentAgainAfterItWasForgotten() throws IOException {
+        String far = IntStream.rangeClosed(1, 17_000)
+                .mapToObj(page -> "a sends 1 " + 64 * page + "@1 1=x 0")
+                .collect(Collectors.joining("; "));
+        for (String last : List.of("", "; a sends 1 64@1 1=y 0")) {
+            RuleVerdict verdict = MessageLogs.check(MessageLogs.text(SERVERS, Map.of(), messages(far + last)));
+            assertEquals(!last.isEmpty(), verdict.unchecked().toString().contains("m:17002"), verdict::toString);
+        }
+    }
+
+    @Test
     void findsTermOfEveryEntryInLogOfManyTerms() throws IOException {
         int terms = 40;
         StringBuilder run = new StringBuilder();
