@@ -1,5 +1,6 @@
 package dev.checkedraft.replay.safety;
 
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.Property;
@@ -36,8 +37,8 @@ public final class InitialStateCheck {
     }
 
     private @Nullable SafetyViolation compare(String a, String b) {
-        if (leads(a) && leads(b) && number(a, "currentTerm") == number(b, "currentTerm")) {
-            return violation(Property.ELECTION_SAFETY, a + " and " + b + " both lead term " + number(a, "currentTerm"));
+        if (leads(a) && leads(b) && term(a) == term(b)) {
+            return violation(Property.ELECTION_SAFETY, a + " and " + b + " both lead term " + term(a));
         }
         List<Entry> mine = log(a);
         List<Entry> theirs = log(b);
@@ -49,7 +50,7 @@ public final class InitialStateCheck {
         while (same < both && mine.get(same).equals(theirs.get(same))) {
             same++;
         }
-        if (same < Math.min(number(a, "commitIndex"), number(b, "commitIndex"))) {
+        if (same < Math.min(state(a).commitIndex(), state(b).commitIndex())) {
             return violation(
                     Property.STATE_MACHINE_SAFETY,
                     a + " and " + b + " have committed different entries at index " + (same + 1) + ": "
@@ -74,10 +75,7 @@ public final class InitialStateCheck {
      * equal.
      */
     private @Nullable SafetyViolation checkMatchIndex(String leader, String other, int same) {
-        boolean isTooHigh = leads(leader)
-                && state(leader).get("matchIndex") instanceof Map<?, ?> reported
-                && reported.get(other) instanceof Long index
-                && index > same;
+        boolean isTooHigh = leads(leader) && state(leader).matchIndex().getOrDefault(other, 0L) > same;
         return !isTooHigh
                 ? null
                 : violation(
@@ -95,24 +93,24 @@ public final class InitialStateCheck {
                 + entry.term();
     }
 
-    private Map<String, Object> state(String server) {
-        return header.initial().getOrDefault(server, Map.of());
+    private ReportedState state(String server) {
+        return ReportedState.of(header.initial().getOrDefault(server, Map.of()));
     }
 
     private boolean leads(String server) {
-        return "Leader".equals(state(server).get("role"));
+        return state(server).leads();
     }
 
-    private long number(String server, String field) {
-        return state(server).get(field) instanceof Long reported ? reported : 0;
+    private long term(String server) {
+        return Math.max(0, state(server).currentTerm());
     }
 
     /** A server's log; null if the header gives only its length and last term, or the server stores no values. */
     private @Nullable List<Entry> log(String server) {
-        Object reported = state(server).get("log");
-        if (reported == null) {
+        LogChange whole = state(server).log();
+        if (state(server).logSize() == null) {
             return List.of();
         }
-        return reported instanceof LogChange whole && !header.witnesses().contains(server) ? whole.entries() : null;
+        return whole != null && !header.witnesses().contains(server) ? whole.entries() : null;
     }
 }
