@@ -33,13 +33,15 @@ class StatedHarmTest {
         no-op-and-value                    | 3 | witnesses
         two-senders-of-heartbeats          | 3 | b both follows and sends
         leader-votes-for-another           | 3 | a leads term 1
-        vote-in-a-term-read-late           | 3 | no rule is certainly broken
+        vote-for-itself-and-another        | 3 | a votes for itself and for b
+        acknowledgements-to-two-leaders    | 3 | b gets an acknowledgement in term 4, which a leads
+        vote-in-a-term-read-late           | 0 | accepted
         value-for-an-unnamed-receiver      | 3 | went to a witness
         witnesses-that-are-a-quorum        | 2 | expected fewer
         read-at-two-leaders                | 0 | of 1 reads
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
-        TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT, null, Set.of(), true)
+        TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT.anyRaft(), null, Set.of(), true)
                 .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
         assertEquals(exit, report.exit(), report.explanation());
         assertTrue(report.explanation().contains(reason), report.explanation());

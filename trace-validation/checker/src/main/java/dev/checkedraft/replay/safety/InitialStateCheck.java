@@ -1,10 +1,10 @@
 package dev.checkedraft.replay.safety;
 
-import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.List;
 import java.util.Map;

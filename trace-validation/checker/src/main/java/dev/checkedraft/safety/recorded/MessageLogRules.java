@@ -83,6 +83,9 @@ public final class MessageLogRules {
         promises.mayCommitFirst(false, ReportedMessage.UNKNOWN);
         translator.sends(sender, message, null);
         promises.request(message, message.term());
+        if (message.matchIndex() > 0) {
+            promises.in(message.term()).followed.putIfAbsent(message.to(), source);
+        }
     }
 
     /** Whether the log has more terms than the memory allows. */

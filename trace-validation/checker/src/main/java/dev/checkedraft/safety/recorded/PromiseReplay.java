@@ -18,8 +18,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
@@ -220,7 +222,14 @@ final class PromiseReplay {
             }
         });
         lead(leaders);
-        term.votes.forEach((ballot, source) -> vote(term, ballot, source));
+        term.votes.forEach((ballot, source) -> {
+            vote(term, ballot, source);
+            boolean hasOwnVote = term.possibleVotes.containsKey(new Ballot(ballot.voter(), ballot.voter()));
+            if (hasOwnVote && coverage.kind() == Coverage.Kind.MESSAGES) {
+                String text = ballot.voter() + " votes for itself and for " + ballot.candidate();
+                suspect(Rule.VOTE, source, text, "it gives up its own election (then leave out votes for itself)");
+            }
+        });
         send(term);
         if (leader != null) {
             acknowledgeMissing(term, leader);
@@ -262,6 +271,14 @@ final class PromiseReplay {
                         source,
                         server + " both follows and sends what a leader sends in term " + term.term,
                         "it passes that on (then write the leader as \"from\")");
+            }
+        });
+        Set<String> claimed = new LinkedHashSet<>(term.senders.keySet());
+        term.followed.forEach((server, source) -> {
+            if (claimed.add(server) && claimed.size() > 1) {
+                String text = server + " gets an acknowledgement in term " + term.term + ", which "
+                        + claimed.iterator().next() + " leads";
+                suspect(Rule.LEADER, source, text, "it passes entries on (then write the leader as \"to\")");
             }
         });
         if (leaders.isEmpty() && !relays.isEmpty() && !isLog) {

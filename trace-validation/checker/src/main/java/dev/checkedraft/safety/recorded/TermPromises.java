@@ -78,6 +78,8 @@ final class TermPromises {
     final Map<String, Source> senders = new LinkedHashMap<>();
     /** Those of them that send entries. */
     final Set<String> sendersOfEntries = new HashSet<>();
+    /** The receivers of acknowledgements, in a log of messages. */
+    final Map<String, Source> followed = new LinkedHashMap<>();
     /** Whether the leader was elected before the trace began. */
     boolean isLedAtStart;
     /** The first event in which a server itself acts as leader. */
