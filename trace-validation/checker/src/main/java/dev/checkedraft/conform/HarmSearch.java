@@ -25,7 +25,8 @@ final class HarmSearch {
     /** The number of beginnings that are kept for each name of a finding. */
     private static final int MOST_BEGINNINGS = 30;
 
-    private static final int RUNS_WITHOUT_SLICES = 100;
+    /** The first runs have no slices, and only three servers if possible, so that their schedules are easy to read. */
+    private static final int SIMPLE_RUNS = 150;
 
     private final TestCluster cluster;
     private final ConformOptions options;
@@ -103,17 +104,21 @@ final class HarmSearch {
     }
 
     private RunResult nextRun() throws InterruptedException {
-        if (!unsafe.isEmpty() && rng.chance(0.5)) {
-            return continued(unsafe);
-        } else if (!deviating.isEmpty() && rng.chance(0.4)) {
-            return continued(deviating);
-        } else if (rng.chance(0.02)) {
+        boolean ofUnsafe = !unsafe.isEmpty() && rng.chance(0.5);
+        if (ofUnsafe || (!deviating.isEmpty() && rng.chance(0.4))) {
+            Map<String, List<LinkedSchedule>> beginnings = ofUnsafe ? unsafe : deviating;
+            LinkedSchedule beginning = Scene.any(rng, Scene.any(rng, List.copyOf(beginnings.values())));
+            if (!isTooLarge(beginning.setup())) {
+                return continued(beginning);
+            }
+        } else if (runs > SIMPLE_RUNS && rng.chance(0.02)) {
             // These stand in for the runs that the test has not made.
             RandomRun plan = RandomRun.any(options, rng, false);
             Setup setup = cluster.setup(plan);
             return kept(cluster.executeWithoutSteps(setup, plan.steps(setup, cluster.isExact())), 0);
         }
-        Setup setup = cluster.setupOfStory(rng);
+        Setup drawn = cluster.setupOfStory(rng);
+        Setup setup = isTooLarge(drawn) ? drawn.with(3, drawn.maxEntries()) : drawn;
         Scheduler story = run -> story(run).play();
         // Only the check of steps finds new deviations, but it takes several times as long as the story itself.
         return kept(
@@ -123,8 +128,11 @@ final class HarmSearch {
                 0);
     }
 
-    private RunResult continued(Map<String, List<LinkedSchedule>> beginnings) throws InterruptedException {
-        LinkedSchedule beginning = Scene.any(rng, Scene.any(rng, List.copyOf(beginnings.values())));
+    private boolean isTooLarge(Setup setup) {
+        return runs <= SIMPLE_RUNS && setup.nodes() > 3 && setup.voters() == 0 && options.nodes() == 0;
+    }
+
+    private RunResult continued(LinkedSchedule beginning) throws InterruptedException {
         RunResult result = cluster.executeWithoutSteps(beginning.setup(), run -> {
             beginning.items().forEach(run::carryOut);
             story(run).play(rng.below(4));
@@ -133,7 +141,7 @@ final class HarmSearch {
     }
 
     private Story story(ClusterRun run) {
-        boolean slicesMayHelp = cluster.isExact() && worst != Grade.UNSAFE && runs > RUNS_WITHOUT_SLICES;
+        boolean slicesMayHelp = cluster.isExact() && worst != Grade.UNSAFE && runs > SIMPLE_RUNS;
         return new Story(run, rng.below(Integer.MAX_VALUE), slicesMayHelp && rng.chance(0.3));
     }
 

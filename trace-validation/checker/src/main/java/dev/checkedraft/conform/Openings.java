@@ -30,38 +30,47 @@ final class Openings {
 
     /** Returns an opening that fits a cluster of at least three servers. */
     List<Scene> any(Setup setup, boolean hasSnapshots) {
+        List<Scene> scenes = new ArrayList<>(situation(setup, hasSnapshots));
+        if (rng.chance(scenes.get(0).election() == Election.CONTESTED ? 0.8 : servers.size() == 3 ? 0.4 : 0.1)) {
+            // All servers first commit some entries, which they can compact, and to which old messages can refer.
+            scenes.add(0, new Scene(servers, Election.NEW, values(1), Near.LAST_COMMIT, Far.EVERYTHING));
+        }
+        return scenes;
+    }
+
+    private List<Scene> situation(Setup setup, boolean hasSnapshots) {
         if (setup.voters() > 0 && rng.chance(0.85)) {
             return setup.voters() % 2 == 0 && rng.chance(0.5) ? rivalChanges() : missedChanges(setup, hasSnapshots);
         } else if (hasSnapshots && rng.chance(setup.nodes() == 5 ? 0.3 : 0.75)) {
             return neededAfterSnapshot();
         }
-        return rng.chance(setup.nodes() == 5 ? 0.85 : 0.4) ? returnOfLeader() : contestAfterCommit();
+        return rng.chance(setup.nodes() == 5 ? 0.85 : 0.4) ? returnOfLeader(setup.maxEntries()) : contest();
     }
 
     /**
      * As in figure 8 of the paper, a leader reaches a minority, a rival may replace these entries, and the first leader
-     * returns. It then gets the responses of its earlier term.
+     * returns. Messages of its earlier term then arrive.
      */
-    private List<Scene> returnOfLeader() {
+    private List<Scene> returnOfLeader(int maxEntries) {
         List<Integer> ofRival = Scene.withFirst(servers.get(servers.size() - 1), servers);
         Near rivalGets = rng.oneOf(Near.NOTHING, Near.MINORITY, Near.MINORITY);
-        Near atLast = rng.oneOf(Near.PARTIAL_COMMIT, Near.LAST_COMMIT, Near.LAST_COMMIT);
+        Near atLast = maxEntries <= 2 && rng.chance(0.5) ? Near.PARTIAL_COMMIT : Near.LAST_COMMIT;
         List<Integer> withOthers = new ArrayList<>(servers);
         Collections.swap(withOthers, 1, servers.size() - 2);
+        Far far = atLast == Near.LAST_COMMIT && servers.size() == 3 && rng.chance(0.6) ? Far.UNHEARD : Far.NOTHING;
         return List.of(
                 new Scene(servers, Election.NEW, values(2 + rng.below(2)), Near.MINORITY, Far.NOTHING),
                 new Scene(ofRival, Election.NEW, values(rng.below(2)), rivalGets, Far.NOTHING),
-                new Scene(withOthers, Election.NEW, values(1), atLast, Far.NOTHING)
-                        .with(new Fault(Kind.REPEATED_MESSAGES, Moment.REQUEST, Target.LEADER)));
+                new Scene(withOthers, Election.NEW, values(1), atLast, far)
+                        .with(new Fault(Kind.REPEATED_MESSAGES, Moment.REQUEST, Target.LEADER))
+                        .with(new Fault(Kind.REPEATED_EXCHANGE, Moment.FAR, Target.FARTHEST)));
     }
 
-    /** Once all servers have committed entries, two stand in one term. The voters compact and restart in between. */
-    private List<Scene> contestAfterCommit() {
-        return List.of(
-                new Scene(servers, Election.NEW, values(1), Near.LAST_COMMIT, Far.EVERYTHING),
-                new Scene(Scene.shuffled(rng, servers), Election.CONTESTED, values(1), Near.LAST_COMMIT, Far.NOTHING)
-                        .with(new Fault(Kind.COMPACT, Moment.ELECTION, Target.FOLLOWERS))
-                        .with(new Fault(Kind.RESTART, Moment.ELECTION, Target.FOLLOWERS)));
+    /** Two servers stand in one term. The voters compact and restart in between. */
+    private List<Scene> contest() {
+        return List.of(Scene.plain(Scene.shuffled(rng, servers), Election.CONTESTED)
+                .with(new Fault(Kind.COMPACT, Moment.ELECTION, Target.NEAR))
+                .with(new Fault(Kind.RESTART, Moment.ELECTION, Target.NEAR)));
     }
 
     /** Two leaders in a row change the voters in their own favor, as soon as they lead. Only the second commits that. */

@@ -28,9 +28,6 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
     /** So many runs go through the sizes and kinds in turn, so that even a small test has all of them. */
     private static final int RUNS_IN_TURN = 20;
 
-    /** A scene has about so many steps. */
-    private static final int STEPS_OF_SCENE = 50;
-
     /** What is drawn for a run. */
     private enum Aspect {
         SIZE,
@@ -87,7 +84,7 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
     boolean hasShortStories(boolean isPort) {
         return number > RUNS_IN_TURN
                 && options.level() != Level.ELECTION
-                && draw(Aspect.SHORT_STORIES, 100) < (isPort ? 12 : 50);
+                && draw(Aspect.SHORT_STORIES, 100) < (isPort ? 16 : 55);
     }
 
     /** A cluster with the usual names, empty logs, and the requested size or mostly three nodes. */
@@ -198,14 +195,12 @@ record RandomRun(ConformOptions options, int number, boolean isForStory) {
     Scheduler steps(Setup setup, boolean isPort) {
         return run -> {
             // Without the check of steps, a bug only shows by its harm, which a story brings about much sooner.
-            boolean isStory = run.checker.hasStates()
-                    ? number > RUNS_IN_TURN && draw(Aspect.STORY, 10) == 0
-                    : draw(Aspect.STORY, 5) != 1;
-            if (hasShortStories(isPort)) {
+            if (hasShortStories(isPort)
+                    || (!run.checker.hasStates() && setup.nodes() > 2 && draw(Aspect.STORY, 5) != 1)) {
                 new Story(run, seed(), false).play();
-            } else if (isStory && setup.nodes() > 2) {
-                new Story(run, seed(), false).play(Math.max(1, options.steps() / STEPS_OF_SCENE));
-                run.recover();
+                if (draw(Aspect.KIND, 5) == 2) {
+                    run.recover();
+                }
             } else {
                 withoutStory(setup, isPort).decide(run);
             }

@@ -86,7 +86,9 @@ record Scene(List<Integer> servers, Election election, List<Request> requests, N
             /** Messages arrive that were held back on the servers' links. */
             LATE_MESSAGES,
             /** Earlier messages arrive again. */
-            REPEATED_MESSAGES
+            REPEATED_MESSAGES,
+            /** One does, and so does all that follows from it. It may do no harm itself, but its response looks new. */
+            REPEATED_EXCHANGE
         }
 
         /** The parts of a scene. */

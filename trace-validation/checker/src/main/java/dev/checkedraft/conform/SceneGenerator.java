@@ -138,7 +138,7 @@ final class SceneGenerator {
         return switch (kind) {
             case CRASH_WITHIN -> draw(Moment.values(), 20, 30, 20, 20, 10);
             case COMPACT, RESTART -> draw(Moment.values(), 0, 18, 0, 15, 67);
-            case LATE_MESSAGES, REPEATED_MESSAGES -> draw(Moment.values(), 15, 10, 20, 15, 40);
+            case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE -> draw(Moment.values(), 15, 10, 20, 15, 40);
         };
     }
 
@@ -152,8 +152,8 @@ final class SceneGenerator {
                 switch (kind) {
                     case CRASH_WITHIN, COMPACT ->
                         kind == Kind.COMPACT && compacting != null ? compacting : draw(all, 33, 5, 5, 35, 22);
-                    case RESTART -> isEarly ? draw(all, 10, 0, 0, 70, 20) : draw(all, 20, 10, 10, 30, 30);
-                    case LATE_MESSAGES, REPEATED_MESSAGES ->
+                    case RESTART -> isEarly ? draw(all, 10, 55, 0, 20, 15) : draw(all, 20, 10, 10, 30, 30);
+                    case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE ->
                         isEarly ? draw(all, 70, 10, 5, 10, 5) : draw(all, 15, 30, 20, 20, 15);
                 });
     }

@@ -51,6 +51,10 @@ final class Story {
     private Scene scene;
     /** The number of servers that the leader has needed in the last part of this scene, with itself. */
     private int reached = 1;
+    /** The last value that the leader of this scene was asked to append; empty if there is none, or it is applied. */
+    private String pending = "";
+    /** The number of applied values among which {@link #pending} was last looked for. */
+    private long applied = 0;
 
     /** @param sendsSlices whether the test sends messages in the name of leaders, as other correct ones might */
     Story(ClusterRun run, long seed, boolean sendsSlices) {
@@ -102,16 +106,18 @@ final class Story {
             if (!apart.isEmpty()) {
                 lead(Scene.plain(apart, Election.RESUMED));
             }
-            if (run.candidateWithoutLastValue() > 0) {
+            if (run.candidateWithoutLastValue() > 0 || hasRival()) {
                 takeOver();
             }
         }
+        // Without described logs, nothing shows that a value is in danger, and a further commit might save it.
+        boolean goesOn = knowsLogs() || rng.chance(scene.near() == Near.PARTIAL_COMMIT ? 0.3 : 0.75);
         // A value that as few servers as possible hold is the easiest to lose.
         List<Integer> next = generator.serversAfter(scene);
-        if (leads() && rng.chance(generator.isContended ? 0.15 : 0.55)) {
+        if (goesOn && leads() && rng.chance(generator.isContended ? 0.15 : 0.6)) {
             play(generator.lastCommit(scene));
         }
-        if (run.candidateWithoutLastValue() == 0 && rng.chance(generator.isContended ? 0.35 : 0.6)) {
+        if (goesOn && run.candidateWithoutLastValue() == 0 && rng.chance(generator.isContended ? 0.35 : 0.6)) {
             play(Scene.plain(next, Election.NEW));
         }
         takeOver();
@@ -138,6 +144,7 @@ final class Story {
     private boolean lead(Scene next) {
         scene = next;
         reached = 1;
+        pending = "";
         network.holdBack();
         reached = elections.elect(scene, () -> inject(Moment.TIMEOUT));
         if (!leads()) {
@@ -147,6 +154,8 @@ final class Story {
         inject(Moment.ELECTION);
         if (scene.election() == Election.CONTESTED) {
             elections.letRivalAsk(scene);
+            // Two leaders of a term both commit a value, the second in takeOver.
+            scene = hasRival() ? Scene.plain(scene.servers(), Election.RESUMED) : scene;
         }
         read(scene.leader());
         scene.requests().forEach(this::request);
@@ -161,14 +170,14 @@ final class Story {
 
     /** The servers stand in turn, the most outdated first. The winner commits a value. */
     private void takeOver() {
-        // Without descriptions, a second leader of a term only shows once it has committed, too.
-        for (int rival : run.leaders()) {
-            if (rival != scene.leader() && run.currentTerm(rival) >= run.currentTerm(scene.leader())) {
-                lead(Scene.plain(Scene.withFirst(rival, Scene.shuffled(rng, nodes)), Election.RESUMED));
+        // Without descriptions, a second leader only shows once it has committed, too.
+        List<Integer> order = Scene.shuffled(rng, nodes);
+        order.sort(Comparator.comparing(run::leads));
+        int last = scene.leader();
+        for (int rival : hasRival() || rng.chance(0.3) ? run.leaders() : List.<Integer>of()) {
+            if (rival != last && run.leads(rival)) {
+                lead(Scene.plain(Scene.withFirst(rival, order), Election.RESUMED));
             }
-        }
-        if (rng.chance(0.25)) {
-            nodes.forEach(network::restart);
         }
         long[] lastHeard = new long[nodes.size() + 1];
         for (NetworkMessage message : network.sent(sent -> sent.kind() == MessageKind.APPEND_ENTRIES)) {
@@ -176,12 +185,18 @@ final class Story {
             lastHeard[message.to()] = message.isDelivered() ? message.age() + 1 : lastHeard[message.to()];
         }
         int suspect = run.candidateWithoutLastValue();
-        List<Integer> order = Scene.shuffled(rng, nodes);
         order.sort(Comparator.comparing((Integer node) -> node != suspect)
                 .thenComparing(node -> run.likelyVoters(node).size())
                 .thenComparing(node -> lastHeard[node]));
         for (int candidate : order) {
-            if (lead(Scene.plain(Scene.withFirst(candidate, order), Election.NEW))) {
+            Scene election = Scene.plain(Scene.withFirst(candidate, order), Election.NEW);
+            boolean wins = lead(election);
+            if (!wins && candidate == order.get(0) && rng.chance(knowsLogs() ? 0.3 : 0.5)) {
+                // It may win once the servers have only what is on their disks.
+                inject(new Fault(Fault.Kind.RESTART, Moment.FAR, Fault.Target.ALL));
+                wins = lead(election);
+            }
+            if (wins) {
                 readEverywhere();
                 for (int k = rng.chance(0.7) ? 2 : 0; k > 0; k--) {
                     heartbeat(scene.servers(), NEVER);
@@ -197,7 +212,8 @@ final class Story {
         if (!leads()) {
             return;
         } else if (request == Request.VALUE) {
-            network.give(new Propose(scene.leader(), "w" + run.checker.step())); // equal values would hide a loss
+            pending = "w" + run.checker.step(); // equal values would hide a loss
+            network.give(new Propose(scene.leader(), pending));
         } else if (request == Request.COMMIT) {
             prepareChange();
         } else if (!changeVoters(request)) {
@@ -254,12 +270,15 @@ final class Story {
 
     /** Old messages may arrive, and then only those of the read, mostly at servers that do not depose a leader. */
     private void read(int node) {
-        int first = run.messages().size();
-        if (hasReads && rng.chance(0.6) && network.give(new Read(node))) {
+        for (int k = hasReads ? rng.oneOf(0, 0, 1, 1, 2) : 0; k > 0; k--) {
+            int first = run.messages().size();
+            if (!network.give(new Read(node))) {
+                return;
+            }
             List<Integer> group = new ArrayList<>(nodes);
             group.removeIf(other -> run.currentTerm(other) > run.currentTerm(node) && rng.chance(0.7));
             if (rng.chance(0.5)) {
-                network.repeat(List.of(node), false);
+                network.repeat(List.of(node), rng.oneOf(2, 12, 12), false);
             }
             network.exchange(first, false, group, NEVER);
         }
@@ -271,8 +290,9 @@ final class Story {
     private void reachNear(Near near, long committed) {
         int leader = scene.leader();
         BooleanSupplier hasMoved = () -> run.commitIndex(leader) > committed;
-        // Without a described log, only the end of an exchange shows that the leader has committed all that it can.
-        BooleanSupplier isComplete = () -> knowsLogs() && run.commitIndex(leader) >= run.lastIndex(leader);
+        BooleanSupplier isComplete = () -> knowsLogs()
+                ? run.commitIndex(leader) >= run.lastIndex(leader)
+                : hasMoved.getAsBoolean() && !hasPendingValue();
         switch (near) {
             case NOTHING -> reached = 1;
             case MINORITY -> reachUntil(() -> reached >= nodes.size() / 2, NEVER);
@@ -281,12 +301,11 @@ final class Story {
                 reachUntil(hasMoved, () -> run.commitIndex(leader) > committed + more);
             }
             case LAST_COMMIT, ANNOUNCED_COMMIT -> {
-                BooleanSupplier isEnough = knowsLogs() ? isComplete : hasMoved;
-                reachUntil(isEnough, isComplete);
+                reachUntil(isComplete, isComplete);
                 // A server may write or apply only when its clock ticks.
-                for (int k = 0; k < run.setup().heartbeatInterval() && leads() && !isEnough.getAsBoolean(); k++) {
+                for (int k = 0; k < run.setup().heartbeatInterval() && leads() && !isComplete.getAsBoolean(); k++) {
                     nodes.forEach(node -> network.give(new Tick(node)));
-                    network.exchange(scene.servers(), isEnough);
+                    exchange(scene.servers(), isComplete);
                 }
             }
         }
@@ -360,8 +379,7 @@ final class Story {
     }
 
     private boolean exchange(List<Integer> group, BooleanSupplier until) {
-        boolean onlyNewest = scene.near() != Near.PARTIAL_COMMIT && rng.chance(0.7);
-        return onlyNewest ? network.exchangeNewest(group, until) : network.exchange(group, until);
+        return network.exchange(scene.near() != Near.PARTIAL_COMMIT && rng.chance(0.7), group, until);
     }
 
     /** Sends short slices that arrive at once, as do the responses. They leave a conflicting end of a log in place. */
@@ -403,8 +421,35 @@ final class Story {
             }
             case RESTART -> servers.forEach(network::restart);
             case LATE_MESSAGES -> network.deliverLate(servers, scene.leader());
-            case REPEATED_MESSAGES -> network.repeat(servers, rng.chance(0.55));
+            case REPEATED_MESSAGES -> network.repeat(servers, rng.oneOf(2, 12, 12), rng.chance(0.55));
+            case REPEATED_EXCHANGE -> {
+                int first = run.messages().size();
+                network.repeat(servers, 1, false);
+                network.exchange(first, false, scene.servers(), () -> run.candidateWithoutLastValue() > 0);
+            }
         }
+    }
+
+    /** Without a described log, only the values that the servers apply show how far the leader has got. */
+    private boolean hasPendingValue() {
+        if (run.counts.applied > applied && !pending.isEmpty()) {
+            applied = run.counts.applied;
+            boolean isApplied = run.history.upTo(run.checker.step()).stream()
+                    .anyMatch(moment ->
+                            moment.applied.stream().anyMatch(its -> its.value().equals(pending)));
+            pending = isApplied ? "" : pending;
+        }
+        return run.counts.applied > 0 && !pending.isEmpty();
+    }
+
+    /** Whether another server leads in the leader's term. */
+    private boolean hasRival() {
+        long term = run.currentTerm(scene.leader());
+        return leads()
+                && run.leaders().stream()
+                                .filter(node -> run.currentTerm(node) == term)
+                                .count()
+                        > 1;
     }
 
     private List<NetworkMessage> waitingOnLinkTo(int follower) {

@@ -51,12 +51,12 @@ final class StoryElections {
             reached = collectVotes(scene, true);
         } else if (run.leads(candidate) && run.currentTerm(newest) > run.currentTerm(candidate)) {
             network.give(new Heartbeat(candidate));
-            network.exchange(List.of(candidate, newest), () -> !run.leads(candidate));
+            network.exchange(false, List.of(candidate, newest), () -> !run.leads(candidate));
         } else if (scene.election() == Election.TRANSFERRED && !run.leaders().isEmpty()) {
             int former = Scene.any(rng, run.leaders());
             long term = run.currentTerm(candidate);
             network.give(new Transfer(former, candidate));
-            network.exchange(List.of(former, candidate), () -> run.currentTerm(candidate) > term);
+            network.exchange(false, List.of(former, candidate), () -> run.currentTerm(candidate) > term);
             reached = collectVotes(scene, false);
         }
         reached = run.leads(candidate) ? reached : campaign(scene, hasLeases, afterTimeout);
@@ -140,7 +140,7 @@ final class StoryElections {
         while (reached < scene.servers().size() && !run.leads(candidate)) {
             int voter = scene.servers().get(reached++);
             deliverVotes(message -> resumes && StoryNetwork.isBetween(message, candidate, voter));
-            network.exchange(scene.servers().subList(0, reached), () -> run.leads(candidate));
+            network.exchange(false, scene.servers().subList(0, reached), () -> run.leads(candidate));
         }
         return reached;
     }
@@ -157,6 +157,10 @@ final class StoryElections {
         }
         deliverVotes(message -> message.to() == scene.leader() && message.from() != scene.farthest());
         deliverVotes(message -> message.from() == scene.leader() && message.kind() != MessageKind.REQUEST_VOTE);
+        if (rng.chance(0.25)) {
+            // Only the rival can now give the leader a vote.
+            deliverVotes(message -> message.from() == scene.farthest() && message.to() != scene.leader());
+        }
     }
 
     /** The followers forget their leader: by a restart, by a timeout, or since their time passes. */

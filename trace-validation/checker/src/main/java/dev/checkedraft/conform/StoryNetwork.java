@@ -24,7 +24,7 @@ final class StoryNetwork {
     /** An exchange ends after this many messages, since a faulty Raft may never stop sending. */
     private static final int MOST_DELIVERIES = 60;
 
-    private static final int MOST_REPEATED = 12;
+    private static final int MOST_LATE = 24;
 
     private final ClusterRun run;
     private final Rng rng;
@@ -83,14 +83,13 @@ final class StoryNetwork {
         crashing.clear();
     }
 
-    /** Delivers the messages of this scene within a group. Returns whether there were any. */
-    boolean exchange(List<Integer> group, BooleanSupplier until) {
-        return exchange(firstAge, false, group, until);
-    }
-
-    /** The same, but only the newest message on each link arrives. That is shorter, and leaves overtaken messages. */
-    boolean exchangeNewest(List<Integer> group, BooleanSupplier until) {
-        return exchange(firstAge, true, group, until);
+    /**
+     * Delivers the messages of this scene within a group. Returns whether there were any.
+     *
+     * @param onlyNewest whether only the newest on each link arrives. That is shorter, and leaves overtaken messages
+     */
+    boolean exchange(boolean onlyNewest, List<Integer> group, BooleanSupplier until) {
+        return exchange(firstAge, onlyNewest, group, until);
     }
 
     /** @param first the position in {@link ClusterRun#messages} of the first message that may arrive */
@@ -154,15 +153,15 @@ final class StoryNetwork {
         List<NetworkMessage> late =
                 inFlight(message -> (servers.contains(message.to()) || (isTwoWay && servers.contains(message.from())))
                         && !(message.to() == leader && bringsNewerTerm(message)));
-        deliver(late.subList(Math.max(0, late.size() - 2 * MOST_REPEATED), late.size()));
+        deliver(late.subList(Math.max(0, late.size() - MOST_LATE), late.size()));
     }
 
     /** Delivers some messages again, or for the first time. With the newest first, no later one undoes the damage. */
-    void repeat(List<Integer> receivers, boolean newestFirst) {
+    void repeat(List<Integer> receivers, int most, boolean newestFirst) {
         deliver(
                 Scene.shuffled(rng, sent(message -> receivers.contains(message.to()) && !bringsNewerTerm(message)))
                         .stream()
-                        .limit(rng.oneOf(2, MOST_REPEATED, MOST_REPEATED))
+                        .limit(most)
                         .sorted(Comparator.comparingLong(message -> newestFirst ? -message.age() : message.age()))
                         .toList());
     }
