@@ -96,7 +96,7 @@ final class AnswerLine {
                         }
                     }
                     case "again" -> {
-                        PortCapabilities.lookAt(text(json, line));
+                        PortCapabilities.lookAt(PortJson.text(json, line));
                         throw new ProtocolException("again must be a first answer, with \"protocol\":3");
                     }
                     default ->
@@ -117,17 +117,8 @@ final class AnswerLine {
         }
     }
 
-    /** The text of the parser's current value. */
-    private static String text(JsonParser json, String line) throws IOException {
-        int from = (int) json.currentTokenLocation().getCharOffset();
-        json.skipChildren();
-        json.finishToken();
-        return line.substring(from, (int) json.currentLocation().getCharOffset())
-                .strip();
-    }
-
     private void readState(JsonParser json, String line) throws IOException, ProtocolException {
-        String text = text(json, line);
+        String text = PortJson.text(json, line);
         if (!text.equals(stateText)) {
             JsonFields fields = JsonFields.of(PortJson.read(text), "state");
             firstLog = fields.has("log") ? fields.logChange("log").entries() : List.of();
@@ -186,19 +177,11 @@ final class AnswerLine {
             if (json.currentToken() != JsonToken.START_OBJECT) {
                 throw new ProtocolException(path + " must be an object");
             }
-            Map<String, Object> rest = new LinkedHashMap<>();
-            while (json.nextToken() == JsonToken.FIELD_NAME) {
-                String field = json.currentName();
-                json.nextToken();
-                Object value = NATIVE_FIELDS.contains(field) ? text(json, line) : PortJson.value(json);
-                if (value != null) {
-                    rest.put(field, value);
-                }
-            }
-            messages += rest.containsKey("send") ? 1 : 0;
+            JsonFields deed = JsonFields.read(json, line, NATIVE_FIELDS, path);
+            messages += deed.has("send") ? 1 : 0;
             AnswerLimits.checkMessages(messages);
-            if (!rest.isEmpty()) {
-                readAction(JsonFields.of(rest, path), path, actions);
+            if (!deed.names().isEmpty()) {
+                readAction(deed, path, actions);
             }
         }
         return k > 0;

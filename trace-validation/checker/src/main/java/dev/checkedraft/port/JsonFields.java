@@ -1,5 +1,9 @@
 package dev.checkedraft.port;
 
+import java.util.Set;
+import java.util.LinkedHashMap;
+import java.io.IOException;
+import com.fasterxml.jackson.core.JsonParser;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Snapshot;
@@ -47,6 +51,23 @@ public final class JsonFields {
     /** Parses bytes that must be an object; {@code what} is its name in error messages. */
     public static JsonFields read(byte[] json, String what) throws ProtocolException {
         return of(PortJson.read(json), what);
+    }
+
+    /**
+     * Reads the object at the position of a line's parser, without its fields that are null.
+     *
+     * @param asText the fields whose values are not parsed, but become strings
+     */
+    public static JsonFields read(JsonParser json, String line, Set<String> asText, String path) throws IOException {
+        Map<String, Object> object = new LinkedHashMap<>();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            json.nextToken();
+            Object value = asText.contains(name) ? PortJson.text(json, line) : PortJson.value(json);
+            if (value != null) {
+                object.put(name, value);
+            }
+        }
+        return new JsonFields(path, object);
     }
 
     /** Checks that there are no fields with other names. */

@@ -104,8 +104,17 @@ public final class PortJson {
         }
     }
 
+    /** Skips the value at the position of a line's parser, and returns its text. */
+    public static String text(JsonParser json, String line) throws IOException {
+        int from = (int) json.currentTokenLocation().getCharOffset();
+        json.skipChildren();
+        json.finishToken();
+        return line.substring(from, (int) json.currentLocation().getCharOffset())
+                .strip();
+    }
+
     /** Reads the value at the parser's position. */
-    public static @Nullable Object value(JsonParser parser) throws IOException {
+    static @Nullable Object value(JsonParser parser) throws IOException {
         return switch (parser.currentToken()) {
             case START_OBJECT -> {
                 Map<String, @Nullable Object> object = new LinkedHashMap<>();
