@@ -36,7 +36,13 @@ final class AdapterCheck {
      * @param fact what was seen
      * @param advice the likely mistake; empty if the fact says it
      */
-    record Doubt(String fact, String advice) {}
+    record Doubt(String fact, String advice) {
+        static final String TITLE = "check the adapter: ";
+
+        String line() {
+            return TITLE + fact + ". " + advice;
+        }
+    }
 
     private static final String WITHOUT_FAULTS = "even without faults, ";
 
@@ -76,14 +82,14 @@ final class AdapterCheck {
     @Nullable
     RunResult failedRun() {
         Failure failure = run.failure();
-        return failure != null && failure.isAtLeast(Grade.STALLS) ? run : null;
+        return failure != null && failure.grade() != Grade.DEVIATES ? run : null;
     }
 
     /** Returns null if the fixed run casts no doubt on the adapter. */
     @Nullable
     Doubt doubt() {
         Failure failure = run.failure();
-        return failure != null && failedRun() != null ? diagnose(failure) : null;
+        return failure != null && failure.isAtLeast(Grade.STALLS) ? diagnose(failure) : null;
     }
 
     /** Returns null if neither the fixed run nor that of a finding casts doubt on the adapter. */

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -53,6 +54,8 @@ public final class Conformance {
     private volatile Reports reports;
     /** Null until the adapter is checked, and for a port. */
     private volatile @Nullable AdapterCheck adapterCheck = null;
+
+    private final AtomicBoolean hasCheckedEarly = new AtomicBoolean();
 
     private final AtomicInteger nextRun = new AtomicInteger(1);
 
@@ -296,7 +299,22 @@ public final class Conformance {
                 failures.add(run, story);
             }
             progress.accept(runTotals.count(result, plan.isSpecial()));
+            checkAdapterEarly(cluster);
             run = nextRun.getAndIncrement();
+        }
+    }
+
+    /** A test that goes on after its first finding says at once if the adapter is in doubt, and if it is stopped. */
+    private void checkAdapterEarly(TestCluster cluster) throws InterruptedException {
+        List<FailedRun> findings = failures.findings();
+        if (findings.isEmpty() || failures.hasEnded() || hasCheckedEarly.getAndSet(true)) {
+            return;
+        }
+        AdapterCheck check = AdapterCheck.of(findings, cluster, options);
+        AdapterCheck.Doubt doubt = check == null ? null : check.doubt();
+        if (doubt != null && stopped.getCount() > 0) {
+            adapterCheck = check;
+            eventListener.accept(doubt.line());
         }
     }
 
@@ -357,14 +375,17 @@ public final class Conformance {
             replay.repeat(second);
             RunResult result = replay.result();
             FailureLog found = new FailureLog(options);
-            found.add(0, result.with(replay.failure()));
-            found.requireEnd(result, schedule.size());
+            found.add(0, result);
+            if (found.passes()) {
+                found.add(0, result.with(replay.incomplete()));
+            }
             // Each finding is shown with the whole schedule.
             List<FailedRun> findings = found.findings().stream()
                     .map(failed -> new FailedRun(0, failed.failure(), result, replay.notes()))
                     .toList();
             if (searchesAfterReplay && !findings.isEmpty()) {
-                findings = new Investigation(second, options, eventListener).withSearch(findings, List.of());
+                findings = withHarms(
+                        new Investigation(second, options, eventListener).withSearch(findings, List.of()), second);
             }
             return reports.of(findings, null, () -> reports.replayed(schedule, result, replay.notes()))
                     .withDetails(found.knownLines());
@@ -377,13 +398,27 @@ public final class Conformance {
         AdapterCheck check = AdapterCheck.of(failures.findings(), cluster, options);
         adapterCheck = check;
         RunResult basics = check == null ? null : check.failedRun();
-        if (basics != null && !isStopped(basics) && !reports.fails(failures.findings())) {
+        if (basics != null && !isStopped(basics) && failures.passes()) {
             failures.add(0, basics);
         }
         List<FailedRun> findings = failures.findings();
         if (!findings.isEmpty()) {
-            findings = new Investigation(cluster, options, eventListener).of(findings);
+            findings = withHarms(new Investigation(cluster, options, eventListener).of(findings), cluster);
         }
         return reports.of(findings, check, passed).withDetails(failures.lines());
+    }
+
+    /** If all findings are accepted, adds what fails the test in any run that was made to search or to shorten. */
+    private List<FailedRun> withHarms(List<FailedRun> findings, TestCluster cluster) {
+        List<FailedRun> all = new ArrayList<>(findings);
+        if (!reports.fails(findings)) {
+            cluster.harms().stream()
+                    .flatMap(result -> result.findings().unknown().stream()
+                            .filter(failure -> options.failsAt(failure.grade()))
+                            .map(failure -> new FailedRun(findings.get(0).run(), failure, result.upTo(failure))))
+                    .min(FailedRun.WORST_FIRST)
+                    .ifPresent(worst -> all.add(0, worst));
+        }
+        return all;
     }
 }

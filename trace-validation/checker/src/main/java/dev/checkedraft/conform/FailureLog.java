@@ -3,7 +3,6 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Grade;
-import dev.checkedraft.schedule.LinkedSchedule.Item;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -69,17 +68,9 @@ final class FailureLog {
         }
     }
 
-    /** Makes a replay undecided if an accepted finding has ended it before the last of so many decisions. */
-    synchronized void requireEnd(RunResult result, int decisions) {
-        int done = result.steps().stream().mapToInt(Item::id).max().orElse(0);
-        boolean passes = findings().stream().noneMatch(failed -> options.failsAt(failed.failure.grade()));
-        if (passes && result.findings().isOver() && done < decisions) {
-            String text = "an accepted finding has ended the run after " + done + " of " + decisions + " decisions";
-            add(
-                    0,
-                    result.with(
-                            new Failure(Failure.Kind.UNDECIDED, result.steps().size(), text, List.of())));
-        }
+    /** Whether no finding so far fails the test. */
+    synchronized boolean passes() {
+        return findings().stream().noneMatch(failed -> options.failsAt(failed.failure.grade()));
     }
 
     private boolean endsTest(Failure failure) {

@@ -24,24 +24,39 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Puts the findings of a test into words: what is lost, which step has caused that, and which rule is broken. */
 record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
-    private static final String CHECK_ADAPTER = "check the adapter: ";
 
     /**
      * The report of a test.
      *
-     * @param findings the worst first
+     * @param found the worst first
      * @param check null if the adapter was not checked with a run of its own
      * @param passed the report if none of them fails the test
      */
-    ConformReport of(List<FailedRun> findings, @Nullable AdapterCheck check, Supplier<ConformReport> passed) {
+    ConformReport of(List<FailedRun> found, @Nullable AdapterCheck check, Supplier<ConformReport> passed) {
+        List<FailedRun> findings = fails(found) ? found : withLimitedGrades(found);
         FailedRun first = failing(findings);
         if (first != null) {
             return described(findings, check == null ? AdapterCheck.inRun(first) : check.about(first), passed);
         }
         // A test that accepts a stall must still say that it may have checked nothing.
         Doubt doubt = check == null ? null : check.doubt();
-        return described(findings, null, passed)
-                .withDetails(doubt == null ? List.of() : List.of(CHECK_ADAPTER + doubt.fact() + ". " + doubt.advice()));
+        return described(findings, null, passed).withDetails(doubt == null ? List.of() : List.of(doubt.line()));
+    }
+
+    /** Adds an undecided run for each finding that is accepted only because its grade is limited. */
+    private List<FailedRun> withLimitedGrades(List<FailedRun> accepted) {
+        List<FailedRun> all = new ArrayList<>(accepted);
+        for (FailedRun failed : accepted) {
+            Failure failure = failed.failure();
+            if (options.failsAt(failure.unlimitedGrade())) {
+                String advice =
+                        "The test has composed a message of this run, which your leader may never send. To accept"
+                                + " that, add --known " + failure.name() + ".";
+                Failure open = new Failure(Failure.Kind.UNDECIDED, failure.step(), failure.text(), List.of(advice));
+                all.add(new FailedRun(failed.run(), open, failed.result()));
+            }
+        }
+        return all;
     }
 
     boolean fails(List<FailedRun> findings) {
@@ -110,13 +125,13 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         List<String> details = new ArrayList<>();
         List<String> ownAdvice = notes.on(Occasion.BASICS);
         if (doubt != null && failure.grade() == null) {
-            headline = (ownAdvice.isEmpty() ? CHECK_ADAPTER : "") + headline;
+            headline = (ownAdvice.isEmpty() ? Doubt.TITLE : "") + headline;
             details.addAll(
                     doubt.advice().isEmpty() ? List.of() : List.of("likely: " + doubt.fact() + ". " + doubt.advice()));
         } else if (doubt != null && ownAdvice.isEmpty()) {
             details.add(doubt.advice());
             details.add("If the adapter is right, this is a finding: " + headline);
-            headline = CHECK_ADAPTER + doubt.fact();
+            headline = Doubt.TITLE + doubt.fact();
         }
         details.addAll(details(account));
         if (doubt != null && failure.grade() != null) {
@@ -155,7 +170,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 Verdict.CONFORMS,
                 0,
                 totals.conforms() + " in this schedule of " + result.steps().size() + " steps",
-                Stream.of(remarks, result.counts().checked.lines(), totals.unchecked())
+                Stream.of(remarks, result.counts().checked.lines(), totals.uncheckedSteps(), totals.unchecked())
                         .flatMap(List::stream)
                         .toList(),
                 result.stepTexts(),

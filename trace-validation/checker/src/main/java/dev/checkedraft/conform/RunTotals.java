@@ -243,6 +243,7 @@ final class RunTotals {
                                 + Plurals.of(choice.getValue().count(), "times") + ")"));
         lines.add(faults());
         lines.addAll(counts.checked.lines());
+        lines.addAll(uncheckedSteps());
         if (isExisting()) {
             add(
                     lines,
@@ -277,6 +278,14 @@ final class RunTotals {
         return format(
                 "%,d crashes, of which %,d killed the process; %,d entries applied; recovered %s after the last fault",
                 counts.crashes, counts.kills, counts.applied, Plurals.of(counts.recoveries, "times"));
+    }
+
+    /** What the accepted findings of a test have kept it from checking. */
+    synchronized List<String> uncheckedSteps() {
+        return counts.partlyReplayed == 0
+                ? List.of()
+                : List.of("not checked: the single steps after a finding, in " + format("%,d", counts.partlyReplayed)
+                        + " of " + Plurals.of(runs, "runs"));
     }
 
     /** What could not be checked because the servers report no states, and what more descriptions would add. */

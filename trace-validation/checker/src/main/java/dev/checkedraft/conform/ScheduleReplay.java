@@ -1,5 +1,6 @@
 package dev.checkedraft.conform;
 
+import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.PortCapabilities;
@@ -48,7 +49,7 @@ final class ScheduleReplay {
                     isExisting ? cluster.replay(LinkedSchedule.of(schedule), true) : cluster.repeat(result, true);
             replays++;
             traces.add(trace(next));
-            if (next.failure() != null || (failure() != null && firstMissing(next) == null)) {
+            if (next.failure() != null || (incomplete() != null && firstMissing(next) == null)) {
                 result = next;
             }
         }
@@ -67,11 +68,20 @@ final class ScheduleReplay {
         return result;
     }
 
-    /** Why a replay failed, or why none was complete; null if the schedule conforms. */
+    /** Why the replay has not carried out the whole schedule, whatever it has found; null if it has. */
     @Nullable
-    Failure failure() {
-        Failure failure = result.failure();
-        return failure == null && needsAll && !result.findings().isOver() ? firstMissing(result) : failure;
+    Failure incomplete() {
+        int done = result.counts().lastDecision;
+        if (result.findings().isOver() && done < schedule.size()) {
+            String text =
+                    "an accepted finding has ended the run after " + done + " of " + schedule.size() + " decisions";
+            return undecided(result, text);
+        }
+        return needsAll ? firstMissing(result) : null;
+    }
+
+    private static Failure undecided(RunResult run, String text) {
+        return new Failure(Failure.Kind.UNDECIDED, run.steps().size(), text, List.of()).named(Failure.INCOMPLETE);
     }
 
     /** What the report should say about the replays. */
@@ -91,10 +101,11 @@ final class ScheduleReplay {
         Set<Integer> done = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
         for (LinkedSchedule.Item item : LinkedSchedule.of(schedule).items()) {
             Decision decision = item.decision();
+            Decision.Input input = ClusterRun.input(decision);
             boolean needed = decision.message() != null
-                    || (decision instanceof Decision.Input
-                            && !(decision instanceof Decision.Timeout)
-                            && !(decision instanceof Decision.Heartbeat));
+                    || (input != null
+                            && !(input instanceof Decision.Timeout)
+                            && !(input instanceof Decision.Heartbeat));
             if (needed && !done.contains(item.id())) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
                 if (run.counts().protocol == PortCapabilities.PROTOCOL
@@ -105,7 +116,7 @@ final class ScheduleReplay {
                 }
                 String text = "the schedule cannot be carried out: \"" + decision.text() + "\", decision " + item.id()
                         + " of " + schedule.size() + ", has no effect" + why;
-                return new Failure(Failure.Kind.UNDECIDED, run.steps().size(), text, List.of());
+                return undecided(run, text);
             }
         }
         return null;

@@ -55,7 +55,7 @@ final class TestCluster implements AutoCloseable {
 
     private long inputs = 0;
 
-    /** By the name of the finding, the shortest run that is unsafe or loses data. */
+    /** By the name of the finding, the shortest run that is unsafe, loses data, or in which the test has failed. */
     private final Map<String, RunResult> harms = new ConcurrentHashMap<>();
 
     /** A process that several runs share, and the servers in it. */
@@ -222,7 +222,7 @@ final class TestCluster implements AutoCloseable {
                 .anyMatch(failure -> failure.kind() == Failure.Kind.LATE || failure.kind() == Failure.Kind.SLOW);
         inputs += cost(result) + (waited ? COST_OF_WAITING : 0);
         for (Failure failure : result.findings().all()) {
-            if (failure.isAtLeast(Grade.UNSAFE)) {
+            if (failure.isAtLeast(Grade.UNSAFE) || failure.name().equals(Failure.INCOMPLETE)) {
                 harms.merge(
                         failure.name(),
                         result,
@@ -232,7 +232,7 @@ final class TestCluster implements AutoCloseable {
         return result;
     }
 
-    /** The runs so far that are unsafe or lose data, for a test that is stopped. Another thread may call this. */
+    /** The runs so far that no test may pass without accepting them. Another thread may call this. */
     List<RunResult> harms() {
         return List.copyOf(harms.values());
     }

@@ -17,6 +17,12 @@ public final class RunCounts {
     public long kills = 0;
     /** How often the cluster recovered after all faults had ended. */
     public long recoveries = 0;
+    /** The id of the last decision that was begun, apart from those within a recovery. Only for one run. */
+    public int lastDecision = 0;
+
+    /** The runs in which a finding has ended the check of steps. */
+    public long partlyReplayed = 0;
+
     /** The entries applied on all nodes. */
     public long applied = 0;
     /** How often a tick made a leader send. */
@@ -50,6 +56,7 @@ public final class RunCounts {
         crashes += other.crashes;
         kills += other.kills;
         recoveries += other.recoveries;
+        partlyReplayed += other.partlyReplayed;
         applied += other.applied;
         heartbeats += other.heartbeats;
         lacksStates |= other.lacksStates;

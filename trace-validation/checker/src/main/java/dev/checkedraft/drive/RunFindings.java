@@ -33,9 +33,7 @@ public final class RunFindings {
         Failure failure = found;
         if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != worstPossible && failure.isAtLeast(worstPossible)) {
             isOver |= isUnknownLoss(failure);
-            if (unknown().stream().anyMatch(earlier -> earlier.isAtLeast(worstPossible))) {
-                return;
-            }
+
             failure = failure.graded(worstPossible)
                     .named(failure.name() + Failure.AFTER_SEND)
                     .with(List.of("The test has composed a message of this run, which limits the grade."));

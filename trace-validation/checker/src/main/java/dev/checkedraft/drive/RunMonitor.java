@@ -7,6 +7,7 @@ import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
+import dev.checkedraft.trace.ReportedState;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -24,6 +25,10 @@ public final class RunMonitor {
     private final SpecChecker checker;
     private final RunCounts counts;
     public final StateMachineCheck machines;
+
+    @SuppressWarnings("nullness:methodref.receiver.bound") // its constructor reports nothing
+    private final StateClaims claims = new StateClaims(this::broken);
+
     /** Null before all nodes have started. */
     private @Nullable RunRules rules = null;
     /** Whether a rule is broken that is not known to be. Further violations would only follow from that. */
@@ -87,6 +92,7 @@ public final class RunMonitor {
             machines.mayGetSnapshot(node.number, packet.input);
         } else if (rules != null) {
             rules.receives(node, message);
+            claims.receives(node, message);
             if (message.hasEntries() && message.entries().isEmpty()) {
                 machines.isOffered(node.number, message.lastIndex());
             }
@@ -104,6 +110,7 @@ public final class RunMonitor {
         if (rules != null) {
             rules.sends(node, to, message, handled);
         }
+        claims.sends(node, message, handled);
         if (message != null
                 && handled != null
                 && message.refuses()
@@ -114,11 +121,19 @@ public final class RunMonitor {
         }
     }
 
+    /** A node reports its state, after all that it has done for an input. */
+    public void reports(DrivenNode node, ReportedState state) {
+        if (!checker.findings().isOver()) {
+            claims.reports(node, state);
+        }
+    }
+
     /** A node has described a write that does not fit its log. */
     public void writesAfterGap(DrivenNode node) {
         if (rules != null) {
             rules.writesAfterGap(node);
         }
+        claims.forgetLog(node);
     }
 
     /** Notes a crash; {@code before} is the server's log before it. */
@@ -126,6 +141,7 @@ public final class RunMonitor {
         if (rules != null) {
             rules.crashed(node, before);
         }
+        claims.crashed(node);
     }
 
     // What clients see ------------------------------------------------------------------------------------------------

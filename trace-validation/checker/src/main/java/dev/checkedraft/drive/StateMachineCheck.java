@@ -22,6 +22,8 @@ public final class StateMachineCheck {
     public static final String SKIPPED_VALUE = "SkippedValue";
 
     private static final String HIDDEN = "a message without a description may have brought a snapshot";
+    private static final String KEPT = "a state machine may have kept its values over a restart";
+
     private static final Read NO_READ = new Read(0, 0);
 
     /** A node that skips more indexes than this does not count them as the others do. */
@@ -56,6 +58,9 @@ public final class StateMachineCheck {
     private final long[] last;
     /** For each node, the last index that it has applied or installed in any of its lives. */
     private final long[] highest;
+    /** For each node, the highest index at which it has applied a client's value since it started; 0 if none. */
+    private final long[] highestValue;
+
     /** The last index at which any node has applied a client's value. */
     private long lastValue = 0;
 
@@ -89,6 +94,7 @@ public final class StateMachineCheck {
         this.hasSnapshots = hasSnapshots;
         highest = new long[nodes + 1];
         last = new long[nodes + 1];
+        highestValue = new long[nodes + 1];
         snapshotEnds = new long[nodes + 1];
         unclearInputs = new long[nodes + 1];
         Arrays.fill(unclearInputs, -1);
@@ -137,6 +143,11 @@ public final class StateMachineCheck {
         unclearInputs[node] = Math.max(unclearInputs[node], input);
     }
 
+    /** Whether any message that a node has got may have been a snapshot. */
+    public boolean mayHaveGotSnapshot(int node) {
+        return offers.containsKey(node) || unclearInputs[node] >= 0;
+    }
+
     /** A crash has cut off the report of an applied value, which a state machine may have stored all the same. */
     public void mayHaveApplied(int node, long index, long input) {
         mayHave(node, index);
@@ -168,7 +179,13 @@ public final class StateMachineCheck {
 
     public void restarted(int node) {
         last[node] = 0;
+        highestValue[node] = 0;
         installed.remove(node);
+    }
+
+    /** A node's state machine is known to start with the values up to this index, and no others. */
+    public void startsWith(int node, long index) {
+        highest[node] = index;
     }
 
     /**
@@ -205,15 +222,21 @@ public final class StateMachineCheck {
         long before = continuesAfter(node, index);
         // After a start, a state machine may be durable, or be restored from a snapshot of its own.
         long had = before > 0 ? before : highest[node];
-        long restorable = hasSnapshots ? highest[node] : 0;
+        // The first value that it applies shows which of these it is.
+        long restorable = hasSnapshots && highestValue[node] == 0 ? highest[node] : highestValue[node];
         last[node] = index;
         highest[node] = Math.max(highest[node], index);
         FirstApplied first = applied.putIfAbsent(index, new FirstApplied(value, node, input));
-        if (first == null && !value.isEmpty()) {
-            lastValue = Math.max(lastValue, index);
+        if (!value.isEmpty()) {
+            highestValue[node] = Math.max(highestValue[node], index);
+            if (first == null || first.value == null) {
+                applied.put(index, new FirstApplied(value, node, input));
+                lastValue = Math.max(lastValue, index);
+            }
         }
         Fault fault = null;
-        String whyNot = Checked.FULLY;
+        boolean isFar = index - MOST_SKIPPED > Math.max(had, snapshotEnd(node)) + 1;
+        String whyNot = isFar ? "a server has gone past more than " + MOST_SKIPPED + " indexes at once" : Checked.FULLY;
         if (first != null && !(first.isNoOp() ? value.isEmpty() : value.equals(first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
             String loss = first.value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
@@ -285,18 +308,17 @@ public final class StateMachineCheck {
      */
     @Nullable
     String missedBy(String read, int node, long index) {
-        // A state machine may be durable, or be restored from a snapshot, without reporting that.
-        long has = Math.max(
-                Math.max(index, snapshotEnd(node)), hasSnapshots || last[node] == 0 ? highest[node] : last[node]);
+        long has = Math.max(Math.max(index, snapshotEnd(node)), Math.max(last[node], highestValue[node]));
         long needed = reads.getOrDefault(read, NO_READ).needed;
         FirstApplied missed = has >= needed ? null : applied.get(needed);
-        boolean mayHaveIt = missed != null && hidesSnapshots && mayBeHidden(node, needed);
-        checked.count(
-                Subject.READS,
-                1,
-                mayHaveIt
-                        ? HIDDEN
-                        : reads.containsKey(read) ? Checked.FULLY : "the test has asked for no read of that name");
+        String whyNot = reads.containsKey(read) ? Checked.FULLY : "the test has asked for no read of that name";
+        // A state machine may be durable, or be restored from a snapshot, without reporting that.
+        boolean mayHaveKept = highest[node] >= needed && (hasSnapshots ? highestValue[node] : last[node]) == 0;
+        boolean mayHaveIt = missed != null && (mayHaveKept || (hidesSnapshots && mayBeHidden(node, needed)));
+        if (mayHaveIt) {
+            whyNot = mayHaveKept ? KEPT : HIDDEN;
+        }
+        checked.count(Subject.READS, 1, whyNot);
         return missed == null || mayHaveIt
                 ? null
                 : text(missed.value) + " at index " + needed + ", which " + NodeIds.name(missed.node)

@@ -361,7 +361,9 @@ final class ExistingNode extends DrivenNode {
         // Applied values are compared with the log after all writes, and reads with all applied values.
         completed.forEach(this::apply);
         completed.forEach(this::answerRead);
-        if (crash != null) {
+        if (crash == null) {
+            run.monitor.reports(this, state);
+        } else {
             for (Deed deed : deeds.subList(completed.size(), deeds.size())) {
                 if (deed instanceof Applied applied) {
                     run.monitor.machines.mayHaveApplied(number, applied.index(), run.counts.inputs);
@@ -370,7 +372,8 @@ final class ExistingNode extends DrivenNode {
             disk.syncOldest(crash.kept());
             trace(StepTracer::crash);
             loseUnsynced();
-        } else if (deeds.contains(new Deeds.Ended())) {
+        }
+        if (crash == null && deeds.contains(new Deeds.Ended())) {
             crash();
         }
     }
@@ -405,11 +408,12 @@ final class ExistingNode extends DrivenNode {
 
     private void apply(Deed deed) {
         if (deed instanceof Written written && written.snapshotIndex > 0) {
-            // A server's own snapshots only have what it has applied, unlike those that it installs from another one.
             run.monitor.machines.expectSnapshots();
-            run.monitor.machines.mayHave(number, written.snapshotIndex);
-            if (arriving != null || handlesEarlier) {
-                run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
+            if (mayInstallSnapshot()) {
+                run.monitor.machines.mayHave(number, written.snapshotIndex);
+                if (arriving != null || handlesEarlier) {
+                    run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
+                }
             }
         } else if (deed instanceof Deeds.Skipped skipped) {
             run.history.skipped(skipped.index());
@@ -424,6 +428,13 @@ final class ExistingNode extends DrivenNode {
                         .failure());
             }
         }
+    }
+
+    /** Whether a snapshot that it writes now may come from elsewhere. Its own only have what it has applied. */
+    private boolean mayInstallSnapshot() {
+        ReportedMessage is = arriving == null ? null : ((Sent) arriving.payload).is;
+        boolean getsWholeLog = is != null && is.hasEntries() && is.logIndex() == 0;
+        return run.checker.step() == 0 || getsWholeLog || run.monitor.machines.mayHaveGotSnapshot(number);
     }
 
     /** Whether its state machine may load a snapshot without any sign of that. */

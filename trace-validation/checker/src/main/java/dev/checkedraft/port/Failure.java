@@ -39,6 +39,9 @@ public record Failure(
     /** Ends the name of a finding whose grade is limited, because the test has composed a message of its run. */
     public static final String AFTER_SEND = "AfterSend";
 
+    /** The name of an undecided run that the test itself has not carried out to its end. No option accepts it. */
+    public static final String INCOMPLETE = "incomplete run";
+
     public Failure {
         details = List.copyOf(details);
         states = List.copyOf(states);
@@ -152,6 +155,14 @@ public record Failure(
 
     public Failure at(int otherStep) {
         return new Failure(kind, grade, otherStep, action, name, text, details, states);
+    }
+
+    /** The grade that it would have if the test had not composed a message of its run. */
+    public @Nullable Grade unlimitedGrade() {
+        if (!name.endsWith(AFTER_SEND)) {
+            return grade;
+        }
+        return kind == Kind.UNSAFE ? Grade.UNSAFE : Grade.LOSES_DATA;
     }
 
     /** Whether it has this grade, or a worse one. */

@@ -1,17 +1,17 @@
 package dev.checkedraft.port;
 
-import java.util.Set;
-import java.util.LinkedHashMap;
-import java.io.IOException;
 import com.fasterxml.jackson.core.JsonParser;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 

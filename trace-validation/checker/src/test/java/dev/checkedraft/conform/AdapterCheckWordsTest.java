@@ -11,7 +11,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,7 +62,20 @@ class AdapterCheckWordsTest {
         assertTrue(report.details().toString().contains("check the adapter"), report.lines()::toString);
     }
 
+    @Test
+    void testThatGoesOnDoubtsTheAdapterBeforeItsLastRun() throws IOException, InterruptedException {
+        Conformance test = test("no apply", OPTIONS.withRuns(2, 20).withKnown(Set.of()));
+        List<String> events = new ArrayList<>();
+        test.listen(events::add);
+        test.check(totals -> events.add("run"));
+        assertTrue(events.get(1).startsWith("check the adapter"), events::toString);
+    }
+
     private ConformReport report(String title, ConformOptions options) throws IOException, InterruptedException {
+        return test(title, options).check(totals -> {});
+    }
+
+    private Conformance test(String title, ConformOptions options) throws IOException {
         assumeTrue(PortingKit.hasPython(), "python3 is not installed");
         CaseFile cases = CaseFile.named("adapters");
         boolean isOfRaft = title.startsWith("the Raft");
@@ -75,7 +90,7 @@ class AdapterCheckWordsTest {
         }
         List<String> command =
                 List.of(PortingKit.PYTHON, folder.resolve("smallest.py").toString());
-        return new Conformance(() -> PortProcess.start(command), options).check(totals -> {});
+        return new Conformance(() -> PortProcess.start(command), options);
     }
 
     private ConformReport check(String title) throws IOException, InterruptedException {

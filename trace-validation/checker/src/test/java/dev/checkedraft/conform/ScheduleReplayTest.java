@@ -20,6 +20,10 @@ class ScheduleReplayTest {
 
     /** @param stateIn the server's state after the only tick, by the number of the replay */
     private ScheduleReplay replay(IntFunction<StateFields> stateIn) throws InterruptedException {
+        return replay(stateIn, "");
+    }
+
+    private ScheduleReplay replay(IntFunction<StateFields> stateIn, String more) throws InterruptedException {
         ExistingAdapter adapter = ExistingAdapter.of(() -> new RaftServer() {
             private StateFields state = StateFields.initial();
 
@@ -43,7 +47,7 @@ class ScheduleReplayTest {
             }
         });
         try (TestCluster cluster = TestCluster.of(adapter, null, ConformOptions.DEFAULT)) {
-            ScheduleReplay replay = new ScheduleReplay(Schedule.parse("nodes 2\ntick n1\n"), true, cluster);
+            ScheduleReplay replay = new ScheduleReplay(Schedule.parse("nodes 2\ntick n1\n" + more), true, cluster);
             replay.repeat(cluster);
             return replay;
         }
@@ -54,9 +58,23 @@ class ScheduleReplayTest {
     }
 
     @Test
+    void deviationDoesNotExcuseADecisionWithoutEffect() throws InterruptedException {
+        ScheduleReplay replay = replay(number -> inTerm(1).commitIndex(1), "deliver n2 n1\n");
+        assertNotNull(replay.result().failure());
+        assertNotNull(replay.incomplete());
+    }
+
+    @Test
+    void crashThatOnlyAPortCanHaveIsNotSkippedInSilence() throws InterruptedException {
+        assertNull(replay(number -> inTerm(1)).incomplete());
+        assertNotNull(replay(number -> inTerm(1), "propose n1 x crash-after-sending 1\n")
+                .incomplete());
+    }
+
+    @Test
     void stopsEarlyIfAllTracesAreEqual() throws InterruptedException {
         ScheduleReplay replay = replay(number -> inTerm(1));
-        assertNull(replay.failure());
+        assertNull(replay.result().failure());
         assertEquals(List.of(), replay.notes());
         assertEquals(6, ticks);
     }
@@ -64,7 +82,7 @@ class ScheduleReplayTest {
     @Test
     void findsRareFailureIfTracesDiffer() throws InterruptedException {
         ScheduleReplay replay = replay(number -> inTerm(1 + number % 2).commitIndex(number == 30 ? 1 : 0));
-        assertNotNull(replay.failure());
+        assertNotNull(replay.result().failure());
         assertEquals(
                 List.of("The implementation makes random choices of its own: the schedule failed only in replay 30."),
                 replay.notes());
@@ -73,7 +91,7 @@ class ScheduleReplayTest {
     @Test
     void saysThatTracesDifferIfNoneFails() throws InterruptedException {
         ScheduleReplay replay = replay(number -> inTerm(1 + number % 2));
-        assertNull(replay.failure());
+        assertNull(replay.result().failure());
         assertEquals(
                 List.of("The implementation makes random choices of its own: 50 replays gave 2 different traces, and"
                         + " none failed."),

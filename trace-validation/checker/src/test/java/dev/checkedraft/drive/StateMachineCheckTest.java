@@ -1,8 +1,11 @@
 package dev.checkedraft.drive;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.safety.rules.Checked.Subject;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -60,5 +63,46 @@ class StateMachineCheckTest {
     @Test
     void mustNotSkipValues() {
         assertEquals("applied v4 at index 4, but skipped v3 at index 3", apply(4));
+    }
+
+    @Test
+    void afterARestartMayResumeButNotLeaveAGapOnceItHasAppliedAValue() {
+        check.restarted(1);
+        assertNull(apply(5));
+        check.restarted(1);
+        assertNull(apply(1));
+        assertTrue(check.applies(1, 5, "v5", 9, 0).isLoss());
+    }
+
+    @Test
+    void stateMachineThatIsKnownToStartEmptyMustNotResume() {
+        check.restarted(1);
+        check.startsWith(1, 0);
+        assertTrue(check.applies(1, 5, "v5", 9, 0).isLoss());
+    }
+
+    @Test
+    void oldValueThatIsAppliedAgainIsNoLossOfTheLaterOnes() {
+        StateMachineCheck plain = new StateMachineCheck(1, false);
+        for (int index : new int[] {1, 2, 3, 1}) {
+            plain.applies(1, index, "v" + index, 9, 0);
+        }
+        assertFalse(plain.applies(1, 4, "v4", 9, 0).isLoss());
+    }
+
+    @Test
+    void skippedIndexDoesNotHideDifferentValues() {
+        StateMachineCheck three = new StateMachineCheck(3, false);
+        three.skips(1, 1, 0);
+        assertEquals("SkippedValue", three.applies(2, 1, "x", 9, 0).loss());
+        assertEquals("DifferentValues", three.applies(3, 1, "y", 9, 0).loss());
+    }
+
+    @Test
+    void readThatOnlyADurableStateMachineExplainsIsNotCountedAsChecked() {
+        check.restarted(1);
+        check.readArrives("r1", 1);
+        assertNull(check.missedBy("r1", 1, 0));
+        assertEquals(0, check.checked().checked(Subject.READS));
     }
 }

@@ -8,6 +8,7 @@ import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.ConformReport.Verdict;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.drive.RunAborted;
 import dev.checkedraft.port.Failure;
@@ -16,6 +17,7 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
@@ -84,15 +86,95 @@ class AcceptedFindingsTest {
         }
     }
 
-    /** The tester compares messages outside of the calls whose exceptions count as those of a server. */
+    @Test
+    void stepsOfARecoveryDoNotCountAsTheRestOfTheSchedule() {
+        ConformReport report = replay(
+                AcceptedFindingsTest::hangsAtAProposal, FEW.withFailOn(Grade.UNSAFE), "recover 200\ntimeout n2\n");
+        assertTrue(report.text().endsWith("after 4 of 5 decisions"), report::text);
+    }
+
+    @Test
+    void lossAfterAComposedMessageMustBeAcceptedByItsName() {
+        Supplier<RaftServer> servers = () -> new ScriptedServer() {
+            @Override
+            public List<String> abilities() {
+                return List.of("slices");
+            }
+
+            @Override
+            public void propose(String value) {
+                did.applied(1, value);
+            }
+        };
+        Schedule schedule =
+                Schedule.parse("nodes 3\nwith slices\n" + ELECTION + "send n1 n2 0 0 0\npropose n1 x\npropose n1 y\n");
+        ConformOptions options = FEW.withFailOn(Grade.UNSAFE);
+        assertEquals(
+                Verdict.UNDECIDED,
+                Conformance.redrive(servers, options, schedule).verdict());
+        Conformance.redrive(servers, options.withKnown(Set.of("DifferentValuesAfterSend")), schedule)
+                .mustConform();
+    }
+
+    @Test
+    void reportSaysWhereAFindingHasEndedTheCheckOfSteps() {
+        Supplier<RaftServer> servers = () -> new ScriptedServer() {
+            @Override
+            public void propose(String value) {
+                did.wrote(value).log(5, List.of(new Entry(1, value)));
+            }
+        };
+        ConformReport report = replay(servers, FEW.withKnown(Set.of("misbehaved")), "propose n1 x\n");
+        assertTrue(report.mustConform().details().toString().contains("single steps"), report.details()::toString);
+    }
+
     @Test
     void runInWhichTheTesterThrowsIsUndecided() {
-        Supplier<RaftServer> servers = () -> new SlowServer(0, true) {
+        assertTesterFails(() -> failsTheTester(true), FEW.withFailOn(Grade.UNSAFE));
+        assertTesterFails(() -> failsTheTester(true), FEW.withKnown(Set.of("undecided")));
+    }
+
+    /** Only the servers of the fixed run make it fail. */
+    @Test
+    void soIsATestInWhoseCheckOfTheAdapterItThrows() {
+        AtomicInteger starts = new AtomicInteger();
+        assertTesterFails(
+                () -> failsTheTester(starts.incrementAndGet() > 4),
+                FEW.withNodes(3).withRuns(1, 1));
+    }
+
+    @Test
+    void soIsATestInWhoseSearchItThrows() {
+        AtomicInteger starts = new AtomicInteger();
+        // These stall, which is accepted, and makes the test search for harm.
+        Supplier<RaftServer> servers = () -> starts.incrementAndGet() > 30
+                ? failsTheTester(true)
+                : new SlowServer(0, true) {
+                    @Override
+                    public void propose(String value) {}
+
+                    @Override
+                    public StateFields state() {
+                        return new StateFields();
+                    }
+                };
+        assertTesterFails(servers, FEW.withNodes(3).withRuns(1, 100).withFailOn(Grade.UNSAFE));
+    }
+
+    private static void assertTesterFails(Supplier<RaftServer> servers, ConformOptions options) {
+        ConformReport report = Conformance.drive(servers, options);
+        assertEquals(Verdict.UNDECIDED, report.verdict(), report::text);
+        assertTrue(report.text().contains("the test itself failed"), report::text);
+    }
+
+    /** The tester compares messages outside of the calls whose exceptions count as those of a server. */
+    private static RaftServer failsTheTester(boolean fails) {
+        return new SlowServer(0, true) {
             private boolean hasProposed = false;
 
             @Override
             public void propose(String value) {
-                hasProposed = true;
+                hasProposed = fails;
                 super.propose(value);
             }
 
@@ -118,8 +200,5 @@ class AcceptedFindingsTest {
                         };
             }
         };
-        ConformReport report = Conformance.drive(servers, FEW.withFailOn(Grade.UNSAFE));
-        assertEquals(Verdict.UNDECIDED, report.verdict(), report::text);
-        assertTrue(report.text().contains("the test itself failed"), report::text);
     }
 }

@@ -116,11 +116,13 @@ final class PortNode extends DrivenNode {
         timing = new TimingCheck(run, number);
         options = new OptionChecks(run, number);
         traceRestart(answer);
+        run.monitor.machines.startsWith(number, state.snapshotIndex());
     }
 
     private void traceRestart(Answer answer) {
         StateReport whole = state.restart(answer);
         run.monitor.machines.restarted(number);
+        run.monitor.reports(this, state.reported());
         run.checker.check(
                 () -> shared.trace().feed(new TraceEvent(Action.RESTART, name, null, null, null, whole.fields())));
     }
@@ -350,6 +352,9 @@ final class PortNode extends DrivenNode {
             send(message, count++ < sent, exchange.received());
         }
         answer.reads().forEach(read -> run.monitor.answers(this, String.valueOf(read), state.applied(), 0));
+        if (sent == Integer.MAX_VALUE) {
+            run.monitor.reports(this, state.reported());
+        }
     }
 
     private void trace(Exchange exchange, @Nullable Action action) {

@@ -179,6 +179,10 @@ final class PortState {
         reported = ReportedState.of(report.fields());
     }
 
+    ReportedState reported() {
+        return reported;
+    }
+
     void sentEntries(long term) {
         ledTerm = term;
     }
