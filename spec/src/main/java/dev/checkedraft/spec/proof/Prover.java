@@ -12,17 +12,20 @@ import com.microsoft.z3.Symbol;
 import com.microsoft.z3.Z3Exception;
 import dev.checkedraft.spec.proof.ProofVerdict.Result;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -94,25 +97,44 @@ public record Prover(int threads, int limit, int seed) {
      */
     public List<ProofVerdict> prove(List<Obligation> obligations, Consumer<ProofVerdict> seen)
             throws InterruptedException {
-        ExecutorService pool = Executors.newFixedThreadPool(threads);
         Object lock = new Object();
+        return inThreads(batches(obligations), batch -> {
+            List<ProofVerdict> verdicts = new ArrayList<>();
+            try (Context context = new Context()) {
+                for (List<Obligation> group : batch) {
+                    List<ProofVerdict> some = prove(group, context, false);
+                    verdicts.addAll(some);
+                    synchronized (lock) {
+                        some.forEach(seen);
+                    }
+                }
+            }
+            return verdicts;
+        });
+    }
+
+    /** As {@link #prove(List, Consumer)}, but those of each step only as far as {@link #proveUntilLimit} does. */
+    public List<ProofVerdict> proveEachStepUntilLimit(List<Obligation> obligations, Consumer<ProofVerdict> seen)
+            throws InterruptedException {
+        Map<Integer, List<Obligation>> steps = new TreeMap<>();
+        obligations.forEach(one ->
+                steps.computeIfAbsent(one.step(), number -> new ArrayList<>()).add(one));
+        Object lock = new Object();
+        return inThreads(steps.values(), step -> {
+            List<ProofVerdict> verdicts = proveUntilLimit(step);
+            synchronized (lock) {
+                verdicts.forEach(seen);
+            }
+            return verdicts;
+        });
+    }
+
+    private <T> List<ProofVerdict> inThreads(Collection<T> parts, Function<T, List<ProofVerdict>> work)
+            throws InterruptedException {
+        ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             List<Future<List<ProofVerdict>>> futures = new ArrayList<>();
-            for (List<List<Obligation>> batch : batches(obligations)) {
-                futures.add(pool.submit(() -> {
-                    List<ProofVerdict> verdicts = new ArrayList<>();
-                    try (Context context = new Context()) {
-                        for (List<Obligation> group : batch) {
-                            List<ProofVerdict> some = prove(group, context, false);
-                            verdicts.addAll(some);
-                            synchronized (lock) {
-                                some.forEach(seen);
-                            }
-                        }
-                    }
-                    return verdicts;
-                }));
-            }
+            parts.forEach(part -> futures.add(pool.submit(() -> work.apply(part))));
             List<ProofVerdict> verdicts = new ArrayList<>();
             for (Future<List<ProofVerdict>> future : futures) {
                 verdicts.addAll(future.get());

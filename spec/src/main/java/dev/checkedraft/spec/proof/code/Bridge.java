@@ -17,12 +17,12 @@ import dev.checkedraft.spec.proof.code.Value.Seq;
 import dev.checkedraft.spec.proof.code.Value.Table;
 import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.translation.Environment.Moment;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translation.Mapping;
 import dev.checkedraft.spec.proof.translation.Translation.Scalar;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,7 +39,6 @@ import javax.lang.model.type.TypeMirror;
 /** Converts between values of TLA+ and of Java, guided by Java's declared types. RaftCode.tla explains the notation. */
 record Bridge(Source source, Machine machine, CodeSpec spec) {
     private static final Term NIL = Term.apply("nil", Kinds.VOTE.sort());
-    private static final Translation.Set SERVERS = new Translation.Set(Kinds.SERVER, true, one -> Term.TRUE, null);
 
     /** Builds the Java objects that a value of TLA+ describes. No two of them share anything that can change. */
     Value toJava(Translation value, TypeMirror type) {
@@ -47,14 +46,9 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
         Values values = machine.values;
         if (value instanceof Scalar vote && vote.kind().equals(Kinds.VOTE)) {
             Term isNil = Term.equal(vote.term(), NIL);
-            return values.ite(
-                    isNil,
-                    NULL,
-                    new Prim(values.defined(
-                            "voted",
-                            "Server",
-                            server -> Term.or(
-                                    isNil, Term.equal(vote.term(), Term.apply("for", Kinds.VOTE.sort(), server))))));
+            Function<Term, Term> isFor = server -> Term.equal(vote.term(), Term.apply("for", NIL.sort(), server));
+            Term voted = values.defined("voted", "Server", server -> Term.or(isNil, isFor.apply(server)));
+            return values.ite(isNil, NULL, new Prim(voted));
         } else if (value instanceof Scalar scalar && scalar.kind() instanceof Kind.Basic) {
             return new Prim(normal(scalar.term()));
         } else if (value instanceof Translation.Set set) {
@@ -118,39 +112,37 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
         return type.getKind() == ElementKind.RECORD ? rec : new Ref(machine.allocate(rec));
     }
 
+    /** Describes a {@link Heap#copy} in TLA+. What it does not have, such as the fields of null, is left open. */
+    Translation toTla(Value copy, TypeMirror type) {
+        return toTla(copy, type, List.of(), Set.of());
+    }
+
     /**
-     * Describes a {@link Heap#copy} in TLA+. What it does not have, such as the fields of null, is left open.
+     * Describes a part of it.
      *
-     * @param field the name of the field that has the value
+     * @param path the fields that lead to the value, by {@link Source#name}
      * @param free the bound variables on which the value depends
      */
-    Translation toTla(Value copy, TypeMirror type, String field, Set<Term.Variable> free) {
+    private Translation toTla(Value copy, TypeMirror type, List<String> path, Set<Term.Variable> free) {
         TypeElement own = source.ownClass(type);
         String name = Source.simpleName(type);
         if (type.getKind().isPrimitive()) {
             return scalar(copy, type.getKind() == TypeKind.BOOLEAN ? Kinds.BOOL : Kinds.INT, free);
         } else if (own == null && name.equals("String")) {
-            boolean isServer = !field.equals("value");
+            boolean isServer = !path.contains("Entry.value");
             return scalar(copy, !isServer ? Kinds.VALUE : copy.mayBe(NULL::equals) ? Kinds.VOTE : Kinds.SERVER, free);
         } else if (own != null) {
-            return own.getKind() == ElementKind.ENUM ? scalar(copy, Kinds.TEXT, free) : record(copy, own, free);
+            return own.getKind() == ElementKind.ENUM ? scalar(copy, Kinds.TEXT, free) : record(copy, own, path, free);
         } else if (name.endsWith("Set")) {
-            return new Translation.Set(
-                    Kinds.SERVER,
-                    true,
-                    server -> {
-                        Term key = spec.tla().values.term(server, Kinds.SERVER);
-                        Value has = part(
-                                copy,
-                                one -> one instanceof Members set
-                                        ? new Prim(set.has().apply(key))
-                                        : UNKNOWN);
-                        return scalar(has, Kinds.BOOL, with(free, key)).term();
-                    },
-                    null);
+            return machine.values.set(key -> {
+                Value has = part(
+                        copy,
+                        one -> one instanceof Members set ? new Prim(set.has().apply(key)) : UNKNOWN);
+                return scalar(has, Kinds.BOOL, with(free, key)).term();
+            });
         }
         Mapping elements = new Mapping(
-                SERVERS,
+                machine.values.set(server -> Term.TRUE),
                 argument -> {
                     Term key = normal(((Scalar) argument).term());
                     Value element = part(
@@ -158,14 +150,14 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
                             one -> one instanceof Seq list
                                     ? list.at(key)
                                     : one instanceof Table map ? map.get().apply(key) : UNKNOWN);
-                    return toTla(element, element(type), field, with(free, key));
+                    return toTla(element, element(type), path, with(free, key));
                 },
                 true);
         Value size = part(copy, one -> one instanceof Seq list ? new Prim(list.size()) : UNKNOWN);
         return new Translation.Rec(Map.of("size", scalar(size, Kinds.INT, free), "at", elements));
     }
 
-    private Translation record(Value copy, TypeElement type, Set<Term.Variable> free) {
+    private Translation record(Value copy, TypeElement type, List<String> path, Set<Term.Variable> free) {
         Map<String, Translation> fields = new LinkedHashMap<>();
         Value isNull = part(copy, one -> one.equals(UNKNOWN) ? one : new Prim(Term.bool(one.equals(NULL))));
         if (spec.tree().knows(type.getSimpleName() + "Fields")) {
@@ -177,32 +169,18 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
                     String name = field.toString();
                     Value value = part(
                             copy, one -> one instanceof Rec rec ? rec.fields().getOrDefault(name, UNKNOWN) : UNKNOWN);
-                    if (value.mayBe(one -> !(one instanceof Value.Special))
-                            || !leadsTo(field.asType(), type, new HashSet<>())) {
-                        fields.computeIfAbsent(name, k -> toTla(value, field.asType(), name, free));
+                    // A class that leads to itself would have no end.
+                    if (!path.contains(Source.name(field))) {
+                        List<String> longer = Lists.join(path, List.of(Source.name(field)));
+                        fields.computeIfAbsent(name, k -> toTla(value, field.asType(), longer, free));
                     }
                 }
             }
         }
         fields.put("isNull", scalar(isNull, Kinds.BOOL, free));
-        fields.put(
-                "class",
-                scalar(
-                        part(copy, one -> one instanceof Rec rec ? new Prim(name(rec.type())) : UNKNOWN),
-                        Kinds.TEXT,
-                        free));
+        Value name = part(copy, one -> one instanceof Rec rec ? new Prim(name(rec.type())) : UNKNOWN);
+        fields.put("class", scalar(name, Kinds.TEXT, free));
         return new Translation.Rec(fields);
-    }
-
-    /** Whether the fields of a type lead to a class. What is left open of such a type would have no end. */
-    private boolean leadsTo(TypeMirror from, TypeElement to, Set<TypeElement> seen) {
-        TypeElement own = source.ownClass(from);
-        return own != null
-                && seen.add(own)
-                && (own.equals(to)
-                        || variants(own).stream()
-                                .flatMap(variant -> Source.fields(variant).stream())
-                                .anyMatch(field -> leadsTo(field.asType(), to, seen)));
     }
 
     /** The same part of each object that a value may be. */

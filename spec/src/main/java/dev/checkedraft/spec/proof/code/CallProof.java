@@ -16,7 +16,6 @@ import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translation.Mapping;
 import dev.checkedraft.spec.proof.translation.Translation.Scalar;
 import dev.checkedraft.spec.proof.translation.Translator;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +24,6 @@ import java.util.Set;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.type.TypeMirror;
-import javax.lang.model.util.ElementFilter;
 
 /** Executes one call on the objects that RaftCode.tla describes, and demands what the head of that module says. */
 final class CallProof {
@@ -43,9 +41,6 @@ final class CallProof {
     private final Coverage coverage;
     private final TypeMirror nodes;
 
-    /** What went into a call and what came out of it, each as a {@link Heap#copy}. */
-    record Run(Value before, List<Value> arguments, Value after, Value result) {}
-
     CallProof(Executor executor, Bridge bridge, CodePlan plan, Coverage coverage) {
         this.executor = executor;
         this.source = executor.source;
@@ -57,30 +52,23 @@ final class CallProof {
         this.nodes = coverage.method("RaftNode.tick()").getEnclosingElement().asType();
     }
 
-    Run run(Call call) {
+    void run(Call call) {
         ExecutableElement method = coverage.method(call.method());
-        boolean isConstructor = method.getKind() == ElementKind.CONSTRUCTOR;
-        boolean hasReceiver = !isConstructor && !Source.isStatic(method);
-        TypeMirror owner = method.getEnclosingElement().asType();
-        List<TypeMirror> types = new ArrayList<>(hasReceiver ? List.of(owner) : List.of());
-        method.getParameters().forEach(parameter -> types.add(parameter.asType()));
-
-        Value node = bridge.toJava(spec.value("Node"), nodes);
+        Value node = node();
         Value before = new Heap(machine).copy(node, "node");
-        List<Value> arguments = arguments(call, types, node);
+        List<Value> arguments = arguments(call, node);
+        constructAll(call, arguments);
         machine.onThrow = exception -> {
             machine.check(Term.bool(REFUSALS.contains(exception)), "no " + exception);
             machine.check(Term.not(spec.optional(call.name() + "Accepted")), "no valid input is refused");
             demandSame(new Heap(machine).copy(node, "node"), before, Term.TRUE, "a call that throws keeps node");
         };
-        Value returned = executor.call(
-                hasReceiver ? arguments.get(0) : UNKNOWN,
-                method,
-                arguments.subList(hasReceiver ? 1 : 0, arguments.size()));
+        Value returned = execute(method, arguments);
         machine.onThrow = null;
 
         machine.place = call.method();
-        TypeMirror resultType = isConstructor ? owner : method.getReturnType();
+        boolean isConstructor = method.getKind() == ElementKind.CONSTRUCTOR;
+        TypeMirror resultType = isConstructor ? method.getEnclosingElement().asType() : method.getReturnType();
         boolean isRestart = !arguments.contains(node) && source.types.isSameType(resultType, nodes);
         Heap heap = new Heap(machine);
         Value after = heap.copy(isRestart ? returned : node, "node");
@@ -89,7 +77,13 @@ final class CallProof {
                 ? after
                 : heap.copy(returned instanceof ReadOnly ? executor.library.elements(returned) : returned, "result");
         demandOutcome(call.name(), before, after, result, resultType);
-        return new Run(before, arguments, after, result);
+    }
+
+    /** Calls a method. If it has a receiver, that is the first argument. */
+    Value execute(ExecutableElement method, List<Value> arguments) {
+        return Source.hasReceiver(method)
+                ? executor.call(arguments.get(0), method, arguments.subList(1, arguments.size()))
+                : executor.call(UNKNOWN, method, arguments);
     }
 
     private void demandOutcome(String call, Value before, Value after, Value result, TypeMirror type) {
@@ -102,7 +96,7 @@ final class CallProof {
             Value expected = new Heap(machine).copy(bridge.toJava(spec.value(call + "Result"), type), "result");
             demandSame(result, expected, Term.TRUE, call + "Result describes result");
         } else {
-            spec.demand(machine, call + "Returns", List.of(described(result, type)));
+            spec.demand(machine, call + "Returns", Moment.BEFORE, List.of(described(result, type)));
         }
     }
 
@@ -113,22 +107,28 @@ final class CallProof {
 
     // ---------------------------------------------------------------------------------------------------- arguments
 
-    private List<Value> arguments(Call call, List<TypeMirror> types, Value node) {
+    Value node() {
+        return bridge.toJava(spec.value("Node"), nodes);
+    }
+
+    /** The receiver, if there is one, and the arguments. */
+    List<Value> arguments(Call call, Value node) {
         String operator = call.name() + "Arguments";
         Iterator<Translation> given = spec.tree().knows(operator)
                 ? ((Translation.Tuple) spec.value(operator)).parts().iterator()
                 : List.<Translation>of().iterator();
+        return Source.argumentTypes(coverage.method(call.method())).stream()
+                .map(type -> source.types.isSameType(type, nodes) ? node : bridge.toJava(given.next(), type))
+                .toList();
+    }
+
+    private void constructAll(Call call, List<Value> arguments) {
         Term isWellFormed = spec.optional(call.name() + "WellFormed");
         Term isValid = Term.and(isWellFormed, spec.optional(call.name() + "Ordered"));
         machine.onThrow = exception -> machine.check(Term.not(isValid), "no well-formed argument is refused");
-        List<Value> arguments = new ArrayList<>();
-        for (TypeMirror type : types) {
-            arguments.add(source.types.isSameType(type, nodes) ? node : bridge.toJava(given.next(), type));
-            construct(arguments.get(arguments.size() - 1));
-        }
+        arguments.forEach(this::construct);
         machine.demand(isWellFormed, "each ill-formed argument is refused");
         machine.assume(isWellFormed);
-        return arguments;
     }
 
     /** Runs the constructors of the records in an argument. Each must keep what it gets, and copy the lists. */
@@ -140,23 +140,14 @@ final class CallProof {
             machine.under(Arithmetic.between(Arithmetic.ONE, any, list.size()), () -> construct(list.at(any)));
         } else if (value instanceof Rec rec) {
             rec.fields().values().forEach(this::construct);
-            ExecutableElement canonical = ElementFilter.constructorsIn(
-                            rec.type().getEnclosedElements())
-                    .stream()
-                    .filter(one -> one.getParameters().stream()
-                            .map(part -> Source.simpleName(part.asType()))
-                            .toList()
-                            .equals(Source.fields(rec.type()).stream()
-                                    .map(part -> Source.simpleName(part.asType()))
-                                    .toList()))
-                    .findFirst()
-                    .orElseThrow();
+            String parts = Source.typeNames(Source.fields(rec.type()));
+            ExecutableElement canonical = coverage.method(Source.name(rec.type()) + ".<init>" + parts);
             if (!plan.assumed().containsKey(Source.name(canonical))) {
                 List<Value> given = rec.fields().values().stream()
                         .map(field -> field instanceof Seq ? new Ref(machine.allocate(field)) : field)
                         .toList();
-                Value constructed = machine.purely("a constructor", () -> executor.call(UNKNOWN, canonical, given));
                 machine.place = Source.name(canonical);
+                Value constructed = machine.purely("a constructor", () -> executor.call(UNKNOWN, canonical, given));
                 demandSame(constructed, rec, Term.TRUE, "the constructor keeps its argument");
             }
         }
@@ -167,15 +158,13 @@ final class CallProof {
 
     /** A result in TLA+, with what its observers return. */
     private Translation described(Value result, TypeMirror type) {
-        Translation plain = bridge.toTla(result, type, "", Set.of());
+        Translation plain = bridge.toTla(result, type);
         for (String name : plan.observers()) {
             ExecutableElement observer = coverage.method(name);
             if (source.types.isSameType(observer.getEnclosingElement().asType(), type)) {
                 Map<String, Translation> fields = new LinkedHashMap<>(((Translation.Rec) plain).fields());
                 Value observed = executor.call(result, observer, List.of());
-                fields.put(
-                        observer.getSimpleName().toString(),
-                        bridge.toTla(observed, observer.getReturnType(), "", Set.of()));
+                fields.put(observer.getSimpleName().toString(), bridge.toTla(observed, observer.getReturnType()));
                 plain = new Translation.Rec(fields);
             }
         }
@@ -184,10 +173,10 @@ final class CallProof {
 
     private void demandStep(String call, Value after, Translation result) {
         Translator tla = spec.tla();
-        List<Translation> node = List.of(bridge.toTla(after, nodes, "", Set.of()));
+        List<Translation> node = List.of(bridge.toTla(after, nodes));
         Map<String, Translation> read = ((Translation.Rec) spec.value("After", Moment.BEFORE, node)).fields();
         // The next state is only a witness: whatever it is, the step is demanded of it in full.
-        List<Conjunct> step = spec.conjuncts(call + "Step", List.of(result));
+        List<Conjunct> step = spec.conjuncts(call + "Step", Moment.BEFORE, List.of(result));
         Map<String, Translation> next = new LinkedHashMap<>(read);
         for (String variable : spec.tree().variables()) {
             next.computeIfAbsent(variable, name -> given(name, step));
@@ -195,7 +184,7 @@ final class CallProof {
         next.forEach((variable, value) -> tla.variable(Moment.AFTER, variable, value));
 
         if (spec.tree().knows(call + "Lemma")) {
-            spec.demand(machine, call + "Lemma", node);
+            spec.demand(machine, call + "Lemma", Moment.BEFORE, node);
             machine.forgotten = machine.facts.size();
             machine.assume(spec.formula(call + "Lemma", node));
         }
@@ -205,14 +194,14 @@ final class CallProof {
                 machine.assume(Term.equal(machine.fresh("hint", term.sort()), term));
             }
         }
-        spec.demand(machine, call + "Step", List.of(result));
+        spec.demand(machine, call + "Step", Moment.BEFORE, List.of(result));
         Term isGenuine = spec.optional(call + "Genuine");
         machine.place = "RaftCode.tla";
         Value expected =
                 new Heap(machine).copy(bridge.toJava(spec.value("Node", Moment.AFTER, List.of()), nodes), "node");
         demandSame(after, expected, isGenuine, "after the step, Node describes node");
         machine.under(isGenuine, () -> {
-            spec.demandAfter(machine, "Kept");
+            spec.demand(machine, "Kept", Moment.AFTER, List.of());
             return NEVER;
         });
     }

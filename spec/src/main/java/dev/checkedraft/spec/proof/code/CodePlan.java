@@ -1,8 +1,10 @@
 package dev.checkedraft.spec.proof.code;
 
+import dev.checkedraft.spec.proof.smt.Lists;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * The file proof/RaftCode.json: what is claimed of each public method of the core, and what helps the solver. Methods
@@ -38,4 +40,14 @@ record CodePlan(
      * @param omits the solver gets no axiom that mentions one of these functions, and in a contract not their definitions
      */
     record Call(String name, String method, List<String> uses, List<String> omits) {}
+
+    List<Call> contractsAndCalls() {
+        return Lists.join(contracts, calls);
+    }
+
+    /** The methods of which RaftCode.tla says what they do. */
+    Set<String> proved() {
+        return new TreeSet<>(Lists.join(
+                observers, contractsAndCalls().stream().map(Call::method).toList()));
+    }
 }

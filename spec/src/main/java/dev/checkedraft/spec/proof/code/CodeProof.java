@@ -3,8 +3,6 @@ package dev.checkedraft.spec.proof.code;
 import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
-import dev.checkedraft.spec.proof.ProofVerdict;
-import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import dev.checkedraft.spec.proof.code.Machine.Check;
 import dev.checkedraft.spec.proof.smt.Lists;
@@ -21,16 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import java.util.function.Consumer;
-import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 
 /** The proof that the Java core does what RaftCode.tla says: the obligations from which that follows. */
@@ -84,11 +73,9 @@ public final class CodeProof {
 
     /** What the proof shows of each public method of the core. */
     public List<String> statement() {
-        Set<String> proved = new TreeSet<>(plan.observers());
-        Lists.join(plan.contracts(), plan.calls()).forEach(call -> proved.add(call.method()));
         return List.of(
                 "builds on the proof of " + BASE.replace("Induction", ""),
-                "proved as RaftCode.tla says: " + String.join(", ", proved),
+                "proved as RaftCode.tla says: " + String.join(", ", plan.proved()),
                 "proved only as far as these use them: " + String.join(", ", plan.withinCalls()),
                 "assumed, and unchanged: " + String.join(", ", plan.assumed().keySet()),
                 "not covered: " + String.join(", ", plan.notCovered()));
@@ -101,7 +88,7 @@ public final class CodeProof {
      */
     public List<Obligation> obligations(Predicate<String> chosen) {
         List<Obligation> all = new ArrayList<>();
-        List<Call> calls = Lists.join(plan.contracts(), plan.calls());
+        List<Call> calls = plan.contractsAndCalls();
         for (int number = 0; number < calls.size(); number++) {
             if (chosen.test(calls.get(number).name())) {
                 all.addAll(obligations(calls.get(number), number));
@@ -110,31 +97,8 @@ public final class CodeProof {
         return all;
     }
 
-    /** Discharges the obligations of each call in a thread, as far as {@link Prover#proveUntilLimit} does. */
-    public static List<ProofVerdict> prove(List<Obligation> obligations, Prover prover, IntConsumer done)
-            throws InterruptedException {
-        Map<Integer, List<Obligation>> calls = new TreeMap<>();
-        obligations.forEach(one ->
-                calls.computeIfAbsent(one.step(), number -> new ArrayList<>()).add(one));
-        ExecutorService pool = Executors.newFixedThreadPool(prover.threads());
-        try {
-            List<Future<List<ProofVerdict>>> futures = new ArrayList<>();
-            calls.values().forEach(call -> futures.add(pool.submit(() -> prover.proveUntilLimit(call))));
-            List<ProofVerdict> verdicts = new ArrayList<>();
-            for (Future<List<ProofVerdict>> future : futures) {
-                verdicts.addAll(future.get());
-                done.accept(verdicts.size());
-            }
-            return verdicts;
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause());
-        } finally {
-            pool.shutdownNow();
-        }
-    }
-
     /** Executes a call or a contract, which leaves its facts and checks in the machine. */
-    void execute(Call call, CodeSpec module, Machine machine, Consumer<CallProof.Run> seen) {
+    void execute(Call call, CodeSpec module, Machine machine) {
         Executor executor = new Executor(source, machine);
         Bridge bridge = new Bridge(source, machine, module);
         Contracts contracts = new Contracts(executor, bridge, plan.contracts());
@@ -144,7 +108,7 @@ public final class CodeProof {
                     contracts.prove(call, coverage.method(call.method()));
                 } else {
                     executor.shortcut = contracts;
-                    seen.accept(new CallProof(executor, bridge, plan, coverage).run(call));
+                    new CallProof(executor, bridge, plan, coverage).run(call);
                 }
             });
         } catch (Refusal e) {
@@ -171,7 +135,7 @@ public final class CodeProof {
     private List<Obligation> obligations(Call call, int number) {
         CodeSpec module = new CodeSpec(spec.tree, spec.state());
         Machine machine = new Machine(new Values(module.tla()));
-        execute(call, module, machine, run -> {});
+        execute(call, module, machine);
         boolean isContract = plan.contracts().contains(call);
         List<String> uses = isContract ? call.uses() : Lists.join(plan.uses(), call.uses());
         Premises premises = new Premises(given(call, uses, module), machine.facts);

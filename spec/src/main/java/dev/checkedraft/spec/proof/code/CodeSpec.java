@@ -31,22 +31,13 @@ record CodeSpec(SpecTree tree, Translator tla) {
         return tree.knows(operator) ? formula(operator, List.of()) : Term.TRUE;
     }
 
-    List<Conjunct> conjuncts(String operator, List<Translation> arguments) {
-        return Conjunct.of(tla, tree.definition(operator).getBody(), environment(operator, Moment.BEFORE, arguments));
+    List<Conjunct> conjuncts(String operator, Moment moment, List<Translation> arguments) {
+        return Conjunct.of(tla, tree.definition(operator).getBody(), environment(operator, moment, arguments));
     }
 
     /** Demands a formula, each conjunct under its own name. */
-    void demand(Machine machine, String operator, List<Translation> arguments) {
-        demand(machine, conjuncts(operator, arguments));
-    }
-
-    /** Demands a formula of the state after the step. */
-    void demandAfter(Machine machine, String operator) {
-        demand(machine, Conjunct.of(tla, tree.definition(operator).getBody(), Environment.of(Moment.AFTER)));
-    }
-
-    private void demand(Machine machine, List<Conjunct> parts) {
-        for (Conjunct part : parts) {
+    void demand(Machine machine, String operator, Moment moment, List<Translation> arguments) {
+        for (Conjunct part : conjuncts(operator, moment, arguments)) {
             machine.place = Nodes.place(part.node());
             machine.demand(part.formula(tla), tree.text(part.node()));
         }

@@ -10,6 +10,7 @@ import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.Environment.Moment;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translation.Scalar;
 import java.util.ArrayList;
@@ -28,8 +29,7 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
     /** Executes a method, and demands that it keeps its contract. */
     void prove(Call contract, ExecutableElement method) {
         List<Value> arguments =
-                new ArrayList<>(List.of(any(method.getEnclosingElement().asType())));
-        method.getParameters().forEach(parameter -> arguments.add(any(parameter.asType())));
+                Source.argumentTypes(method).stream().map(this::any).toList();
         List<Translation> described = arguments.stream().map(this::toTla).toList();
         arguments.forEach(one -> machine().assume(isConfig(one)));
         withFields(contract, method, described, arguments, 0);
@@ -51,7 +51,8 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
                         () -> executor.call(arguments.get(0), method, arguments.subList(1, arguments.size())));
         Kind kind = resultKind(method);
         Scalar returned = new Scalar(machine().term(result, kind.sort()), kind);
-        bridge.spec().demand(machine(), contract.name() + "Contract", Lists.join(described, List.of(returned)));
+        List<Translation> all = Lists.join(described, List.of(returned));
+        bridge.spec().demand(machine(), contract.name() + "Contract", Moment.BEFORE, all);
         return Value.NEVER;
     }
 
@@ -125,7 +126,7 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
         if (argument instanceof Keyed keyed) {
             return new Scalar(keyed.key(), Kinds.VALUE);
         } else if (machine.content(argument) instanceof Members set) {
-            return new Translation.Set(Kinds.SERVER, true, one -> set.has().apply(((Scalar) one).term()), null);
+            return machine.values.set(set.has());
         } else if (argument instanceof Lambda lambda) {
             Term.Variable server = machine.values.symbols.variable("server", Kinds.SERVER);
             Value number = machine.forAll(

@@ -1,7 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
 import com.sun.source.tree.Tree;
-import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -32,6 +31,9 @@ final class Coverage {
     /** The methods and constructors with a body that code outside of the core can call, by name. */
     private final Map<String, ExecutableElement> methods = new TreeMap<>();
 
+    /** The classes and members that code outside of the core can name. */
+    private final Set<Element> exposed = new HashSet<>();
+
     /** The code that runs without being executed by the proof: when a class is loaded, thrown, or turned into text. */
     private final Map<String, List<Element>> unexecuted = new TreeMap<>();
 
@@ -50,7 +52,7 @@ final class Coverage {
                 }
             }
             if (type.getNestingKind() == NestingKind.TOP_LEVEL) {
-                addPublic(type, new HashSet<>());
+                addPublic(type);
             }
             // A logger that is declared after another static field is still null while that one is initialized.
             List<Element> running = List.copyOf(ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
@@ -77,16 +79,14 @@ final class Coverage {
     }
 
     /** Adds a method if it is public; or the public members of a public class, also those that it inherits. */
-    private void addPublic(Element element, Set<Element> seen) {
-        Set<Modifier> modifiers = element.getModifiers();
-        boolean isPublic = modifiers.contains(Modifier.PUBLIC) || modifiers.contains(Modifier.PROTECTED);
-        if (!isPublic || source.declaration(element) == null || !seen.add(element)) {
+    private void addPublic(Element element) {
+        if (!Source.isExposed(element) || source.declaration(element) == null || !exposed.add(element)) {
             return;
         }
         if (element instanceof TypeElement type) {
-            source.elements.getAllMembers(type).forEach(member -> addPublic(member, seen));
+            source.elements.getAllMembers(type).forEach(this::addPublic);
         } else if (element instanceof ExecutableElement method
-                && !modifiers.contains(Modifier.ABSTRACT)
+                && !method.getModifiers().contains(Modifier.ABSTRACT)
                 && !methods.computeIfAbsent(Source.name(method), name -> method).equals(method)) {
             throw refusal(method, "has the name of another method: rename it");
         }
@@ -113,10 +113,7 @@ final class Coverage {
     }
 
     void check() {
-        Set<String> proved = new TreeSet<>(plan.observers());
-        Stream.concat(plan.calls().stream(), plan.contracts().stream())
-                .map(Call::method)
-                .forEach(proved::add);
+        Set<String> proved = plan.proved();
         Set<String> others = new TreeSet<>(plan.withinCalls());
         others.addAll(plan.notCovered());
         others.addAll(plan.assumed().keySet());
@@ -134,13 +131,8 @@ final class Coverage {
         });
         unexecuted.forEach(this::checkUnchanged);
         source.classes.stream()
-                .filter(type -> isPublic(type) && !parts(type).isEmpty())
+                .filter(type -> exposed.contains(type) && !parts(type).isEmpty())
                 .forEach(this::checkParts);
-    }
-
-    private static boolean isPublic(TypeElement type) {
-        return type.getModifiers().contains(Modifier.PUBLIC)
-                && (!(type.getEnclosingElement() instanceof TypeElement outer) || isPublic(outer));
     }
 
     /** The components of a record, or the kinds of a sealed interface. */
@@ -198,11 +190,8 @@ final class Coverage {
             Source.fields(type).forEach(field -> collect(field, texts));
         }
         for (Element used : source.used(tree)) {
-            boolean isProvedConstructor = used.getKind() == ElementKind.CONSTRUCTOR
-                    && Stream.concat(
-                                    plan.withinCalls().stream(),
-                                    plan.calls().stream().map(Call::method))
-                            .anyMatch(Source.name(used)::equals);
+            boolean isProvedConstructor =
+                    used.getKind() == ElementKind.CONSTRUCTOR && plan.proved().contains(Source.name(used));
             if ((used instanceof ExecutableElement && !isProvedConstructor)
                     || used.getKind().isField()) {
                 collect(used, texts);
@@ -228,13 +217,13 @@ final class Coverage {
         }
     }
 
-    /** The source of a declaration, without the comments that have lines of their own. */
+    /** The source of a declaration, without the comments that have lines of their own and cannot hide code. */
     private String text(Element element) {
         Tree tree = source.declaration(element);
         return tree == null
                 ? ""
                 : source.text(tree)
-                        .replaceAll("(?md)^[ \\t]*//[^\\\\\\r\\n]*\\r?$", "")
+                        .replaceAll("(?md)^[ \\t]*//[^*\\\\\\r\\n]*\\r?$", "")
                         .replaceAll("[ \\t]*[\\r\\n][ \\t\\r\\n]*", "\n");
     }
 

@@ -61,7 +61,7 @@ final class Executor {
     Value call(Value receiver, ExecutableElement method, List<Value> arguments) {
         if (method.isVarArgs() || (!method.getTypeParameters().isEmpty() && source.declaration(method) != null)) {
             throw new Refusal("a call of " + Source.name(method), "use fixed parameters of fixed types");
-        } else if (method.getKind() == ElementKind.CONSTRUCTOR || Source.isStatic(method)) {
+        } else if (!Source.hasReceiver(method)) {
             return source.declaration(method) instanceof MethodTree tree
                     ? run(UNKNOWN, tree, arguments)
                     : library.call(method, arguments);
@@ -73,7 +73,8 @@ final class Executor {
     }
 
     private Value dispatch(Value object, ExecutableElement called, List<Value> arguments) {
-        if (object instanceof Lambda lambda && isFunction(called)) {
+        boolean isAbstract = called.getModifiers().contains(Modifier.ABSTRACT);
+        if (object instanceof Lambda lambda && isAbstract && source.declaration(called) == null) {
             return lambda.body().apply(arguments);
         }
         if (!(machine.content(object) instanceof Rec rec)) {
@@ -94,12 +95,6 @@ final class Executor {
         boolean isAccessor =
                 object instanceof Rec && arguments.isEmpty() && rec.fields().containsKey(name);
         return isAccessor ? rec.field(name) : library.call(object, method, arguments);
-    }
-
-    private static boolean isFunction(ExecutableElement method) {
-        return Source.name(method)
-                        .matches("Runnable\\.run\\(\\)|Consumer\\.accept\\(T\\)|ToLongFunction\\.applyAsLong\\(T\\)")
-                && method.getEnclosingElement().toString().startsWith("java.");
     }
 
     private Value run(Value self, MethodTree method, List<Value> arguments) {
@@ -173,9 +168,10 @@ final class Executor {
         body.stream().skip(1).forEach(new Statements(frame)::run);
         if (isCompact) {
             // The fields are what the parameters are now. Until here, any use of "this" was refused.
-            constructor
-                    .getParameters()
-                    .forEach(one -> fields.put(one.getName().toString(), frame.read(source.element(one))));
+            for (VariableTree one : constructor.getParameters()) {
+                fields.put(
+                        one.getName().toString(), machine.read(Source.present(frame.locals.get(source.element(one)))));
+            }
             frame.self = new Rec(type, fields);
         }
         machine.leave(frame.returns, frame.self);

@@ -304,13 +304,8 @@ final class Expressions {
             Term same = identical(left, right);
             return new Prim(kind.equals("EQUAL_TO") ? same : Term.not(same));
         }
-        boolean ofBooleans = source.type(left).getKind() == TypeKind.BOOLEAN;
-        return operators.binary(kind, value(left), value(right), source.type(ofBooleans ? left : widest(tree)));
-    }
-
-    /** A tree whose type is that of a numeric operator's result; for a comparison, any number. */
-    private Tree widest(BinaryTree tree) {
-        return source.type(tree).getKind() == TypeKind.BOOLEAN ? tree.getLeftOperand() : tree;
+        boolean isNumeric = source.type(tree).getKind() != TypeKind.BOOLEAN;
+        return operators.binary(kind, value(left), value(right), source.type(isNumeric ? tree : left));
     }
 
     private Term identical(ExpressionTree left, ExpressionTree right) {

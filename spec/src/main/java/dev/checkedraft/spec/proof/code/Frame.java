@@ -42,10 +42,6 @@ final class Frame {
         locals.put(variable, cell);
     }
 
-    Value read(Element local) {
-        return executor.machine.read(Source.present(locals.get(local)));
-    }
-
     /** Runs code whose end is the innermost of these targets, and returns the value with which it jumps there. */
     Value within(Deque<Exit> targets, Consumer<Exit> code) {
         return executor.machine.scope(exit -> {

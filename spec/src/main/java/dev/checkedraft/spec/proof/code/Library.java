@@ -218,17 +218,12 @@ final class Library {
             case "contains(Object)" -> new Prim(set.has().apply(server(a)));
             case "add(E)" -> {
                 Term added = server(a);
-                Members more =
-                        new Members(s -> Term.or(equal(s, added), set.has().apply(s)));
-                yield change(object, more, new Prim(Term.not(set.has().apply(added))));
-            }
-            case "addAll(Collection)" -> {
-                Members added = members(a);
                 yield change(
                         object,
-                        new Members(s -> Term.or(added.has().apply(s), set.has().apply(s))),
-                        UNKNOWN);
+                        set.with(s -> equal(s, added)),
+                        new Prim(Term.not(set.has().apply(added))));
             }
+            case "addAll(Collection)" -> change(object, set.with(members(a).has()), UNKNOWN);
             default -> unsupported(method);
         };
     }
@@ -254,13 +249,12 @@ final class Library {
     }
 
     private Members members(Value collection) {
-        Value members = machine.each(
+        Members members = (Members) machine.each(
                 collection,
                 one -> machine.content(one) instanceof Members set ? set : sequences.members(elements(one)));
-        machine.check(Term.bool(members instanceof Members), "not reached");
         // Refuses other strings now, since the set may never be looked at.
-        Term unused = ((Members) members).has().apply(values.symbols.variable("server", Kinds.SERVER));
-        return (Members) members;
+        Term unused = members.has().apply(values.symbols.variable("server", Kinds.SERVER));
+        return members;
     }
 
     // -------------------------------------------------------------------------------------------------------- lists

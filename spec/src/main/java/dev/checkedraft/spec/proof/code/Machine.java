@@ -40,7 +40,7 @@ final class Machine {
     }
 
     /** One way to the point at which ways meet: its condition, and the value and the store that it brings. */
-    private record Arrival(Term condition, Value value, Map<Cell, Value> store) {}
+    record Arrival(Term condition, Value value, Map<Cell, Value> store) {}
 
     /**
      * Something to prove.
@@ -215,10 +215,8 @@ final class Machine {
     Value choose(Term condition, Supplier<Value> yes, Supplier<Value> no) {
         Term named = values.named(condition);
         Map<Cell, Value> before = store;
-        List<Arrival> arrivals = new ArrayList<>();
-        arm(named, new LinkedHashMap<>(before), yes, arrivals);
-        arm(Term.not(named), before, no, arrivals);
-        return merged(arrivals);
+        List<Arrival> first = arm(named, new LinkedHashMap<>(before), yes);
+        return merged(Lists.join(first, arm(Term.not(named), before, no)));
     }
 
     /** Runs code if a condition holds. */
@@ -226,18 +224,19 @@ final class Machine {
         return choose(condition, code, () -> NEVER);
     }
 
-    private void arm(Term condition, Map<Cell, Value> start, Supplier<Value> code, List<Arrival> arrivals) {
+    /** Runs code under a condition, and returns the way to its end, if there is one. */
+    private List<Arrival> arm(Term condition, Map<Cell, Value> start, Supplier<Value> code) {
         if (condition.equals(Term.FALSE) || Term.operands(live(), "and").contains(Term.not(condition))) {
-            return;
+            return List.of();
         }
         Term outer = path;
         path = Term.and(path, condition);
         store = start;
         try {
             Value value = code.get();
-            arrivals.add(new Arrival(condition, value, store));
+            return List.of(new Arrival(condition, value, store));
         } catch (Dead e) {
-            // Nothing arrives by this arm.
+            return List.of();
         } finally {
             path = outer;
         }
@@ -280,16 +279,8 @@ final class Machine {
     /** Runs code that may jump to its own end, and returns the value with which it does. */
     Value scope(Consumer<Exit> code) {
         Exit exit = new Exit(live());
-        List<Arrival> atEnd = new ArrayList<>();
         exits.add(exit);
-        arm(
-                Term.TRUE,
-                store,
-                () -> {
-                    code.accept(exit);
-                    return NEVER;
-                },
-                atEnd);
+        List<Arrival> atEnd = run(() -> code.accept(exit));
         exits.remove(exit);
         return merged(Lists.join(exit.jumps, atEnd));
     }
@@ -305,16 +296,12 @@ final class Machine {
         throw new Dead();
     }
 
-    /** Runs code as a whole, also if no run gets to its end. */
-    void run(Runnable code) {
-        arm(
-                Term.TRUE,
-                store,
-                () -> {
-                    code.run();
-                    return NEVER;
-                },
-                new ArrayList<>());
+    /** Runs code as a whole, and returns the way to its end, if there is one. */
+    List<Arrival> run(Runnable code) {
+        return arm(Term.TRUE, store, () -> {
+            code.run();
+            return NEVER;
+        });
     }
 
     // ------------------------------------------------------------------------------------------------------- trials

@@ -15,7 +15,6 @@ import dev.checkedraft.spec.proof.code.Value.Seq;
 import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Term;
-import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.TypedValues;
 import java.util.List;
 import java.util.Map;
@@ -81,9 +80,7 @@ record Sequences(Values values) {
     }
 
     Term size(Members set) {
-        Translation.Set servers = new Translation.Set(
-                Kinds.SERVER, true, one -> set.has().apply(values.tla.values.term(one, Kinds.SERVER)), null);
-        return Term.apply("card", Term.INT, values.tla.values.term(servers, Kinds.SERVERS));
+        return Term.apply("card", Term.INT, values.tla.values.term(values.set(set.has()), Kinds.SERVERS));
     }
 
     /** The formula that a sequence of servers has these members, each once. Its order is left open. */

@@ -9,8 +9,8 @@ import com.sun.source.util.JavacTask;
 import com.sun.source.util.TreePath;
 import com.sun.source.util.TreePathScanner;
 import com.sun.source.util.Trees;
+import dev.checkedraft.spec.proof.smt.Lists;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,6 +20,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 import javax.lang.model.element.TypeElement;
@@ -45,6 +46,7 @@ final class Source {
     private final Trees trees;
     private final IdentityHashMap<Tree, TreePath> paths = new IdentityHashMap<>();
     private final Map<Element, Tree> declarations = new HashMap<>();
+    private final Map<CompilationUnitTree, String> texts = new HashMap<>();
 
     private Source(JavacTask task) {
         trees = Trees.instance(task);
@@ -58,7 +60,10 @@ final class Source {
         javac.task.analyze();
         javac.checkErrors();
         Source source = new Source(javac.task);
-        units.forEach(source::index);
+        for (CompilationUnitTree unit : units) {
+            source.texts.put(unit, unit.getSourceFile().getCharContent(true).toString());
+            source.index(unit);
+        }
         return source;
     }
 
@@ -137,6 +142,24 @@ final class Source {
         return element.getModifiers().contains(Modifier.STATIC);
     }
 
+    /** Whether code outside of the package may use a member, if it can name the class. */
+    static boolean isExposed(Element element) {
+        return element.getModifiers().contains(Modifier.PUBLIC)
+                || element.getModifiers().contains(Modifier.PROTECTED);
+    }
+
+    static boolean hasReceiver(ExecutableElement method) {
+        return method.getKind() == ElementKind.METHOD && !isStatic(method);
+    }
+
+    /** The types of the receiver, if there is one, and of the parameters. */
+    static List<TypeMirror> argumentTypes(ExecutableElement method) {
+        List<Element> receiver = hasReceiver(method) ? List.of(method.getEnclosingElement()) : List.of();
+        return Lists.<Element>join(receiver, method.getParameters()).stream()
+                .map(Element::asType)
+                .toList();
+    }
+
     /** The fields that each object of a class has. */
     static List<VariableElement> fields(TypeElement type) {
         return ElementFilter.fieldsIn(type.getEnclosedElements()).stream()
@@ -158,10 +181,12 @@ final class Source {
 
     /** Such as {@code subList(int,int)}. */
     static String signature(ExecutableElement method) {
-        return method.getSimpleName()
-                + method.getParameters().stream()
-                        .map(parameter -> simpleName(parameter.asType()))
-                        .collect(Collectors.joining(",", "(", ")"));
+        return method.getSimpleName() + typeNames(method.getParameters());
+    }
+
+    /** Such as {@code (int,int)}. */
+    static String typeNames(List<? extends VariableElement> variables) {
+        return variables.stream().map(one -> simpleName(one.asType())).collect(Collectors.joining(",", "(", ")"));
     }
 
     /** Such as {@code Message.RequestVote.<init>(long,String,String,long,long)}: the name without its package. */
@@ -185,15 +210,6 @@ final class Source {
         CompilationUnitTree unit = path(tree).getCompilationUnit();
         int start = (int) trees.getSourcePositions().getStartPosition(unit, tree);
         int end = (int) trees.getSourcePositions().getEndPosition(unit, tree);
-        try {
-            return start < 0 || end < start
-                    ? ""
-                    : unit.getSourceFile()
-                            .getCharContent(true)
-                            .subSequence(start, end)
-                            .toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return start < 0 || end < start ? "" : present(texts.get(unit)).substring(start, end);
     }
 }

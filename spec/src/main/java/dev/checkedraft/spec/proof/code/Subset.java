@@ -113,9 +113,7 @@ final class Subset {
                 throw new Refusal("an explicit " + Source.name(method), "keep the implicit one, and use another name");
             }
         } else if (member instanceof VariableTree && source.element(member) instanceof VariableElement field) {
-            Set<Modifier> modifiers = field.getModifiers();
-            boolean isExposed = modifiers.contains(Modifier.PUBLIC) || modifiers.contains(Modifier.PROTECTED);
-            if (Source.isStatic(field) ? !modifiers.contains(Modifier.FINAL) : isExposed) {
+            if (Source.isStatic(field) ? !field.getModifiers().contains(Modifier.FINAL) : Source.isExposed(field)) {
                 throw new Refusal(
                         "a public field, or a static one that is not final,", "use a private field of a node");
             }

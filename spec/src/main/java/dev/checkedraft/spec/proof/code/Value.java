@@ -65,7 +65,11 @@ sealed interface Value {
     }
 
     /** In a cell, a set of servers. */
-    record Members(Function<Term, Term> has) implements Value {}
+    record Members(Function<Term, Term> has) implements Value {
+        Members with(Function<Term, Term> added) {
+            return new Members(server -> Term.or(added.apply(server), has.apply(server)));
+        }
+    }
 
     /** In a cell, a map from servers; {@link #NULL} where it has no key. */
     record Table(Function<Term, Value> get) implements Value {}

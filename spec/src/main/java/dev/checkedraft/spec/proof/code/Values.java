@@ -20,6 +20,7 @@ import dev.checkedraft.spec.proof.code.Value.Table;
 import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Symbols;
 import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translator;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -85,6 +86,11 @@ final class Values {
     Term allServers(Function<Term, Term> property) {
         Term.Variable server = symbols.variable("server", Kinds.SERVER);
         return Term.forall(List.of(server), property.apply(server));
+    }
+
+    /** A set of servers, as a value of TLA+. */
+    Translation.Set set(Function<Term, Term> has) {
+        return new Translation.Set(Kinds.SERVER, true, one -> has.apply(tla.values.term(one, Kinds.SERVER)), null);
     }
 
     // ------------------------------------------------------------------------------------------------------ merging

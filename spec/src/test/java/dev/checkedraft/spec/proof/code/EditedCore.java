@@ -6,7 +6,6 @@ import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
-import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Symbols;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -68,7 +67,7 @@ record EditedCore(String what, Outcome expect, List<Edit> edits) {
         try {
             CodeProof proof = Unchanged.PROOF.of(write(directory));
             Set<String> names = new LinkedHashSet<>();
-            List<Call> all = Lists.join(proof.plan.contracts(), proof.plan.calls());
+            List<Call> all = proof.plan.contractsAndCalls();
             // The calls that the edit affects go first.
             all.stream()
                     .filter(call -> !Unchanged.RUNS.contains(run(proof, call)))
@@ -115,7 +114,7 @@ record EditedCore(String what, Outcome expect, List<Edit> edits) {
     private static int run(CodeProof proof, Call call) {
         CodeSpec module = new CodeSpec(proof.spec.tree, proof.spec.state());
         Machine machine = new Machine(new Values(module.tla()));
-        proof.execute(call, module, machine, run -> {});
+        proof.execute(call, module, machine);
         Symbols symbols = module.tla().symbols;
         return Objects.hash(
                 machine.facts,
@@ -126,7 +125,7 @@ record EditedCore(String what, Outcome expect, List<Edit> edits) {
     /** The proof of the unchanged core, whose specs are read only once. */
     private static final class Unchanged {
         static final CodeProof PROOF = read();
-        static final List<Integer> RUNS = Lists.join(PROOF.plan.contracts(), PROOF.plan.calls()).stream()
+        static final List<Integer> RUNS = PROOF.plan.contractsAndCalls().stream()
                 .map(call -> run(PROOF, call))
                 .toList();
 

@@ -16,7 +16,6 @@ import dev.checkedraft.spec.proof.code.Machine.Check;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Query;
 import dev.checkedraft.spec.proof.smt.Term;
-import dev.checkedraft.spec.proof.translation.Translation;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -29,7 +28,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -38,9 +36,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
-import javax.lang.model.type.TypeMirror;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -122,11 +118,12 @@ class RealCallsTest {
         Bridge bridge = new Bridge(proof.source, machine, spec);
         executor.shortcut = new Contracts(executor, bridge, proof.plan.contracts());
         ExecutableElement method = proof.coverage.method(call.method());
-        List<Value> symbols = symbols(proof, call, bridge);
+        CallProof calls = new CallProof(executor, bridge, proof.plan, proof.coverage);
+        Value node = calls.node();
+        List<Value> arguments = calls.arguments(call, node);
+        List<Value> symbols = Lists.join(List.of(node), arguments);
         Map<Cell, Value> before = new HashMap<>(machine.store);
-        int first = hasReceiver(method) ? 2 : 1;
-        Execution execution = new Execution(
-                machine, () -> executor.call(symbols.get(first - 1), method, symbols.subList(first, symbols.size())));
+        Execution execution = new Execution(machine, () -> calls.execute(method, arguments));
         List<String> uses = Lists.join(Lists.join(proof.plan.uses(), call.uses()), OF_CONTRACTS);
         List<Term> given = new ArrayList<>(proof.given(call, uses, spec));
         given.addAll(Query.prepared(spec.optional(call.name() + "WellFormed")));
@@ -164,31 +161,6 @@ class RealCallsTest {
                 }
             }
         }
-    }
-
-    private static boolean hasReceiver(ExecutableElement method) {
-        return method.getKind() == ElementKind.METHOD && !Source.isStatic(method);
-    }
-
-    /** The server, followed by the receiver and the arguments, as RaftCode.tla describes them. */
-    private static List<Value> symbols(CodeProof proof, Call call, Bridge bridge) {
-        ExecutableElement method = proof.coverage.method(call.method());
-        TypeMirror nodes =
-                proof.coverage.method("RaftNode.tick()").getEnclosingElement().asType();
-        List<TypeMirror> types = new ArrayList<>();
-        if (hasReceiver(method)) {
-            types.add(method.getEnclosingElement().asType());
-        }
-        method.getParameters().forEach(parameter -> types.add(parameter.asType()));
-        String operator = call.name() + "Arguments";
-        Iterator<Translation> described = proof.spec.tree.knows(operator)
-                ? ((Translation.Tuple) bridge.spec().value(operator)).parts().iterator()
-                : List.<Translation>of().iterator();
-        List<Value> all = new ArrayList<>(List.of(bridge.toJava(bridge.spec().value("Node"), nodes)));
-        for (TypeMirror type : types) {
-            all.add(proof.source.types.isSameType(type, nodes) ? all.get(0) : bridge.toJava(described.next(), type));
-        }
-        return all;
     }
 
     /** What a method returns or throws. */
