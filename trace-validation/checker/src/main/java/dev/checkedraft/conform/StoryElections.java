@@ -105,6 +105,12 @@ final class StoryElections {
 
     /** The rival of a contested election asks for votes, and hears the answers. */
     void letRivalAsk(Scene scene) {
+        if (rng.chance(0.15)) {
+            // Between the two requests of one term, the voters get late responses from the next term.
+            network.give(new Timeout(scene.farthest()));
+            deliverVotes(message -> message.to() == scene.farthest() && message.from() != scene.leader());
+            deliverVotes(message -> message.from() == scene.farthest() && message.kind() != MessageKind.REQUEST_VOTE);
+        }
         deliverVotes(message -> message.from() == scene.farthest());
         deliverVotes(message -> message.to() == scene.farthest());
     }
