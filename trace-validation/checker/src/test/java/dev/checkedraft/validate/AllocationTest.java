@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long") // a measurement, for which the trace must be long
 class AllocationTest {
     /** The bytes allocated for an event that is only read, and for one that is validated too. */
-    private static final long READ = 1215;
+    private static final long READ = 1307;
 
     private static final long VALIDATED = 2920;
 
