@@ -214,8 +214,9 @@ public final class CompleteTraces {
                     && !failsOnlyIfUnsafe
                     && violation.rule() == Rule.VOTE
                     && findings.stream()
-                            .anyMatch(finding ->
-                                    finding.isKnown() && finding.first().equals(line))) {
+                            .filter(finding ->
+                                    finding.isKnown() && finding.first().equals(line))
+                            .anyMatch(finding -> finding.name().matches("HandleRequestVote: .*|Handle.*votedFor.*"))) {
                 names.add(violation.rule().label());
             }
         }

@@ -50,6 +50,9 @@ class TruthTest {
             Harm.Kind.TWO_LEADERS, Set.of("LeaderRule"),
             Harm.Kind.TWO_VALUES, Set.of("CommitRule", "LogRule"));
 
+    /** The divergences that are themselves a second vote, in a response or in a state. */
+    private static final String SECOND_VOTE = "HandleRequestVote: .*|Handle.*votedFor.*";
+
     private static final Set<String> ALL_RULES =
             Set.of("VoteRule", "LeaderRule", "LogRule", "UpToDateRule", "CommitRule");
 
@@ -80,9 +83,10 @@ class TruthTest {
     void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
         for (long run : List.of(
                 118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541, 203094, 205389, 218164, 222001,
-                300392)) {
+                300392, 320287, 320716)) {
             verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
         }
+        verdictsAgreeWithTheTruth(1137321225370405069L);
     }
 
     @Property(tries = 3000, shrinking = ShrinkingMode.OFF)
@@ -217,7 +221,7 @@ class TruthTest {
             known.removeAll(RULES.get(kind));
             validate(files, Set.of(), false).found().stream()
                     .map(Finding::name)
-                    .filter(name -> kind != Harm.Kind.TWO_VOTES || !name.startsWith("HandleRequestVote: "))
+                    .filter(name -> kind != Harm.Kind.TWO_VOTES || !name.matches(SECOND_VOTE))
                     .forEach(known::add);
             TraceReport accepting = validate(files, known, random.nextBoolean());
             assertNotEquals(

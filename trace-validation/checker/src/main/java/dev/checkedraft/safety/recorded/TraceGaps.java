@@ -85,6 +85,8 @@ final class TraceGaps {
 
     /** The last term that each server has led, or may have led before its term was known. */
     private final Map<String, Long> led = new HashMap<>();
+    /** The highest term that each server may be in, for a trace that does not report it in every event. */
+    private final Map<String, Long> termBounds = new HashMap<>();
     /** The greatest length of each server's log. One that wrongly reports less, and goes on as before, shows no gap. */
     private final Map<String, Long> longest = new HashMap<>();
 
@@ -211,6 +213,21 @@ final class TraceGaps {
         return hasMore ? "has entries that no event has appended" : null;
     }
 
+    /** The highest term that a server may be in after a step; unknown if the step may have raised it unseen. */
+    private static long boundAfter(TraceStep step, long before) {
+        ReportedMessage in = step.received();
+        if (step.state().currentTerm() != UNKNOWN) {
+            return step.state().currentTerm();
+        } else if (step.action() == TraceAction.START_ELECTION) {
+            return step.sentTerm();
+        } else if (step.action().isSend() || step.action().isRead() || step.action() == TraceAction.PROPOSE) {
+            return before;
+        }
+        boolean isUnseen =
+                in == null || in.term() == UNKNOWN || (in.isOfElection() && in.isResponse() && !in.accepts());
+        return before == UNKNOWN || isUnseen ? UNKNOWN : Math.max(before, step.receivedTerm());
+    }
+
     /** Looks at the term, the role and a leader's commit index. */
     private @Nullable String roleWithoutEvent(TraceStep step, TracedServer before) {
         ReportedState state = step.state();
@@ -226,7 +243,9 @@ final class TraceGaps {
         }
         // A candidate may begin its next election when it handles a refusal.
         boolean needsTerm = onlySends || (step.receivedTerm() != UNKNOWN && !ELECTING.contains(step.action()));
-        if (before.term() != UNKNOWN && needsTerm && term > Math.max(before.term(), step.receivedTerm())) {
+        long bound = before.term() != UNKNOWN ? before.term() : termBounds.getOrDefault(before.name(), UNKNOWN);
+        termBounds.put(before.name(), boundAfter(step, bound));
+        if (bound != UNKNOWN && needsTerm && term > Math.max(bound, step.receivedTerm())) {
             return "is in term " + term + ", which no event has entered";
         }
         boolean hasNotLed = before.term() != UNKNOWN
