@@ -275,7 +275,9 @@ final class PromiseReplay {
         });
         Set<String> claimed = new LinkedHashSet<>(term.senders.keySet());
         term.followed.forEach((server, source) -> {
-            if (claimed.add(server) && claimed.size() > 1) {
+            // A follower may fetch from any server. If all that this one has sent is recorded, that shows whether it
+            // leads.
+            if (!coverage.has(server, term.term) && claimed.add(server) && claimed.size() > 1) {
                 String text = server + " gets an acknowledgement in term " + term.term + ", which "
                         + claimed.iterator().next() + " leads";
                 suspect(Rule.LEADER, source, text, "it passes entries on (then write the leader as \"to\")");

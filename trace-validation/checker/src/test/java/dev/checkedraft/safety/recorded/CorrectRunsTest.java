@@ -57,6 +57,12 @@ class CorrectRunsTest {
         noRecordingIsUnsafe(9958);
     }
 
+    /** A follower acknowledges to another follower, from which it fetches. */
+    @Example
+    void theReceiverOfAnAcknowledgementNeedNotLead() throws IOException {
+        noRecordingIsUnsafe(4388);
+    }
+
     private static Run run(Random random) {
         if (random.nextBoolean()) {
             int size = 2 + random.nextInt(4);
