@@ -34,6 +34,9 @@ public final class CompleteTraces {
     /** The memory for each validating thread, in bytes: a line, its event and the attempts to explain it. */
     private static final long BYTES_PER_THREAD = 64 << 20;
 
+    /** The names of the divergences that may themselves be a second vote. */
+    private static final String VOTE_DIVERGENCE = "HandleRequestVote: .*|Handle.*votedFor.*";
+
     private final ValidatorOptions options;
     private final @Nullable Set<String> known;
     private final Set<String> ignored;
@@ -194,8 +197,9 @@ public final class CompleteTraces {
             // The replay of merged traces does not check whether answers to reads are current.
             rules.divergesAt(files.size() == 1 ? end : new TraceLocation("", 0));
             RuleVerdict verdict = checkRules(files, rules);
+            boolean hasGap = rules.hasGap() || (first == null && rules.lacksBeginning());
             report = report.graded(
-                    new Grading(verdict, knownRules(verdict, result.findings())), rules.hasGap(), failsOnlyIfUnsafe);
+                    new Grading(verdict, knownRules(verdict, result.findings())), hasGap, failsOnlyIfUnsafe);
         } else {
             report = report.comparedWith(facts, known);
         }
@@ -204,21 +208,23 @@ public final class CompleteTraces {
 
     /**
      * The known names. A vote that is itself a known divergence is accepted with it, but nothing that follows from it,
-     * such as a second leader or a lost entry.
+     * such as a second leader or a lost entry, and no further vote beyond their number.
      */
     private @Nullable Set<String> knownRules(RuleVerdict verdict, List<Finding> findings) {
-        Set<String> names = known == null ? null : new HashSet<>(known);
-        for (RuleVerdict.Violation violation : verdict.violations()) {
-            String line = violation.at().where().toString();
-            if (names != null
-                    && !failsOnlyIfUnsafe
-                    && violation.rule() == Rule.VOTE
-                    && findings.stream()
-                            .filter(finding ->
-                                    finding.isKnown() && finding.first().equals(line))
-                            .anyMatch(finding -> finding.name().matches("HandleRequestVote: .*|Handle.*votedFor.*"))) {
-                names.add(violation.rule().label());
-            }
+        if (known == null || failsOnlyIfUnsafe) {
+            return known;
+        }
+        List<Finding> accepted = findings.stream()
+                .filter(finding -> finding.isKnown() && finding.name().matches(VOTE_DIVERGENCE))
+                .toList();
+        List<String> votes = verdict.violations().stream()
+                .filter(violation -> violation.rule() == Rule.VOTE)
+                .map(violation -> violation.at().where().toString())
+                .toList();
+        Set<String> names = new HashSet<>(known);
+        if (accepted.stream().map(Finding::first).anyMatch(votes::contains)
+                && votes.size() <= accepted.stream().mapToLong(Finding::count).sum()) {
+            names.add(Rule.VOTE.label());
         }
         return names;
     }

@@ -176,8 +176,13 @@ final class Harm {
         return harm.kinds;
     }
 
-    /** Whether a trace handles a message of a kind and term of which it has no sending. */
-    static boolean hasGapInTrace(List<Map<String, Object>> lines) {
+    /** Whether a trace handles a message of a kind and term of which it has no sending, and that is not from before it. */
+    static boolean hasGapInTrace(Map<String, Object> header, List<Map<String, Object>> lines) {
+        int ledAtStart = part(header, "initial").values().stream()
+                .map(state -> (Map<?, ?>) state)
+                .filter(state -> "Leader".equals(state.get("role")))
+                .mapToInt(state -> number(state, "currentTerm"))
+                .reduce(-1, Math::max);
         List<Object> sent = new ArrayList<>();
         List<Object> handled = new ArrayList<>();
         boolean hasSent = lines.stream().anyMatch(line -> line.containsKey("sent"));
@@ -192,7 +197,7 @@ final class Harm {
                         number(out, "leaderCommit"),
                         Boolean.TRUE.equals(out.get("success")) ? number(out, "matchIndex") : 0));
             }
-            if (!msg.isEmpty() && (hasSent || msg.containsKey("entries"))) {
+            if (!msg.isEmpty() && number(msg, "term") > ledAtStart && (hasSent || msg.containsKey("entries"))) {
                 handled.add(List.of(
                         msg.get("from"),
                         msg.get("type"),

@@ -3,6 +3,7 @@ package dev.checkedraft.truth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.explain.Finding;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.LiveValidation;
@@ -45,6 +46,16 @@ class StatedHarmTest {
                 .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
         assertEquals(exit, report.exit(), report.explanation());
         assertTrue(report.explanation().contains(reason), report.explanation());
+    }
+
+    @Test
+    void knownSecondVoteDoesNotAcceptAnotherAfterARestart() {
+        Set<String> known = Set.of("HandleRequestVote: votedFor, sent.voteGranted", "Restart: votedFor");
+        TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT, known, Set.of(), false)
+                .run(List.of("src/test/resources/stated/second-votes-of-two-causes.ndjson"));
+        assertEquals(2, report.found().stream().filter(Finding::isKnown).count(), report.explanation());
+        assertEquals(2, report.found().size(), report.explanation());
+        assertEquals(1, report.exit(), report.explanation());
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.checkedraft.safety.recorded.TermPromises.Ballot;
 import dev.checkedraft.safety.recorded.TermPromises.Commit;
 import dev.checkedraft.safety.recorded.TermPromises.Mark;
 import dev.checkedraft.safety.recorded.TermPromises.NewCommit;
+import dev.checkedraft.safety.recorded.TermPromises.Request;
 import dev.checkedraft.safety.recorded.TermPromises.Span;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Position;
@@ -192,8 +193,7 @@ final class PromiseReplay {
                         request.candidate() + " asks for votes in term " + term.term + " with "
                                 + request.last().asLog() + ", which no earlier leader has written");
             }
-            Position own = term.reportedLogs.getOrDefault(
-                    request.candidate(), term.reportedLogs.getOrDefault("", request.last()));
+            Position own = ownLog(term, request);
             if (request.candidate().equals(leader) && !own.equals(request.last())) {
                 contradict(source, RuleTranslator.misdescribed(request.candidate(), request.last(), own));
                 monitor.ask(request.candidate(), term.term, own);
@@ -238,6 +238,15 @@ final class PromiseReplay {
         }
         findGap(term, leader);
         acknowledgeAndCommit(term, leader);
+    }
+
+    /** The log of a candidate. An older report of it beats its request only if the term's first entry follows that log. */
+    private static Position ownLog(TermPromises term, Request request) {
+        Mark base = term.base;
+        Position other = base != null && base.position().equals(term.lastLogs.get(request.candidate()))
+                ? base.position()
+                : request.last();
+        return term.reportedLogs.getOrDefault(request.candidate(), term.reportedLogs.getOrDefault("", other));
     }
 
     /** Some Rafts start with committed entries of the term that their first election will have. */

@@ -158,6 +158,11 @@ final class RecordedPromises implements Promises {
         }
     }
 
+    /** The last log that a candidate has reported before its election, which may have changed since. */
+    void mayStandWith(String server, long term, Position last) {
+        in(term).lastLogs.putIfAbsent(server, last);
+    }
+
     @Override
     public void mayVote(String voter, long term, String candidate) {
         in(term).possibleVotes.putIfAbsent(new Ballot(voter, candidate), source);

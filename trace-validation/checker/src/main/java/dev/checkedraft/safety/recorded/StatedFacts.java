@@ -44,7 +44,9 @@ public final class StatedFacts {
         /** Also that the events begin in the initial state, and that only a leader sends what leaders send. */
         CONFORMING,
         /** Also a field as it was last reported, although it may have changed since. */
-        LAST_REPORTED;
+        LAST_REPORTED,
+        /** Also that a server whose vote becomes its leader has voted for it, in a line that is lost. */
+        LOST_VOTE;
 
         Basis and(Basis other) {
             return compareTo(other) < 0 ? other : this;
@@ -218,6 +220,11 @@ public final class StatedFacts {
         return isReported ? Basis.LINE : isKept ? Basis.UNCHANGED : Basis.LAST_REPORTED;
     }
 
+    /** On which basis a field belongs to the term in its line. If either is read late, that takes the line before. */
+    private Basis inItsTerm(String field) {
+        return header.late().contains(field) || header.late().contains("currentTerm") ? Basis.UNCHANGED : Basis.LINE;
+    }
+
     /** Adds the term, the role and the vote. */
     private void addRole(Server server, TraceStep step) {
         ReportedState state = step.state();
@@ -234,7 +241,7 @@ public final class StatedFacts {
         if (server.role.equals("Leader")) {
             // The event that made it a follower may be lost.
             Basis basis = ofRole == Basis.LINE ? server.termBasis : Basis.LAST_REPORTED;
-            claim(new Seat(term, ""), step.event().node(), basis);
+            claim(new Seat(term, ""), step.event().node(), basis.and(inItsTerm("role")));
         }
 
         String reported = state.votedFor();
@@ -248,9 +255,10 @@ public final class StatedFacts {
         boolean isReplaced = in != null
                 && in.isFromLeader()
                 && claims.containsKey(new Seat(term, step.event().node()));
-        if ((isNewTerm || !vote.equals(server.vote)) && !isReplaced) {
+        if (isNewTerm || !vote.equals(server.vote)) {
             boolean isOwn = in == null ? reported != null : isAsked && (out == null || !out.refuses());
-            vote(step.event().node(), term, vote, isOwn ? ofVote.and(server.termBasis) : Basis.LAST_REPORTED);
+            Basis basis = isOwn ? ofVote.and(server.termBasis).and(inItsTerm("votedFor")) : Basis.LAST_REPORTED;
+            vote(step.event().node(), term, vote, isReplaced ? Basis.LOST_VOTE : basis);
         }
         server.vote = vote;
     }

@@ -64,6 +64,8 @@ final class TermPromises {
     final Map<Request, Source> requests = new LinkedHashMap<>();
     /** The logs with which servers may have stood for this term, by their states. Under "" is that of whoever led it. */
     final Map<String, Position> reportedLogs = new HashMap<>();
+    /** The last reported logs of candidates that ask for votes with longer ones. They may have grown in between. */
+    final Map<String, Position> lastLogs = new HashMap<>();
 
     final Map<Ballot, Source> votes = new LinkedHashMap<>();
     final Map<Ballot, Source> possibleVotes = new LinkedHashMap<>();

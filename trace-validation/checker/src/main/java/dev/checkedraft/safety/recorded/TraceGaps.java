@@ -104,6 +104,12 @@ final class TraceGaps {
     /** Whether a server leads at the start, so that reads may have arrived before. */
     private final boolean beginsLate;
 
+    /** The term of the first election after the initial states. */
+    private final long nextTerm;
+
+    private boolean mayHaveFirstElection;
+    private long highestTerm;
+
     private int previousLine;
     private boolean hasGoneBack;
 
@@ -112,6 +118,11 @@ final class TraceGaps {
     TraceGaps(TraceHeader header) {
         beginsLate = header.initial().values().stream()
                 .anyMatch(state -> ReportedState.of(state).leads());
+        nextTerm = 1
+                + header.initial().values().stream()
+                        .mapToLong(state -> ReportedState.of(state).currentTerm())
+                        .reduce(0, Math::max);
+        mayHaveFirstElection = header.omits().contains("StartElection");
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
         }
@@ -125,6 +136,9 @@ final class TraceGaps {
         String sign = isRepeated(step, before) ? "repeats earlier lines" : logWithoutEvent(step, before);
         sign = sign == null ? roleWithoutEvent(step, before) : sign;
         first = sign == null ? null : source.says(before.name() + " " + sign);
+        long term = Math.max(step.state().currentTerm(), step.sentTerm());
+        highestTerm = Math.max(highestTerm, term);
+        mayHaveFirstElection |= step.action() == TraceAction.START_ELECTION && term <= nextTerm;
         String read = String.valueOf(step.event().value());
         if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
             reads.put(read, null);
@@ -147,6 +161,11 @@ final class TraceGaps {
         if (in != null && inKey != null && !sent.contains(inKey) && unsent.size() < MEMORY) {
             unsent.putIfAbsent(inKey, new Handled(in, source));
         }
+    }
+
+    /** Whether servers are in a later term than at the start, but no event begins the first election since then. */
+    boolean lacksBeginning() {
+        return highestTerm >= nextTerm && !mayHaveFirstElection;
     }
 
     /** Whether the sending of a message that a server handles is in the trace so far. */

@@ -20,6 +20,8 @@ final class TraceReading {
     private final boolean connectsLines;
     private final RuleTranslator translator;
     private final Map<String, TracedServer> servers = new HashMap<>();
+    /** The last log that each server has reported, whether or not the header observes it. */
+    private final Map<String, Position> lastLogs = new HashMap<>();
 
     /** @param connectsLines false to read each line alone, so that lost or repeated lines mislead nobody */
     TraceReading(TraceHeader header, boolean connectsLines) {
@@ -72,6 +74,11 @@ final class TraceReading {
         if (sent != null) {
             accepted = translator.sends(server, sent, received);
             promises.request(sent, sent.term() == UNKNOWN ? server.term() : sent.term());
+        }
+        Position lastLog = lastLogs.compute(server.name(), (name, old) -> server.last() == null ? old : server.last());
+        boolean asks = step.action() == TraceAction.START_ELECTION && step.sentTerm() != UNKNOWN;
+        if (asks && sent != null && lastLog != null && sent.logIndex() > lastLog.index()) {
+            promises.mayStandWith(server.name(), sent.term(), lastLog);
         }
         if (server.leads()) {
             promises.reportsLead(server);

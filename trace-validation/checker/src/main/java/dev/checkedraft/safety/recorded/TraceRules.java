@@ -37,6 +37,8 @@ public final class TraceRules {
     private final TraceReading lineByLine;
     private final TraceGaps gaps;
     private final StatedFacts facts;
+    /** The fields that are read late, and that only the line before shows to be of the current term. */
+    private final Set<String> lateInTerm;
 
     /** For each server whose term is ever known, the highest term that it may have had before its first event. */
     private final Map<String, Long> firstTerms = new HashMap<>();
@@ -64,6 +66,8 @@ public final class TraceRules {
         lineByLine = new TraceReading(header, false);
         gaps = new TraceGaps(header);
         facts = new StatedFacts(header);
+        lateInTerm = new HashSet<>(header.late());
+        lateInTerm.remove("commitIndex");
     }
 
     /** Sets the line up to which the replay checks the reads, for which there is no rule. Call this before later lines. */
@@ -102,7 +106,7 @@ public final class TraceRules {
         boolean wasSent = received != null && gaps.wasSent(received);
         gaps.add(step, server, source);
         facts.add(step, wasSent, source);
-        lineByLine.add(step, wasSent, source);
+        lineByLine.add(step.without(lateInTerm), wasSent, source);
         if (!whole.add(step, wasSent, source)) {
             cannotCheck("the commit at " + source.where() + ", which lacks the term, the role or the entry");
         }
@@ -156,6 +160,11 @@ public final class TraceRules {
     /** Whether the events so far show that lines are missing or repeated. */
     public boolean hasGap() {
         return gaps.first(firstTerms) != null;
+    }
+
+    /** Whether they show that the trace does not begin in its initial states. The rules do not assume that it does. */
+    public boolean lacksBeginning() {
+        return gaps.lacksBeginning();
     }
 
     /** The verdict on the events so far. */
@@ -212,7 +221,7 @@ public final class TraceRules {
         Coverage complete = new Coverage(
                 header.servers(), quorums, why, Map.of(), Coverage.Kind.ASSUMED_COMPLETE, committedAtStart());
         PromiseReplay suspected = PromiseReplay.of(whole.promises, complete, hasAllRequests());
-        facts.conflicts(Basis.LAST_REPORTED).forEach(suspected::addUnlessFound);
+        facts.conflicts(hasGap() ? Basis.LOST_VOTE : Basis.LAST_REPORTED).forEach(suspected::addUnlessFound);
         return suspected.violations().stream()
                 .filter(violation -> certain.violations().stream().noneMatch(other -> other.rule() == violation.rule()))
                 .limit(1)

@@ -38,6 +38,9 @@ record TraceStep(
 
     /** This step without some fields of its state. */
     TraceStep without(Set<String> fields) {
+        if (fields.isEmpty()) {
+            return this;
+        }
         var rest = new HashMap<>(event.state());
         return rest.keySet().removeAll(fields) ? new TraceStep(event, received, sent, ReportedState.of(rest)) : this;
     }
