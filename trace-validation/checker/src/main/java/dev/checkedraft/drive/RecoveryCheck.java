@@ -39,6 +39,8 @@ final class RecoveryCheck {
     private static final int QUICK_HOPS = 3;
 
     private static final int QUICK_TIMEOUTS = 10;
+    /** These timeouts end after so many messages. If each heartbeat starts an endless exchange, they would fill the memory. */
+    private static final int QUICK_MESSAGES = 20_000;
 
     private final ClusterRun run;
     private final boolean isExact;
@@ -49,6 +51,9 @@ final class RecoveryCheck {
 
     /** The number of messages that were sent before the faults ended. */
     private int firstMessage = 0;
+
+    /** The number of messages that were sent while a message took a tick. */
+    private int slowMessages = 0;
 
     private int proposals = 0;
     /** The term of the leader that got the last proposal, and its last index before that. */
@@ -181,7 +186,9 @@ final class RecoveryCheck {
      */
     private boolean goesOn(int tick, int ticks) {
         int more = QUICK_TIMEOUTS * run.setup().maxElectionTimeout();
-        return tick < ticks || (!isExact && ticks >= more && tick < ticks + more && !run.isExhausted());
+        slowMessages = tick <= ticks ? run.messages().size() : slowMessages;
+        boolean isSpent = tick >= ticks + more || run.messages().size() > slowMessages + QUICK_MESSAGES;
+        return tick < ticks || (!isExact && ticks >= more && !isSpent && !run.isExhausted());
     }
 
     private void round(ProgressCheck progress, int tick, int ticks) {

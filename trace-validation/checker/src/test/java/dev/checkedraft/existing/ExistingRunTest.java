@@ -12,6 +12,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.emit.MessageFields;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
@@ -129,6 +130,19 @@ class ExistingRunTest {
         });
         assertEquals(Verdict.DOES_NOT_CONFORM, report.verdict(), report.text());
         assertTrue(report.text().contains("messages multiply without end"), report.text());
+    }
+
+    /** Each tick starts an endless exchange, as if a follower refused every request and the leader repeated it at once. */
+    @Test
+    void stallWithEndlessExchangesEndsBeforeItFillsTheMemory() {
+        int[] inputs = {0};
+        ConformReport report = run("recover 200\n", (input, did) -> {
+            inputs[0]++;
+            String other = input.equals("n1") ? "n2" : "n1";
+            did.sent(other, other);
+        });
+        assertEquals(Grade.STALLS, report.grade(), report::text);
+        assertTrue(inputs[0] < 70_000, inputs[0] + " inputs");
     }
 
     /** The flood is noticed within a round, which would otherwise end with a million messages. */
