@@ -39,6 +39,8 @@ final class Investigation {
      * @param unshortened not empty, and the worst first
      */
     List<FailedRun> of(List<FailedRun> unshortened) throws InterruptedException {
+        // Starting a process costs budget, and which of them still run depends on how the threads have shared the runs.
+        cluster.kill();
         FailedRun worst = unshortened.get(0);
         List<FailedRun> shown = new ArrayList<>(unshortened);
         boolean showsAll = options.known() != null || options.failOn() != Grade.DEVIATES;

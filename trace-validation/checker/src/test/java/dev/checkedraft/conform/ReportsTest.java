@@ -274,6 +274,25 @@ class ReportsTest {
         assertEquals(2, progress.size(), "the loss must come from the search: " + progress);
     }
 
+    /** The thread that searches may have made any of the runs, and so have any of the processes running. */
+    @Test
+    void searchDoesNotDependOnEarlierRunsOfItsThread() throws InterruptedException {
+        ConformOptions options = PortingKit.options(3, 1, Level.ALL);
+        Pipe.Launcher port = changed(answer -> answer.replace("\"Candidate\"", "\"Follower\""));
+        try (TestCluster used = TestCluster.ofPort(port, options);
+                TestCluster unused = TestCluster.ofPort(port, options)) {
+            FailureLog failures = new FailureLog(options);
+            failures.add(1, used.run(new RandomRun(options, 1)));
+            List<List<String>> notes = new ArrayList<>();
+            for (TestCluster cluster : List.of(used, unused)) {
+                Investigation investigation = new Investigation(cluster, options, line -> {});
+                notes.add(investigation.of(failures.findings()).get(0).notes());
+            }
+            assertTrue(notes.get(0).toString().contains("A search of"), notes::toString);
+            assertEquals(notes.get(0), notes.get(1));
+        }
+    }
+
     @Test
     void stoppedTestReportsRunsSoFar() throws InterruptedException {
         Conformance conformance = new Conformance(changed(answer -> answer), PortingKit.options(3, 1000, Level.ALL));
