@@ -33,27 +33,23 @@ public record ThreadedReport(
         List<TraceEvent> events) {
 
     /**
-     * Lists all failures, except for known divergences and those that may follow from them.
+     * Lists all failures, except for known divergences and the divergences that may follow from them. What clients
+     * and state machines observed always counts.
      *
      * @param isKnown whether a divergence with this name is known, such as {@code HandleAppendEntriesResponse:
      *     matchIndex}
      */
     public List<String> failures(Predicate<String> isKnown) {
         List<String> failures = new ArrayList<>();
-        boolean hasKnown = false;
         for (Finding finding : findings) {
-            if (isKnown.test(finding.name())) {
-                hasKnown = true;
-            } else if (finding.after() == null) {
+            if (!isKnown.test(finding.name()) && finding.after() == null) {
                 failures.add(finding.headline());
             }
         }
         if (findings.isEmpty() && !(verdict instanceof Verdict.Accepted)) {
             failures.add(verdict.toString());
         }
-        if (!hasKnown) {
-            failures.addAll(wrong);
-        }
+        failures.addAll(wrong);
         return failures;
     }
 

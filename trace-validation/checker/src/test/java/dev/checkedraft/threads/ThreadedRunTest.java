@@ -42,6 +42,6 @@ class ThreadedRunTest {
     void findsEarlyCommit() throws IOException {
         ThreadedReport report = run(Faults.CALM, Flaw.EARLY_COMMIT, 1);
         assertThrows(AssertionError.class, report::mustConform);
-        assertEquals(List.of(), report.failures(name -> true));
+        assertEquals(report.wrong(), report.failures(name -> true));
     }
 }
