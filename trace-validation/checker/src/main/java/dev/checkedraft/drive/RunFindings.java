@@ -33,7 +33,6 @@ public final class RunFindings {
         Failure failure = found;
         if (failure.isAtLeast(Grade.UNSAFE) && failure.grade() != worstPossible && failure.isAtLeast(worstPossible)) {
             isOver |= isUnknownLoss(failure);
-
             failure = failure.graded(worstPossible)
                     .named(failure.name() + Failure.AFTER_SEND)
                     .with(List.of("The test has composed a message of this run, which limits the grade."));
@@ -54,10 +53,15 @@ public final class RunFindings {
         isOver = true;
     }
 
-    /** Replaces all findings by their real cause. */
+    /** Replaces all findings by their real cause. If that is known, it does not accept them, and the run decides nothing. */
     void replaceAll(Failure cause) {
+        List<String> doubtful = unknown().stream().map(Failure::name).distinct().toList();
         all.clear();
         end(cause);
+        if (cause.isAmong(known) && !doubtful.isEmpty()) {
+            String text = "a line that answers no input leaves these findings in doubt: " + String.join(", ", doubtful);
+            end(new Failure(Failure.Kind.UNDECIDED, null, cause.step(), null, Failure.INCOMPLETE, text, List.of()));
+        }
     }
 
     /** Limits the grades of later findings, because the test sends a message in a leader's name. */
