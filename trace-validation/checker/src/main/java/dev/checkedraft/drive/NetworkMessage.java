@@ -21,8 +21,8 @@ public final class NetworkMessage extends Packet<PortMessage> {
     /** The message in terms of the spec; null if the spec has no such message, or it is not described. */
     public final @Nullable ReportedMessage is;
 
-    /** The number of the input that sent it, among all inputs of the run. */
-    long input;
+    /** The last index that its sender's state machine may have had, after the input that sent it. */
+    long reach = Long.MAX_VALUE;
 
     /** The id of the step that sent it. */
     int sentBy;

@@ -23,7 +23,6 @@ public final class RunMonitor {
     public static final String CONTRADICTION = "Contradiction";
 
     private final SpecChecker checker;
-    private final RunCounts counts;
     public final StateMachineCheck machines;
 
     @SuppressWarnings("nullness:methodref.receiver.bound") // its constructor reports nothing
@@ -34,8 +33,7 @@ public final class RunMonitor {
     /** Whether a rule is broken that is not known to be. Further violations would only follow from that. */
     private boolean isUnsafe = false;
 
-    RunMonitor(int nodes, boolean hasSnapshots, SpecChecker checker, RunCounts counts) {
-        this.counts = counts;
+    RunMonitor(int nodes, boolean hasSnapshots, SpecChecker checker) {
         this.checker = checker;
         this.machines = new StateMachineCheck(nodes, hasSnapshots);
     }
@@ -50,7 +48,7 @@ public final class RunMonitor {
 
     /** What was checked so far. */
     Checked checked() {
-        Checked all = rules == null ? new Checked() : rules.checked();
+        Checked all = rules == null ? new Checked() : rules.checked(claims.termsWithLeaders());
         all.add(machines.checked());
         return all;
     }
@@ -64,7 +62,7 @@ public final class RunMonitor {
                     name,
                     violation.text(),
                     "rule: " + violation.rule().statement());
-            isUnsafe = !checker.findings().known().contains(name);
+            isUnsafe = checker.findings().unknown().stream().anyMatch(failure -> failure.name().startsWith(name));
         }
     }
 
@@ -89,7 +87,7 @@ public final class RunMonitor {
     void receives(DrivenNode node, NetworkMessage packet) {
         ReportedMessage message = packet.is;
         if (message == null) {
-            machines.mayGetSnapshot(node.number, packet.input);
+            machines.mayGetSnapshot(node.number, packet.reach);
         } else if (rules != null) {
             rules.receives(node, message);
             claims.receives(node, message);
@@ -155,7 +153,7 @@ public final class RunMonitor {
         if (rules != null) {
             rules.applies(node, index, value);
         }
-        StateMachineCheck.Fault fault = machines.applies(node.number, index, value, node.commitIndex(), counts.inputs);
+        StateMachineCheck.Fault fault = machines.applies(node.number, index, value, node.commitIndex());
         String loss = fault == null ? null : fault.loss();
         if (fault == null || loss == null) {
             return fault == null ? null : fault.text();
@@ -166,9 +164,9 @@ public final class RunMonitor {
 
     /** A node's state machine says that it has gone past an index. */
     public void skips(DrivenNode node, long index) {
-        String lost = machines.skips(node.number, index, counts.inputs);
+        StateMachineCheck.Fault lost = machines.applies(node.number, index, null, index);
         if (lost != null) {
-            found(Failure.Kind.APPLIED, Grade.LOSES_DATA, StateMachineCheck.SKIPPED_VALUE, node.name + " " + lost);
+            found(Failure.Kind.APPLIED, Grade.LOSES_DATA, StateMachineCheck.SKIPPED_VALUE, node.name + " " + lost.text());
         }
     }
 

@@ -158,10 +158,13 @@ final class RunRules implements Promises {
         unseenLeaders.clear();
     }
 
-    Checked checked() {
+    /** @param claimed the terms that a node has claimed to lead */
+    Checked checked(Set<Long> claimed) {
+        Set<Long> unseen = new HashSet<>(unseenLeaders);
+        claimed.stream().filter(term -> !monitor.hasLeader(term)).forEach(unseen::add);
         Checked all = new Checked();
         all.add(monitor.checked());
-        all.count(Checked.Subject.ELECTIONS, unseenLeaders.size(), "no described message shows their leaders");
+        all.count(Checked.Subject.ELECTIONS, unseen.size(), "no described message shows their leaders");
         return all;
     }
 
@@ -169,7 +172,7 @@ final class RunRules implements Promises {
         return servers.get(NodeIds.number(name) - 1);
     }
 
-    private static boolean holds(List<Entry> log, Position position) {
+    static boolean holds(List<Entry> log, Position position) {
         return position.index() <= log.size()
                 && Position.in(log, (int) position.index()).equals(position);
     }

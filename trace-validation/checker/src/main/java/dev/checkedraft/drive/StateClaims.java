@@ -7,9 +7,10 @@ import dev.checkedraft.safety.rules.RuleViolation;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -31,6 +32,8 @@ final class StateClaims {
         /** As it last reported. */
         boolean leads = false;
 
+        boolean reportsRole = false;
+
         long commitIndex = 0;
 
         /** Its committed entries were compared up to here. */
@@ -41,17 +44,20 @@ final class StateClaims {
         /** The last term in which it has asked for votes, until it hears from a leader of that term. */
         long candidacy = ReportedMessage.UNKNOWN;
 
-        /** The last message of a leader that has arrived. */
-        @Nullable
-        ReportedMessage request = null;
+        /** The requests whose entries may be in its memory, although no described write has them. */
+        final Set<ReportedMessage> pending = new HashSet<>();
 
         // Since its last report.
-        boolean hasSent = false;
+        boolean hasRequested = false;
         boolean hasAnswered = false;
     }
 
     StateClaims(Consumer<RuleViolation> violations) {
         this.violations = violations;
+    }
+
+    Set<Long> termsWithLeaders() {
+        return Set.copyOf(leaders.keySet());
     }
 
     private Server server(DrivenNode node) {
@@ -61,42 +67,48 @@ final class StateClaims {
     void receives(DrivenNode node, ReportedMessage message) {
         Server server = server(node);
         if (message.isFromLeader()) {
-            server.request = message;
+            if (message.hasEntries() && message.term() >= node.reportedTerm()) {
+                server.pending.add(message);
+            }
             server.candidacy = message.term() == server.candidacy ? ReportedMessage.UNKNOWN : server.candidacy;
         }
     }
 
     void sends(DrivenNode node, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
         Server server = server(node);
-        server.hasSent = true;
+        server.hasRequested |= message == null || !message.isResponse();
         if (message == null) {
             return;
         } else if (message.isOfElection() && !message.isResponse()) {
             server.candidacy = message.term();
         } else if (message.isFromLeader()) {
             // Where no state shows the role, a message without entries is all that a leader may have to show.
-            boolean hasWon = message.term() == server.candidacy && node.reportedTerm() == ReportedMessage.UNKNOWN;
-            if (hasWon) {
+            if (message.term() == server.candidacy && !server.reportsRole) {
                 leads(node, message.term());
             }
-        } else if (handled != null && Objects.equals(handled, server.request) && message.isResponseTo(handled)) {
-            boolean isComplete = message.refuses() || message.matchIndex() >= handled.lastIndex();
-            server.hasAnswered |= isComplete && !handled.isSnapshot();
+        } else if (handled != null && handled.isFromLeader() && message.isResponseTo(handled)) {
+            // A snapshot may be acknowledged before it is loaded.
+            if (message.refuses() || (message.matchIndex() >= handled.lastIndex() && !handled.isSnapshot())) {
+                server.pending.remove(handled);
+                server.hasAnswered = true;
+            }
         }
     }
 
     void reports(DrivenNode node, ReportedState state) {
         Server server = server(node);
-        // A leader that has entered a newer term may be waiting for its disk, and step down before it does anything
-        // else.
-        if (state.leads() && state.currentTerm() != ReportedMessage.UNKNOWN && (!server.leads || server.hasSent)) {
+        server.reportsRole = !state.role().isEmpty() && state.currentTerm() != ReportedMessage.UNKNOWN;
+        // A leader that has entered a newer term may respond, and step down before it does anything else.
+        if (server.reportsRole && state.leads() && (!server.leads || server.hasRequested)) {
             leads(node, state.currentTerm());
         }
         List<Entry> log = node.log();
         int last = (int) Math.max(0, Math.min(state.commitIndex(), log.size()));
         server.compared = Math.min(server.compared, Math.max(0, last - 1));
+        server.pending.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
+                || RunRules.holds(log, new Position(request.lastTerm(), request.lastIndex())));
         // The log in memory may be ahead of the described writes, unless one of these shows that it is not.
-        boolean isLogCurrent = (server.hasAnswered && state.commitIndex() > server.commitIndex)
+        boolean isLogCurrent = (server.hasAnswered && server.pending.isEmpty() && state.commitIndex() > server.commitIndex)
                 || Position.in(log, last).term() == state.currentTerm();
         if (server.hasLog && isLogCurrent) {
             for (int index = Math.max(server.compared, node.snapshotEnd()) + 1; index <= last; index++) {
@@ -106,7 +118,7 @@ final class StateClaims {
         }
         server.leads = state.leads();
         server.commitIndex = state.commitIndex();
-        server.hasSent = false;
+        server.hasRequested = false;
         server.hasAnswered = false;
     }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks that all state machines apply the same values, in the order of the log, and that reads see them. */
@@ -22,6 +23,7 @@ public final class StateMachineCheck {
     public static final String SKIPPED_VALUE = "SkippedValue";
 
     private static final String HIDDEN = "a message without a description may have brought a snapshot";
+    private static final String OFFERED = "a server may have loaded a snapshot that arrived, but no write shows that";
     private static final String KEPT = "a state machine may have kept its values over a restart";
 
     private static final Read NO_READ = new Read(0, 0);
@@ -41,11 +43,8 @@ public final class StateMachineCheck {
         }
     }
 
-    /**
-     * @param value null if the node went past the index without applying anything
-     * @param input the number of the input in which it did
-     */
-    private record FirstApplied(@Nullable String value, int node, long input) {
+    /** @param value null if the node went past the index without applying anything */
+    private record FirstApplied(@Nullable String value, int node) {
         boolean isNoOp() {
             return value == null || value.isEmpty();
         }
@@ -76,11 +75,8 @@ public final class StateMachineCheck {
     private final long[] snapshotEnds;
     /** For each node, the ends of the snapshots that have arrived, except those that it has refused for their terms. */
     private final Map<Integer, List<Long>> offers = new HashMap<>();
-    /** For each node, the last input that has sent it a message without a description, which may have been a snapshot. */
-    private final long[] unclearInputs;
-
-    /** The inputs of {@link #mayHaveApplied}, by index. */
-    private final Map<Long, Long> unreported = new HashMap<>();
+    /** For each node, the last index that a message without a description may have brought; -1 without such a message. */
+    private final long[] hiddenEnds;
 
     private final Checked checked = new Checked();
 
@@ -96,8 +92,8 @@ public final class StateMachineCheck {
         last = new long[nodes + 1];
         highestValue = new long[nodes + 1];
         snapshotEnds = new long[nodes + 1];
-        unclearInputs = new long[nodes + 1];
-        Arrays.fill(unclearInputs, -1);
+        hiddenEnds = new long[nodes + 1];
+        Arrays.fill(hiddenEnds, -1);
     }
 
     /** A node has written a snapshot, although the run may not have asked for any. */
@@ -134,31 +130,25 @@ public final class StateMachineCheck {
         offers.computeIfAbsent(node, first -> new ArrayList<>()).remove(Long.valueOf(index));
     }
 
-    private long snapshotEnd(int node) {
-        return offers.getOrDefault(node, List.of()).stream().reduce(snapshotEnds[node], Math::max);
+    /** The end of the longest snapshot that has arrived at a node, and ends before an index. */
+    private long offeredBefore(int node, long index) {
+        return offers.getOrDefault(node, List.of()).stream().filter(end -> end < index).reduce(0L, Math::max);
     }
 
-    /** A node gets a message that may be a snapshot of whatever any node had applied up to an input. */
-    public void mayGetSnapshot(int node, long input) {
-        unclearInputs[node] = Math.max(unclearInputs[node], input);
+    /** The last index that a node's state machine may ever have had. No snapshot that it sends now has more. */
+    long reach(int node) {
+        long known = Math.max(highest[node], snapshotEnds[node]);
+        return Math.max(known, Math.max(offeredBefore(node, Long.MAX_VALUE), hiddenEnds[node]));
+    }
+
+    /** A node gets a message that may be a snapshot, up to the {@link #reach} of its sender. */
+    void mayGetSnapshot(int node, long reach) {
+        hiddenEnds[node] = Math.max(hiddenEnds[node], reach);
     }
 
     /** Whether any message that a node has got may have been a snapshot. */
     public boolean mayHaveGotSnapshot(int node) {
-        return offers.containsKey(node) || unclearInputs[node] >= 0;
-    }
-
-    /** A crash has cut off the report of an applied value, which a state machine may have stored all the same. */
-    public void mayHaveApplied(int node, long index, long input) {
-        mayHave(node, index);
-        unreported.putIfAbsent(index, input);
-    }
-
-    /** Whether a message without a description may have brought the value at an index to a node. */
-    private boolean mayBeHidden(int node, long index) {
-        FirstApplied first = applied.get(index);
-        long since = unreported.getOrDefault(index, first == null ? Long.MAX_VALUE : first.input);
-        return hasSnapshots && since <= unclearInputs[node];
+        return offers.containsKey(node) || hiddenEnds[node] >= 0;
     }
 
     /** The last index at which any node has applied a client's value; 0 if there is none. */
@@ -216,9 +206,9 @@ public final class StateMachineCheck {
     /**
      * Checks an applied value. Returns null if nothing is wrong.
      *
-     * @param input the number of the current input
+     * @param value null if the node says that it has gone past the index without applying anything
      */
-    public @Nullable Fault applies(int node, long index, String value, long commitIndex, long input) {
+    public @Nullable Fault applies(int node, long index, @Nullable String value, long commitIndex) {
         long before = continuesAfter(node, index);
         // After a start, a state machine may be durable, or be restored from a snapshot of its own.
         long had = before > 0 ? before : highest[node];
@@ -226,20 +216,23 @@ public final class StateMachineCheck {
         long restorable = hasSnapshots && highestValue[node] == 0 ? highest[node] : highestValue[node];
         last[node] = index;
         highest[node] = Math.max(highest[node], index);
-        FirstApplied first = applied.putIfAbsent(index, new FirstApplied(value, node, input));
-        if (!value.isEmpty()) {
+        FirstApplied own = new FirstApplied(value, node);
+        FirstApplied first = applied.putIfAbsent(index, own);
+        if (!own.isNoOp()) {
             highestValue[node] = Math.max(highestValue[node], index);
             if (first == null || first.value == null) {
-                applied.put(index, new FirstApplied(value, node, input));
+                applied.put(index, own);
                 lastValue = Math.max(lastValue, index);
             }
         }
         Fault fault = null;
-        boolean isFar = index - MOST_SKIPPED > Math.max(had, snapshotEnd(node)) + 1;
+        // A node that applies a value of a snapshot shows that it has not loaded that one.
+        long offered = offeredBefore(node, index);
+        boolean isFar = index - MOST_SKIPPED > Math.max(had, Math.max(snapshotEnds[node], offered)) + 1;
         String whyNot = isFar ? "a server has gone past more than " + MOST_SKIPPED + " indexes at once" : Checked.FULLY;
-        if (first != null && !(first.isNoOp() ? value.isEmpty() : value.equals(first.value))) {
+        if (first != null && !(first.isNoOp() ? own.isNoOp() : Objects.equals(value, first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
-            String loss = first.value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
+            String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
             fault = fault(index, value, "where " + NodeIds.name(first.node) + " applied " + other, loss);
         } else if (index <= before) {
             fault = fault(index, value, "but had already applied index " + before, null);
@@ -247,14 +240,14 @@ public final class StateMachineCheck {
         for (long skipped = Math.max(had + 1, index - MOST_SKIPPED);
                 skipped < index && (fault == null || !fault.isLoss());
                 skipped++) {
-            boolean mayHaveIt = skipped <= Math.max(snapshotEnd(node), restorable);
-            boolean isHidden = !mayHaveIt && mayBeHidden(node, skipped);
+            boolean mayHaveIt = skipped <= Math.max(snapshotEnds[node], restorable);
+            boolean isHidden = !mayHaveIt && (skipped <= offered || (hasSnapshots && skipped <= hiddenEnds[node]));
             FirstApplied left = mayHaveIt || isHidden
                     ? applied.get(skipped)
-                    : applied.putIfAbsent(skipped, new FirstApplied(null, node, input));
+                    : applied.putIfAbsent(skipped, new FirstApplied(null, node));
             if (left != null && !left.isNoOp()) {
                 String why = "but skipped " + text(left.value) + " at index " + skipped;
-                whyNot = isHidden ? HIDDEN : whyNot;
+                whyNot = !isHidden ? whyNot : skipped <= offered ? OFFERED : HIDDEN;
                 if (!mayHaveIt && !isHidden) {
                     fault = fault(index, value, why, SKIPPED_VALUE);
                 } else if (fault == null && before > 0) {
@@ -262,25 +255,18 @@ public final class StateMachineCheck {
                 }
             }
         }
+        if (value == null) {
+            return fault != null && fault.isLoss() ? fault : null;
+        }
         checked.count(Subject.APPLIED, 1, whyNot);
         return fault == null && index > commitIndex
                 ? fault(index, value, "but its commitIndex is " + commitIndex, null)
                 : fault;
     }
 
-    /** Checks an index at which a node has applied nothing. Returns what it has lost; null if nothing. */
-    @Nullable
-    String skips(int node, long index, long input) {
-        last[node] = index;
-        highest[node] = Math.max(highest[node], index);
-        FirstApplied first = applied.putIfAbsent(index, new FirstApplied(null, node, input));
-        return first == null || first.isNoOp()
-                ? null
-                : "skipped index " + index + ", where " + NodeIds.name(first.node) + " applied " + text(first.value);
-    }
-
-    private static Fault fault(long index, String value, String why, @Nullable String loss) {
-        return new Fault("applied " + text(value) + " at index " + index + ", " + why, loss);
+    private static Fault fault(long index, @Nullable String value, String why, @Nullable String loss) {
+        String deed = value == null ? "skipped" : "applied " + text(value) + " at";
+        return new Fault(deed + " index " + index + ", " + why, loss);
     }
 
     private static String text(@Nullable String value) {
@@ -308,15 +294,16 @@ public final class StateMachineCheck {
      */
     @Nullable
     String missedBy(String read, int node, long index) {
-        long has = Math.max(Math.max(index, snapshotEnd(node)), Math.max(last[node], highestValue[node]));
+        long has = Math.max(Math.max(index, snapshotEnds[node]), Math.max(last[node], highestValue[node]));
         long needed = reads.getOrDefault(read, NO_READ).needed;
         FirstApplied missed = has >= needed ? null : applied.get(needed);
         String whyNot = reads.containsKey(read) ? Checked.FULLY : "the test has asked for no read of that name";
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         boolean mayHaveKept = highest[node] >= needed && (hasSnapshots ? highestValue[node] : last[node]) == 0;
-        boolean mayHaveIt = missed != null && (mayHaveKept || (hidesSnapshots && mayBeHidden(node, needed)));
+        boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);
+        boolean mayHaveIt = missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
         if (mayHaveIt) {
-            whyNot = mayHaveKept ? KEPT : HIDDEN;
+            whyNot = mayHaveKept ? KEPT : isOffered ? OFFERED : HIDDEN;
         }
         checked.count(Subject.READS, 1, whyNot);
         return missed == null || mayHaveIt

@@ -366,7 +366,8 @@ final class ExistingNode extends DrivenNode {
         } else {
             for (Deed deed : deeds.subList(completed.size(), deeds.size())) {
                 if (deed instanceof Applied applied) {
-                    run.monitor.machines.mayHaveApplied(number, applied.index(), run.counts.inputs);
+                    // The crash has cut off the report, but the state machine may have stored the value.
+                    run.monitor.machines.mayHave(number, applied.index());
                 }
             }
             disk.syncOldest(crash.kept());

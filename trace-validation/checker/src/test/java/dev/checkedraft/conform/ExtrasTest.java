@@ -1,6 +1,7 @@
 package dev.checkedraft.conform;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -39,7 +40,9 @@ class ExtrasTest {
 
     @Test
     void javaCoreConformsWithAllOptions() {
-        conforms(Conformance.check(JavaPort::new, options(ALL, 30)));
+        ConformReport report = Conformance.check(JavaPort::new, options(ALL, 30));
+        conforms(report);
+        assertFalse(report.lines().toString().contains("applied values, because"), report.lines()::toString);
     }
 
     @ParameterizedTest

@@ -23,7 +23,7 @@ class StateMachineCheckTest {
     }
 
     private @Nullable String apply(int index) {
-        StateMachineCheck.Fault fault = check.applies(1, index, "v" + index, 9, 0);
+        StateMachineCheck.Fault fault = check.applies(1, index, "v" + index, 9);
         return fault == null ? null : fault.text();
     }
 
@@ -71,31 +71,72 @@ class StateMachineCheckTest {
         assertNull(apply(5));
         check.restarted(1);
         assertNull(apply(1));
-        assertTrue(check.applies(1, 5, "v5", 9, 0).isLoss());
+        assertTrue(check.applies(1, 5, "v5", 9).isLoss());
     }
 
     @Test
     void stateMachineThatIsKnownToStartEmptyMustNotResume() {
         check.restarted(1);
         check.startsWith(1, 0);
-        assertTrue(check.applies(1, 5, "v5", 9, 0).isLoss());
+        assertTrue(check.applies(1, 5, "v5", 9).isLoss());
     }
 
     @Test
     void oldValueThatIsAppliedAgainIsNoLossOfTheLaterOnes() {
         StateMachineCheck plain = new StateMachineCheck(1, false);
         for (int index : new int[] {1, 2, 3, 1}) {
-            plain.applies(1, index, "v" + index, 9, 0);
+            plain.applies(1, index, "v" + index, 9);
         }
-        assertFalse(plain.applies(1, 4, "v4", 9, 0).isLoss());
+        assertFalse(plain.applies(1, 4, "v4", 9).isLoss());
     }
 
     @Test
     void skippedIndexDoesNotHideDifferentValues() {
         StateMachineCheck three = new StateMachineCheck(3, false);
-        three.skips(1, 1, 0);
-        assertEquals("SkippedValue", three.applies(2, 1, "x", 9, 0).loss());
-        assertEquals("DifferentValues", three.applies(3, 1, "y", 9, 0).loss());
+        three.applies(1, 1, null, 9);
+        assertEquals("SkippedValue", three.applies(2, 1, "x", 9).loss());
+        assertEquals("DifferentValues", three.applies(3, 1, "y", 9).loss());
+    }
+
+    /** Three nodes, of which the first has applied x and y. */
+    private static StateMachineCheck withTwoValues() {
+        StateMachineCheck three = new StateMachineCheck(3, true);
+        three.applies(1, 1, "x", 9);
+        three.applies(1, 2, "y", 9);
+        return three;
+    }
+
+    @Test
+    void gapBeforeASkippedIndexIsChecked() {
+        assertEquals("SkippedValue", withTwoValues().applies(2, 3, null, 9).loss());
+    }
+
+    @Test
+    void snapshotExcusesNoGapBeforeOneOfItsOwnValues() {
+        StateMachineCheck three = withTwoValues();
+        three.isOffered(2, 2);
+        assertEquals("SkippedValue", three.applies(2, 2, "y", 9).loss());
+    }
+
+    @Test
+    void gapThatOnlyAnArrivedSnapshotExplainsIsNotCountedAsChecked() {
+        StateMachineCheck three = withTwoValues();
+        three.isOffered(2, 2);
+        assertNull(three.applies(2, 3, "z", 9));
+        assertEquals(2, three.checked().checked(Subject.APPLIED));
+    }
+
+    @Test
+    void onlyASenderThatMayHaveTheValueExcusesARead() {
+        StateMachineCheck three = withTwoValues();
+        three.expectHiddenSnapshots();
+        three.readArrives("r1", 2);
+        three.mayGetSnapshot(2, three.reach(3));
+        assertEquals("y at index 2, which n1 had applied before the read arrived", three.missedBy("r1", 2, 0));
+        three.mayGetSnapshot(3, three.reach(1));
+        three.mayGetSnapshot(2, three.reach(3));
+        assertNull(three.missedBy("r1", 2, 0));
+        assertEquals(1, three.checked().checked(Subject.READS));
     }
 
     @Test

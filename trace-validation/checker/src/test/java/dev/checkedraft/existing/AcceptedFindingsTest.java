@@ -117,6 +117,24 @@ class AcceptedFindingsTest {
     }
 
     @Test
+    void ruleThatIsAcceptedAfterAComposedMessageHidesNoOtherRule() {
+        Supplier<RaftServer> servers = () -> new ScriptedServer() {
+            @Override
+            public List<String> abilities() {
+                return List.of("slices");
+            }
+        };
+        // n2 votes twice, so that n3 leads as well.
+        Schedule schedule = Schedule.parse("nodes 3\nwith slices\ntimeout n3\n" + ELECTION
+                + "send n1 n2 0 0 0\ndeliver n3 n2 RequestVote 1\ndeliver n2 n3 RequestVoteResponse 1\n");
+        ConformOptions options = FEW.withFailOn(Grade.UNSAFE).withKnown(Set.of("VoteRuleAfterSend"));
+        ConformReport report = Conformance.redrive(servers, options, schedule);
+        assertEquals(Verdict.UNDECIDED, report.verdict(), report::text);
+        Conformance.redrive(servers, options.withKnown(Set.of("VoteRuleAfterSend", "LeaderRuleAfterSend")), schedule)
+                .mustConform();
+    }
+
+    @Test
     void reportSaysWhereAFindingHasEndedTheCheckOfSteps() {
         Supplier<RaftServer> servers = () -> new ScriptedServer() {
             @Override

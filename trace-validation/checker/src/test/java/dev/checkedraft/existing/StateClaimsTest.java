@@ -3,16 +3,20 @@ package dev.checkedraft.existing;
 import static dev.checkedraft.existing.Scripts.ELECTION;
 import static dev.checkedraft.existing.Scripts.run;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that harm counts although only the states show it, or a description that excuses too much. */
 class StateClaimsTest {
@@ -41,7 +45,14 @@ class StateClaimsTest {
     }
 
     @Test
-    void twoLeadersWithoutStatesThatSendNoEntriesAreUnsafe() {
+    void leaderThatOnlyItsStateShowsIsAnElectionThatWasNotChecked() {
+        ConformReport report = run("nodes 3\n" + ELECTION, ScriptedServer::new);
+        assertTrue(report.lines().toString().contains("0 of 1 election"), report.lines()::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoLeadersWithoutRolesThatSendNoEntriesAreUnsafe(boolean reportsTerm) {
         ConformReport report = run(RIVALS, () -> new CountsRefusals() {
             @Override
             public List<String> abilities() {
@@ -55,26 +66,73 @@ class StateClaimsTest {
 
             @Override
             public StateFields state() {
-                return new StateFields();
+                return reportsTerm ? new StateFields().currentTerm(term) : new StateFields();
             }
         });
         assertEquals("LeaderRule", worst(report));
     }
 
+    /** n1 grants n2 its vote in term 2, and still reports that it leads. */
+    private static final String SUCCESSOR =
+            "nodes 3\n" + ELECTION + "timeout n2\ndeliver n2 n1 RequestVote 1\ndeliver n1 n2 RequestVoteResponse 1\n";
+
     @Test
     void leaderThatStepsDownLateIsNoRival() {
-        String steps = "timeout n2\ndeliver n2 n1 RequestVote 1\ndeliver n2 n3 RequestVote 1\ndeliver n3 n2\n";
-        ConformReport report = run("nodes 3\n" + ELECTION + steps, () -> new ScriptedServer() {
-            @Override
-            public void receive(Object message) {
-                if (message instanceof RequestVote request && role.equals("Leader")) {
-                    enterTerm(request.term(), null);
-                } else {
-                    super.receive(message);
-                }
-            }
-        });
+        ConformReport report = run(SUCCESSOR, ScriptedServer::new);
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
+    }
+
+    @Test
+    void leaderThatGoesOnInTheTermOfItsSuccessorIsARival() {
+        assertEquals("LeaderRule", worst(run(SUCCESSOR + "propose n1 x\n", ScriptedServer::new)));
+    }
+
+    /** n1 has x at index 1, where n2 commits y. The second request of n2 has y, and n1 must refuse the fourth. */
+    private static final String CONFLICT = "nodes 3\n" + ELECTION + """
+        propose n1 x
+        timeout n2
+        deliver n2 n3 RequestVote 1
+        deliver n3 n2
+        propose n2 y
+        deliver n2 n3 AppendEntries 1
+        deliver n3 n2
+        propose n2 z
+        propose n2 w
+        tick n2
+        """;
+
+    /** As n1, it commits when it refuses a request without entries. It has not yet written any entries that came before. */
+    private static class CommitsAtRefusal extends ScriptedServer {
+        @Override
+        public void tick() {
+            send(new AppendEntries(term, id, "n1", log.size(), term, List.of(), commitIndex));
+        }
+
+        @Override
+        public void receive(Object message) {
+            if (!id.equals("n1") || !(message instanceof AppendEntries request)) {
+                super.receive(message);
+                return;
+            }
+            role = "Follower";
+            enterTerm(request.term(), null);
+            if (request.entries().isEmpty()) {
+                commitIndex = request.leaderCommit();
+                send(new AppendEntriesResponse(term, id, request.from(), false, 0));
+            }
+        }
+    }
+
+    @Test
+    void commitOfAnEntryWhoseWriteMayBePendingIsNotUnsafe() {
+        String steps = "deliver n2 n1 AppendEntries 2\ndeliver n2 n1 AppendEntries 4\n";
+        ConformReport report = run(CONFLICT + steps, CommitsAtRefusal::new);
+        assertEquals(Grade.DEVIATES, report.grade(), report::text);
+    }
+
+    @Test
+    void commitOfAnOldEntryIsUnsafeIfNoOtherHasArrived() {
+        assertEquals("CommitRule", worst(run(CONFLICT + "deliver n2 n1 AppendEntries 4\n", CommitsAtRefusal::new)));
     }
 
     @Test

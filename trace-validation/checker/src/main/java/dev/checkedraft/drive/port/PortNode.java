@@ -342,6 +342,9 @@ final class PortNode extends DrivenNode {
         state.persist(answer.persist());
         state.report(answer);
         run.checker.check(() -> trace(exchange, action));
+        if (exchange.received().snapshot() != null) {
+            run.monitor.machines.mayHave(number, state.snapshotIndex());
+        }
         // A snapshot may include entries that were applied in the step that sends it.
         LogChange apply = answer.apply();
         if (apply != null) {
