@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Decides what harm an input shows. It is naive on purpose, and shares no code with the checks that it judges. */
 final class Harm {
@@ -30,6 +31,8 @@ final class Harm {
     // What servers do -------------------------------------------------------------------------------------------------
 
     private final Map<String, Integer> reached = new HashMap<>();
+    /** The ends of the snapshots that each server has accepted. Nobody sees whether its state machine has loaded one. */
+    private final Map<String, TreeSet<Integer>> snapshots = new HashMap<>();
 
     /** Adds the effects of a server's last input. */
     void add(LabRaft node) {
@@ -41,7 +44,10 @@ final class Harm {
             }
         }
         reached.merge(node.id, node.hasInstalled ? node.snapshot : 0, Math::max);
+        TreeSet<Integer> ends = snapshots.computeIfAbsent(node.id, first -> new TreeSet<>(Set.of(0)));
+        ends.add(node.acceptedSnapshot);
         for (Applied applied : node.values) {
+            reached.merge(node.id, ends.lower(applied.index()), Math::max);
             for (int skipped = reached.get(node.id) + 1; skipped < applied.index(); skipped++) {
                 if (!firsts.getOrDefault(List.of(Kind.TWO_VALUES, skipped), "").equals("")) {
                     kinds.add(Kind.SKIPPED_VALUE);

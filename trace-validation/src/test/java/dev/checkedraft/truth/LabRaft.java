@@ -69,6 +69,9 @@ final class LabRaft {
     final List<Wire> sent = new ArrayList<>();
     final List<Applied> values = new ArrayList<>();
     final List<ReadEvent> readEvents = new ArrayList<>();
+    /** The end of the snapshot that it has accepted, whether or not it needed it; 0 if there is none. */
+    int acceptedSnapshot;
+
     boolean hasInstalled;
     boolean syncs;
 
@@ -108,6 +111,7 @@ final class LabRaft {
         sent.clear();
         values.clear();
         readEvents.clear();
+        acceptedSnapshot = 0;
         hasInstalled = false;
         syncs = true;
         input.run();
@@ -327,6 +331,7 @@ final class LabRaft {
             return;
         }
         int last = m.index + m.entries.size();
+        acceptedSnapshot = m.isSnapshot() ? last : 0;
         hasInstalled = m.isSnapshot() && termAt(last) != m.entries.get(last - 1).term() && last > snapshot;
         if (hasInstalled) {
             log.clear();
