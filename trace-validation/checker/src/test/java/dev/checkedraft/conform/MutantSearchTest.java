@@ -82,7 +82,7 @@ class MutantSearchTest {
         int trivial = 0;
         int missed = 0;
         for (Mutant mutant : selected()) {
-            for (int seed = 1; seed <= Integer.getInteger("raft.seeds", 1) && listed.contains(mutant.name()); seed++) {
+            for (int seed = 1; seed <= Integer.getInteger("raft.seeds", 3) && listed.contains(mutant.name()); seed++) {
                 Harm harm = test(mutant, isDescribed, seed, 1);
                 if (harm == null) {
                     System.out.println("missed with seed " + seed + ": " + mutant.name());
