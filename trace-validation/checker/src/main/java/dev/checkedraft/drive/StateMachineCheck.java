@@ -120,6 +120,11 @@ public final class StateMachineCheck {
         snapshotEnds[node] = Math.max(snapshotEnds[node], index);
     }
 
+    /** A crash has cut off the report of an applied value, which a state machine may have stored all the same. */
+    public void mayHaveApplied(int node, long index) {
+        highest[node] = Math.max(highest[node], index);
+    }
+
     /** A snapshot up to an index arrives at a node. */
     void isOffered(int node, long index) {
         offers.computeIfAbsent(node, first -> new ArrayList<>()).add(index);

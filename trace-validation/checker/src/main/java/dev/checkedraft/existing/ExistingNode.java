@@ -366,8 +366,7 @@ final class ExistingNode extends DrivenNode {
         } else {
             for (Deed deed : deeds.subList(completed.size(), deeds.size())) {
                 if (deed instanceof Applied applied) {
-                    // The crash has cut off the report, but the state machine may have stored the value.
-                    run.monitor.machines.mayHave(number, applied.index());
+                    run.monitor.machines.mayHaveApplied(number, applied.index());
                 }
             }
             disk.syncOldest(crash.kept());

@@ -165,4 +165,34 @@ class StateClaimsTest {
         });
         assertEquals("SkippedValue", worst(report));
     }
+
+    /** Applies what is proposed, without a log. */
+    private static class AppliesAtOnce extends ScriptedServer {
+        @Override
+        public void propose(String value) {
+            did.applied(++commitIndex, value);
+        }
+    }
+
+    @Test
+    void valueThatACrashHasCutOffExcusesNoGapOnceTheStateMachineHasBegunAgain() {
+        String steps = "propose n1 x\npropose n1 y\npropose n1 z\ntick n2 crash-after-deeds 1\nrestart n2\npropose n2 z\n";
+        ConformReport report = run("nodes 3\n" + ELECTION + steps, () -> new AppliesAtOnce() {
+            @Override
+            public void tick() {
+                super.propose("x");
+                super.propose("y");
+            }
+
+            @Override
+            public void propose(String value) {
+                if (id.equals("n2")) {
+                    super.propose("x");
+                    commitIndex++;
+                }
+                super.propose(value);
+            }
+        });
+        assertEquals("SkippedValue", worst(report));
+    }
 }
