@@ -6,7 +6,6 @@ import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -75,8 +74,10 @@ public final class StateMachineCheck {
     private final long[] snapshotEnds;
     /** For each node, the ends of the snapshots that have arrived, except those that it has refused for their terms. */
     private final Map<Integer, List<Long>> offers = new HashMap<>();
-    /** For each node, the last index that a message without a description may have brought; -1 without such a message. */
+    /** For each node, the last index that a message without a description may have brought. */
     private final long[] hiddenEnds;
+    /** For each node, the last index that any message may have brought in a snapshot, even in a refused one. */
+    private final long[] arrivedEnds;
 
     private final Checked checked = new Checked();
 
@@ -93,7 +94,7 @@ public final class StateMachineCheck {
         highestValue = new long[nodes + 1];
         snapshotEnds = new long[nodes + 1];
         hiddenEnds = new long[nodes + 1];
-        Arrays.fill(hiddenEnds, -1);
+        arrivedEnds = new long[nodes + 1];
     }
 
     /** A node has written a snapshot, although the run may not have asked for any. */
@@ -128,6 +129,7 @@ public final class StateMachineCheck {
     /** A snapshot up to an index arrives at a node. */
     void isOffered(int node, long index) {
         offers.computeIfAbsent(node, first -> new ArrayList<>()).add(index);
+        arrivedEnds[node] = Math.max(arrivedEnds[node], index);
     }
 
     /** The node refuses that snapshot, because its sender's term is over. */
@@ -149,11 +151,12 @@ public final class StateMachineCheck {
     /** A node gets a message that may be a snapshot, up to the {@link #reach} of its sender. */
     void mayGetSnapshot(int node, long reach) {
         hiddenEnds[node] = Math.max(hiddenEnds[node], reach);
+        arrivedEnds[node] = Math.max(arrivedEnds[node], reach);
     }
 
-    /** Whether any message that a node has got may have been a snapshot. */
-    public boolean mayHaveGotSnapshot(int node) {
-        return offers.containsKey(node) || hiddenEnds[node] >= 0;
+    /** No snapshot that a node has got has a value beyond this index. */
+    public long arrivedEnd(int node) {
+        return arrivedEnds[node];
     }
 
     /** The last index at which any node has applied a client's value; 0 if there is none. */

@@ -409,11 +409,10 @@ final class ExistingNode extends DrivenNode {
     private void apply(Deed deed) {
         if (deed instanceof Written written && written.snapshotIndex > 0) {
             run.monitor.machines.expectSnapshots();
-            if (mayInstallSnapshot()) {
-                run.monitor.machines.mayHave(number, written.snapshotIndex);
-                if (arriving != null || handlesEarlier) {
-                    run.monitor.machines.tookSnapshot(number, written.snapshotIndex, committedBefore);
-                }
+            long end = Math.min(written.snapshotIndex, mayInstallUpTo());
+            run.monitor.machines.mayHave(number, end);
+            if (end > 0 && (arriving != null || handlesEarlier)) {
+                run.monitor.machines.tookSnapshot(number, end, committedBefore);
             }
         } else if (deed instanceof Deeds.Skipped skipped) {
             run.history.skipped(skipped.index());
@@ -430,11 +429,11 @@ final class ExistingNode extends DrivenNode {
         }
     }
 
-    /** Whether a snapshot that it writes now may come from elsewhere. Its own only have what it has applied. */
-    private boolean mayInstallSnapshot() {
+    /** How much of a snapshot that it writes now may come from elsewhere. Its own only have what it has applied. */
+    private long mayInstallUpTo() {
         ReportedMessage is = arriving == null ? null : ((Sent) arriving.payload).is;
         boolean getsWholeLog = is != null && is.hasEntries() && is.logIndex() == 0;
-        return run.checker.step() == 0 || getsWholeLog || run.monitor.machines.mayHaveGotSnapshot(number);
+        return run.checker.step() == 0 || getsWholeLog ? Long.MAX_VALUE : run.monitor.machines.arrivedEnd(number);
     }
 
     /** Whether its state machine may load a snapshot without any sign of that. */

@@ -195,4 +195,21 @@ class StateClaimsTest {
         });
         assertEquals("SkippedValue", worst(report));
     }
+
+    @Test
+    void preVoteOfAServerWithoutValuesDoesNotMakeAnOwnSnapshotExcuseThem() {
+        String steps = "propose n1 x\npropose n1 y\ntick n3\ndeliver n3 n2\ntick n2\n";
+        ConformReport report = run("nodes 3\n" + ELECTION + steps, () -> new AppliesAtOnce() {
+            @Override
+            public void tick() {
+                if (id.equals("n3")) {
+                    did.sent("PreVote", "n2");
+                } else {
+                    did.wrote("snapshot").snapshot(1, 1);
+                    did.applied(2, "y");
+                }
+            }
+        });
+        assertEquals("SkippedValue", worst(report));
+    }
 }
