@@ -76,7 +76,7 @@ final class StateClaims {
 
     void sends(DrivenNode node, @Nullable ReportedMessage message, @Nullable ReportedMessage handled) {
         Server server = server(node);
-        server.hasRequested |= message == null || !message.isResponse();
+        server.hasRequested |= message == null || (!message.isResponse() && message.term() >= node.reportedTerm());
         if (message == null) {
             return;
         } else if (message.isOfElection() && !message.isResponse()) {

@@ -212,4 +212,15 @@ class StateClaimsTest {
         });
         assertEquals("SkippedValue", worst(report));
     }
+
+    @Test
+    void lastRequestOfItsOwnTermMakesNoRivalOfALeaderThatStepsDownLate() {
+        ConformReport report = run(SUCCESSOR + "tick n1\n", () -> new ScriptedServer() {
+            @Override
+            public void tick() {
+                send(new AppendEntries(1, id, "n3", 0, 0, List.of(), 0));
+            }
+        });
+        assertEquals(Grade.DEVIATES, report.grade(), report::text);
+    }
 }
