@@ -7,10 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
+import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.StateFields;
 import java.util.List;
@@ -219,6 +221,40 @@ class StateClaimsTest {
             @Override
             public void tick() {
                 send(new AppendEntries(1, id, "n3", 0, 0, List.of(), 0));
+            }
+        });
+        assertEquals(Grade.DEVIATES, report.grade(), report::text);
+    }
+
+    /** n1 has a snapshot with y, and z after it, in its memory. It acknowledges nothing before it has written both. */
+    @Test
+    void commitAfterASnapshotWhoseWriteIsPendingIsNotUnsafe() {
+        String steps = "deliver n2 n1 AppendEntries 4\ndeliver n2 n1 AppendEntries 5\n";
+        String schedule = CONFLICT.replace("propose n2 w", "deliver n2 n3 AppendEntries 2\ndeliver n3 n2\npropose n2 w");
+        ConformReport report = run(schedule + steps, () -> new ScriptedServer() {
+            @Override
+            public void electionTimeout() {
+                term = id.equals("n2") ? 1 : term;
+                super.electionTimeout();
+            }
+
+            @Override
+            public void tick() {
+                did.sent("snapshot", MessageFields.snapshot(term, id, "n1", 1, term));
+                send(new AppendEntries(term, id, "n1", 1, term, log.subList(1, 2), commitIndex));
+            }
+
+            @Override
+            public void receive(Object message) {
+                if (message.equals("snapshot")) {
+                    role = "Follower";
+                    enterTerm(2, null);
+                } else if (id.equals("n1") && message instanceof AppendEntries request) {
+                    commitIndex = request.leaderCommit();
+                    did.stepped(state().log(new LogChange(2, request.entries())));
+                } else {
+                    super.receive(message);
+                }
             }
         });
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
