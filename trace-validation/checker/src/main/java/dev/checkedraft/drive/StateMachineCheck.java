@@ -221,7 +221,7 @@ public final class StateMachineCheck {
         // After a start, a state machine may be durable, or be restored from a snapshot of its own.
         long had = before > 0 ? before : highest[node];
         // The first value that it applies shows which of these it is.
-        long restorable = hasSnapshots && highestValue[node] == 0 ? highest[node] : highestValue[node];
+        long restorable = highestValue[node] == 0 ? highest[node] : highestValue[node];
         last[node] = index;
         highest[node] = Math.max(highest[node], index);
         FirstApplied own = new FirstApplied(value, node);
@@ -307,7 +307,7 @@ public final class StateMachineCheck {
         FirstApplied missed = has >= needed ? null : applied.get(needed);
         String whyNot = reads.containsKey(read) ? Checked.FULLY : "the test has asked for no read of that name";
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
-        boolean mayHaveKept = highest[node] >= needed && (hasSnapshots ? highestValue[node] : last[node]) == 0;
+        boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
         boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);
         boolean mayHaveIt = missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
         if (mayHaveIt) {

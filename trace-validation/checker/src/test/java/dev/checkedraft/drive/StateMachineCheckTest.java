@@ -146,4 +146,17 @@ class StateMachineCheckTest {
         assertNull(check.missedBy("r1", 1, 0));
         assertEquals(0, check.checked().checked(Subject.READS));
     }
+
+    /** The Raft goes through its whole log again, and the state machine leaves out the values that it has stored. */
+    @Test
+    void durableStateMachineMayApplyOnlyItsNoOpsAgain() {
+        StateMachineCheck plain = new StateMachineCheck(1, false);
+        plain.applies(1, 1, "", 9);
+        plain.applies(1, 2, "x", 9);
+        plain.restarted(1);
+        plain.applies(1, 1, "", 9);
+        plain.readArrives("r1", 1);
+        assertNull(plain.missedBy("r1", 1, 0));
+        assertFalse(plain.applies(1, 3, "y", 9).isLoss());
+    }
 }
