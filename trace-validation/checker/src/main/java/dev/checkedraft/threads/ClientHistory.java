@@ -45,7 +45,6 @@ final class ClientHistory {
 
     synchronized void applied(String server, long index, String value) {
         indexes.putIfAbsent(value, index);
-        machines.mayHave(number(server), index); // nothing shows the snapshots that it loads
         StateMachineCheck.Fault fault = machines.applies(number(server), index, value, Long.MAX_VALUE);
         if (fault != null) {
             wrong.add(server + " " + fault.text());

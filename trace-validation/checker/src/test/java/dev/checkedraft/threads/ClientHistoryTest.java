@@ -23,7 +23,10 @@ class ClientHistoryTest {
         history.checkFinalValues("n2", second.values());
         assertEquals(List.of(), history.wrong(), "n2 may be behind");
         write("n2", second, 2);
-        assertEquals(List.of("n2 has lost writes that were acknowledged: v1"), history.wrong());
+        assertEquals(
+                List.of(
+                        "n2 applied v2 at index 2, but skipped v1 at index 1",
+                        "n2 has lost writes that were acknowledged: v1"), history.wrong());
     }
 
     @Test
@@ -48,5 +51,14 @@ class ClientHistoryTest {
                 List.of(
                         "n2 answered a read with the values up to index 0, after the write at index 1 was acknowledged"),
                 history.wrong());
+    }
+
+    @Test
+    void reportsSkippedValueAlsoIfAnotherServerAppliesItOnlyLater() {
+        first.apply(1, "x");
+        first.apply(3, "z");
+        second.apply(1, "x");
+        second.apply(2, "y");
+        assertEquals(List.of("n2 applied y at index 2, where n1 applied nothing"), history.wrong());
     }
 }
