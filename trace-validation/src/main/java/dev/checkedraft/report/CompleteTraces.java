@@ -208,7 +208,8 @@ public final class CompleteTraces {
 
     /**
      * The known names. A vote that is itself a known divergence is accepted with it, but nothing that follows from it,
-     * such as a second leader or a lost entry, and no further vote beyond their number.
+     * such as a second leader or a lost entry, and no further vote beyond their number. Only one vote of a term is listed,
+     * so none is accepted if another divergence may have freed a vote.
      */
     private @Nullable Set<String> knownRules(RuleVerdict verdict, List<Finding> findings) {
         if (known == null || failsOnlyIfUnsafe) {
@@ -221,8 +222,16 @@ public final class CompleteTraces {
                 .filter(violation -> violation.rule() == Rule.VOTE)
                 .map(violation -> violation.at().where().toString())
                 .toList();
+        List<String> causes = accepted.stream()
+                .filter(finding -> votes.contains(finding.first()))
+                .map(Finding::name)
+                .toList();
         Set<String> names = new HashSet<>(known);
-        if (accepted.stream().map(Finding::first).anyMatch(votes::contains)
+        if (!causes.isEmpty()
+                && findings.stream()
+                        .map(Finding::name)
+                        .filter(name -> name.matches(".*(votedFor|currentTerm).*"))
+                        .allMatch(causes::contains)
                 && votes.size() <= accepted.stream().mapToLong(Finding::count).sum()) {
             names.add(Rule.VOTE.label());
         }

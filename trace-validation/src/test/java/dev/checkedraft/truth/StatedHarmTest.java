@@ -48,11 +48,16 @@ class StatedHarmTest {
         assertTrue(report.explanation().contains(reason), report.explanation());
     }
 
-    @Test
-    void knownSecondVoteDoesNotAcceptAnotherAfterARestart() {
-        Set<String> known = Set.of("HandleRequestVote: votedFor, sent.voteGranted", "Restart: votedFor");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        second-votes-of-two-causes            | HandleRequestVote: votedFor, sent.voteGranted
+        second-votes-in-one-term              | HandleRequestVote: votedFor, sent.voteGranted
+        second-vote-beside-another-divergence | HandleRequestVote: role
+        """)
+    void knownDivergenceDoesNotAcceptASecondVoteAfterARestart(String name, String divergence) {
+        Set<String> known = Set.of(divergence, "Restart: votedFor");
         TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT, known, Set.of(), false)
-                .run(List.of("src/test/resources/stated/second-votes-of-two-causes.ndjson"));
+                .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
         assertEquals(2, report.found().stream().filter(Finding::isKnown).count(), report.explanation());
         assertEquals(2, report.found().size(), report.explanation());
         assertEquals(1, report.exit(), report.explanation());
