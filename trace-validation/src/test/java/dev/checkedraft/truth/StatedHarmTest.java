@@ -36,6 +36,7 @@ class StatedHarmTest {
         leader-votes-for-another           | 3 | a leads term 1
         vote-for-itself-and-another        | 3 | a votes for itself and for b
         acknowledgements-to-two-leaders    | 3 | b gets an acknowledgement in term 4, which a leads
+        vote-replaced-in-a-lost-line       | 3 | c votes for a and for b
         vote-in-a-term-read-late           | 0 | accepted
         value-for-an-unnamed-receiver      | 3 | went to a witness
         witnesses-that-are-a-quorum        | 2 | expected fewer

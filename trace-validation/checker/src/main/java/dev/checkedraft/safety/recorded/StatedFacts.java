@@ -252,12 +252,13 @@ public final class StatedFacts {
         boolean isAsked =
                 in != null && in.isOfElection() && !in.isResponse() && in.from().equals(vote);
         // Some Rafts replace their vote by their leader, or store a vote that they have heard of.
-        boolean isReplaced = in != null
-                && in.isFromLeader()
-                && claims.containsKey(new Seat(term, step.event().node()));
+        boolean hasVoted = claims.containsKey(new Seat(term, step.event().node()));
+        boolean isReplaced = in != null && in.isFromLeader() && hasVoted;
         if (isNewTerm || !vote.equals(server.vote)) {
             boolean isOwn = in == null ? reported != null : isAsked && (out == null || !out.refuses());
             Basis basis = isOwn ? ofVote.and(server.termBasis).and(inItsTerm("votedFor")) : Basis.LAST_REPORTED;
+            // Without a message, only the lines before show that the vote was not replaced.
+            basis = basis.and(basis(step, "votedFor", in != null || !hasVoted));
             vote(step.event().node(), term, vote, isReplaced ? Basis.LOST_VOTE : basis);
         }
         server.vote = vote;
