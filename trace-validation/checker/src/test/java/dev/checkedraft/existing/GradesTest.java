@@ -119,9 +119,12 @@ class GradesTest {
     private static ConformReport assertLosesData(ConformOptions options, Habit habit) {
         ConformReport report = test(options, Habit.LEADER_FORGETS_VOTE, habit);
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
-        assertTrue(report.text().startsWith("does not conform: loses data: seed 1, "), report::text);
+        // A Raft that never syncs cannot be told from an adapter that reports no syncs.
+        String headline = habit == Habit.NEVER_SYNCS ? "check the adapter: " : "loses data: seed 1, ";
+        assertTrue(report.text().startsWith("does not conform: " + headline), report::text);
         String schedule = String.valueOf(report.replayable());
         ConformReport again = run(schedule, () -> new HabitServer(Habit.LEADER_FORGETS_VOTE, habit));
+        assertEquals(Grade.LOSES_DATA, again.grade(), again::text);
         assertEquals(report.text().replaceFirst("seed .*? nodes?, ", ""), again.text());
         if (habit != Habit.READS_WITHOUT_QUORUM) {
             assertNotUnsafe(run(schedule, () -> new HabitServer(Habit.LEADER_FORGETS_VOTE)));

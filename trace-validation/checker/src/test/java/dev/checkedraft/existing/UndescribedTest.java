@@ -124,8 +124,17 @@ class UndescribedTest {
     void harmlessHabitsGoUnnoticed(Described described) {
         Stream.of(Habit.values())
                 .filter(habit -> habit.isHarmless)
+                .filter(habit -> habit != Habit.ADVERTISES_NEXT_INDEX || described != Described.MESSAGES_AND_WRITES)
                 .forEach(habit -> Conformance.drive(with(described, habit), FEW.withRuns(100, 200))
                         .mustConform());
+    }
+
+    @Test
+    void requestThatContradictsTheWritesOnlyDeviates() {
+        ConformReport report =
+                Conformance.drive(with(Described.MESSAGES_AND_WRITES, Habit.ADVERTISES_NEXT_INDEX), FEW);
+        assertEquals(Grade.DEVIATES, report.grade(), report::text);
+        assertTrue(report.text().endsWith("the Raft or its description is wrong"), report::text);
     }
 
     @Test
