@@ -83,7 +83,7 @@ class TruthTest {
     void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
         for (long run : List.of(
                 118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541, 203094, 205389, 218164, 222001,
-                300392, 320287, 320716, 400952, 405926, 411812, 413443, 415313, 415694, 417219)) {
+                300392, 320287, 320716, 400952, 405926, 411812, 413443, 415313, 415694, 417219, 608906, 614644)) {
             verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
         }
         verdictsAgreeWithTheTruth(1137321225370405069L);

@@ -62,7 +62,8 @@ public final class RunMonitor {
                     name,
                     violation.text(),
                     "rule: " + violation.rule().statement());
-            isUnsafe = checker.findings().unknown().stream().anyMatch(failure -> failure.name().startsWith(name));
+            isUnsafe = checker.findings().unknown().stream()
+                    .anyMatch(failure -> failure.name().startsWith(name));
         }
     }
 
@@ -166,7 +167,11 @@ public final class RunMonitor {
     public void skips(DrivenNode node, long index) {
         StateMachineCheck.Fault lost = machines.applies(node.number, index, null, index);
         if (lost != null) {
-            found(Failure.Kind.APPLIED, Grade.LOSES_DATA, StateMachineCheck.SKIPPED_VALUE, node.name + " " + lost.text());
+            found(
+                    Failure.Kind.APPLIED,
+                    Grade.LOSES_DATA,
+                    StateMachineCheck.SKIPPED_VALUE,
+                    node.name + " " + lost.text());
         }
     }
 

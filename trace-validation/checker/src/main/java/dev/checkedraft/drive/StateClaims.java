@@ -108,9 +108,10 @@ final class StateClaims {
         server.pending.removeIf(request -> request.lastIndex() <= node.snapshotEnd()
                 || RunRules.holds(log, new Position(request.lastTerm(), request.lastIndex())));
         // The log in memory may be ahead of the described writes, unless one of these shows that it is not.
-        boolean isLogCurrent = (server.hasAnswered && server.pending.isEmpty() && state.commitIndex() > server.commitIndex)
-                || (Position.in(log, last).term() == state.currentTerm()
-                        && server.pending.stream().noneMatch(ReportedMessage::isSnapshot));
+        boolean isLogCurrent =
+                (server.hasAnswered && server.pending.isEmpty() && state.commitIndex() > server.commitIndex)
+                        || (Position.in(log, last).term() == state.currentTerm()
+                                && server.pending.stream().noneMatch(ReportedMessage::isSnapshot));
         if (server.hasLog && isLogCurrent) {
             for (int index = Math.max(server.compared, node.snapshotEnd()) + 1; index <= last; index++) {
                 commits(node, index);

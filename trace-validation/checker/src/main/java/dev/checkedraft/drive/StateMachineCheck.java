@@ -139,7 +139,9 @@ public final class StateMachineCheck {
 
     /** The end of the longest snapshot that has arrived at a node, and ends before an index. */
     private long offeredBefore(int node, long index) {
-        return offers.getOrDefault(node, List.of()).stream().filter(end -> end < index).reduce(0L, Math::max);
+        return offers.getOrDefault(node, List.of()).stream()
+                .filter(end -> end < index)
+                .reduce(0L, Math::max);
     }
 
     /** The last index that a node's state machine may ever have had. No snapshot that it sends now has more. */
@@ -309,7 +311,8 @@ public final class StateMachineCheck {
         // A state machine may be durable, or be restored from a snapshot, without reporting that.
         boolean mayHaveKept = highest[node] >= needed && highestValue[node] == 0;
         boolean isOffered = needed <= offeredBefore(node, Long.MAX_VALUE);
-        boolean mayHaveIt = missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
+        boolean mayHaveIt =
+                missed != null && (mayHaveKept || isOffered || (hidesSnapshots && needed <= hiddenEnds[node]));
         if (mayHaveIt) {
             whyNot = mayHaveKept ? KEPT : isOffered ? OFFERED : HIDDEN;
         }

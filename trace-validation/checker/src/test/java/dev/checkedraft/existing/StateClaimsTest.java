@@ -178,7 +178,8 @@ class StateClaimsTest {
 
     @Test
     void valueThatACrashHasCutOffExcusesNoGapOnceTheStateMachineHasBegunAgain() {
-        String steps = "propose n1 x\npropose n1 y\npropose n1 z\ntick n2 crash-after-deeds 1\nrestart n2\npropose n2 z\n";
+        String steps =
+                "propose n1 x\npropose n1 y\npropose n1 z\ntick n2 crash-after-deeds 1\nrestart n2\npropose n2 z\n";
         ConformReport report = run("nodes 3\n" + ELECTION + steps, () -> new AppliesAtOnce() {
             @Override
             public void tick() {
@@ -230,7 +231,8 @@ class StateClaimsTest {
     @Test
     void commitAfterASnapshotWhoseWriteIsPendingIsNotUnsafe() {
         String steps = "deliver n2 n1 AppendEntries 4\ndeliver n2 n1 AppendEntries 5\n";
-        String schedule = CONFLICT.replace("propose n2 w", "deliver n2 n3 AppendEntries 2\ndeliver n3 n2\npropose n2 w");
+        String schedule =
+                CONFLICT.replace("propose n2 w", "deliver n2 n3 AppendEntries 2\ndeliver n3 n2\npropose n2 w");
         ConformReport report = run(schedule + steps, () -> new ScriptedServer() {
             @Override
             public void electionTimeout() {

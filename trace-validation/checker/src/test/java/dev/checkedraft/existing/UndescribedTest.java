@@ -131,8 +131,7 @@ class UndescribedTest {
 
     @Test
     void requestThatContradictsTheWritesOnlyDeviates() {
-        ConformReport report =
-                Conformance.drive(with(Described.MESSAGES_AND_WRITES, Habit.ADVERTISES_NEXT_INDEX), FEW);
+        ConformReport report = Conformance.drive(with(Described.MESSAGES_AND_WRITES, Habit.ADVERTISES_NEXT_INDEX), FEW);
         assertEquals(Grade.DEVIATES, report.grade(), report::text);
         assertTrue(report.text().endsWith("the Raft or its description is wrong"), report::text);
     }

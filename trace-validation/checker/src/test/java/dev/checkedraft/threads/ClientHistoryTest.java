@@ -26,7 +26,8 @@ class ClientHistoryTest {
         assertEquals(
                 List.of(
                         "n2 applied v2 at index 2, but skipped v1 at index 1",
-                        "n2 has lost writes that were acknowledged: v1"), history.wrong());
+                        "n2 has lost writes that were acknowledged: v1"),
+                history.wrong());
     }
 
     @Test

@@ -12,7 +12,8 @@ class ThreadedReportTest {
     void knownDivergenceDoesNotAcceptALostWrite() {
         List<String> lost = List.of("n1 has lost writes that were acknowledged: v1");
         Finding known = new Finding("Restart: commitIndex", 1, "trace:2", "commitIndex: spec 0, trace 1", false, null);
-        ThreadedReport report = new ThreadedReport(List.of(), 1, 0, List.of(), lost, null, List.of(known), null, List.of());
+        ThreadedReport report =
+                new ThreadedReport(List.of(), 1, 0, List.of(), lost, null, List.of(known), null, List.of());
         assertEquals(lost, report.failures(known.name()::equals));
     }
 }

@@ -60,9 +60,9 @@ public final class MessagesBefore {
         if (term < 1 || term > lastTerm) {
             return null;
         }
-        // How a server voted in an earlier term is unknown.
+        // How a server voted in an earlier term is unknown, and a leader may have forgotten it.
         Value vote = Variables.valueAt(initial.get(), "votedFor", from);
-        boolean votedForItself = term < lastTerm || vote.equals(from);
+        boolean votedForItself = term < lastTerm || vote.equals(from) || Variables.leads(initial.get(), from);
         boolean isPossible = switch (known.kind.message) {
             case REQUEST_VOTE -> votedForItself && hadEntry(fields, from, "lastLogIndex", "lastLogTerm");
             case REQUEST_VOTE_RESPONSE -> {

@@ -96,6 +96,9 @@ final class TraceGaps {
     /** The hashes of all pairs of consecutive lines. */
     private final Set<Long> pairs = new HashSet<>();
 
+    /** The hashes of the lines in which a former leader's role, which is read late, is still that of its old term. */
+    private final Set<Integer> outdatedLeads = new HashSet<>();
+
     private final Set<List<String>> openReads = new HashSet<>();
 
     /** The names of the reads: null for one that has started, otherwise the line of its answer. */
@@ -198,7 +201,11 @@ final class TraceGaps {
         boolean isRepeated = pairs.size() < MEMORY ? !pairs.add(pair) : pairs.contains(pair);
         // In the file of one server, a single line may be all that is there twice.
         boolean isReadAgain = goesBack && line == previousLine && step.action().isRead();
-        boolean shows = isReadAgain || (isRepeated && (goesBack || hasGoneBack));
+        if (!state.leads() && "Leader".equals(step.event().state().get("role")) && outdatedLeads.size() < MEMORY) {
+            outdatedLeads.add(line);
+        }
+        boolean leadsAgain = state.leads() && outdatedLeads.contains(line);
+        boolean shows = isReadAgain || leadsAgain || (isRepeated && (goesBack || hasGoneBack));
         previousLine = line;
         hasGoneBack = goesBack;
         return shows;
