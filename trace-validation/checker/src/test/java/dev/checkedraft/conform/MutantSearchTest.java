@@ -106,7 +106,7 @@ class MutantSearchTest {
                 found,
                 found == 0 ? 0 : inputs.get(found / 2));
         System.out.println(shares);
-        assertTrue(trivial + found > 0 && found >= (isDescribed ? 0.9 : 0.75) * (found + missed), shares);
+        assertTrue(trivial + found > 0 && found >= (isDescribed ? 0.9 : 0.8) * (found + missed), shares);
     }
 
     @Test
