@@ -37,7 +37,8 @@ class DrivenMicroRaftTest {
     void randomRunsOfThreeFixedServersConform() {
         // With changes of members, the runs find that a removed server votes for itself.
         Set<Extra> extras = Set.of(Extra.TRANSFER, Extra.READS, Extra.SNAPSHOTS);
-        ConformOptions options = ConformOptions.DEFAULT.withNodes(3).withRuns(60, 200).withExtras(extras);
+        ConformOptions options =
+                ConformOptions.DEFAULT.withNodes(3).withRuns(60, 200).withExtras(extras);
         Conformance.drive(DrivenMicroRaft::new, options).mustConform();
     }
 }
