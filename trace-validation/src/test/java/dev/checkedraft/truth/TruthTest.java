@@ -83,7 +83,7 @@ class TruthTest {
     void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
         for (long run : List.of(
                 118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541, 203094, 205389, 218164, 222001,
-                300392, 320287, 320716, 400952, 405926, 411812, 413443, 415313, 415694, 417219, 608906, 614644)) {
+                300392, 320287, 320716, 400952, 405926, 411812, 413443, 415313, 415694, 417219, 608906, 614644, 707690, 718928, 801196)) {
             verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
         }
         verdictsAgreeWithTheTruth(1137321225370405069L);
@@ -207,12 +207,17 @@ class TruthTest {
         assertNotEquals(ExitCode.USAGE, report.exit(), text);
         // Requests that count in a way of their own break the format. Only an empty or a reported log shows that.
         boolean beginsWithEntries = run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY)
-                || String.valueOf(input.header().get("initial")).contains("value=");
+                || String.valueOf(input.header().get("initial")).contains("value=")
+                || !input.lines().toString().contains("lastLogTerm=0");
         boolean isMisdescribed = run.traits.contains(Trait.ADVERTISES_NEXT_INDEX)
                 && (damage != Damage.NONE
                         || (beginsWithEntries && !Harm.observes(input.header(), "log", "currentTerm")));
         if (run.isSafe() && keepsPromise && !isMisdescribed) {
             assertNotEquals(Grade.UNSAFE.label(), report.grade(), text);
+        }
+        if (run.isSafe() && damage == Damage.NONE) {
+            // A gap that is not there would switch checks off.
+            assertFalse(report.explanation().contains("missing or repeated"), text);
         }
         if (!shown.isEmpty()) {
             assertNotEquals(ExitCode.OK, report.exit(), text);

@@ -107,6 +107,8 @@ final class TraceGaps {
     /** Whether a server leads at the start, so that reads may have arrived before. */
     private final boolean beginsLate;
 
+    private final Map<String, Long> initialTerms = new HashMap<>();
+
     /** The term of the first election after the initial states. */
     private final long nextTerm;
 
@@ -119,12 +121,10 @@ final class TraceGaps {
     private @Nullable Line first;
 
     TraceGaps(TraceHeader header) {
+        header.initial().forEach((server, state) -> initialTerms.put(server, ReportedState.of(state).currentTerm()));
         beginsLate = header.initial().values().stream()
                 .anyMatch(state -> ReportedState.of(state).leads());
-        nextTerm = 1
-                + header.initial().values().stream()
-                        .mapToLong(state -> ReportedState.of(state).currentTerm())
-                        .reduce(0, Math::max);
+        nextTerm = 1 + initialTerms.values().stream().reduce(0L, Math::max);
         mayHaveFirstElection = header.omits().contains("StartElection");
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
@@ -161,7 +161,9 @@ final class TraceGaps {
             sent.add(outKey);
             unsent.remove(outKey);
         }
-        if (in != null && inKey != null && !sent.contains(inKey) && unsent.size() < MEMORY) {
+        // A refusal has its sender's term, and may answer a request of any earlier one.
+        boolean mayBeEarlier = in != null && in.refuses() && in.term() <= initialTerms.getOrDefault(in.from(), 0L);
+        if (in != null && inKey != null && !mayBeEarlier && !sent.contains(inKey) && unsent.size() < MEMORY) {
             unsent.putIfAbsent(inKey, new Handled(in, source));
         }
     }
@@ -186,6 +188,7 @@ final class TraceGaps {
             lastReported.remove(List.of(name, "commitIndex"));
             lastReported.remove(List.of(name, "log"));
         }
+        boolean termRises = state.currentTerm() > lastReported.getOrDefault(List.of(name, "currentTerm"), Long.MAX_VALUE);
         boolean termFalls = falls(name, "currentTerm", state.currentTerm());
         boolean commitFalls = falls(name, "commitIndex", state.commitIndex());
         boolean logShrinks = falls(name, "log", end == null ? UNKNOWN : end.index());
@@ -201,7 +204,8 @@ final class TraceGaps {
         boolean isRepeated = pairs.size() < MEMORY ? !pairs.add(pair) : pairs.contains(pair);
         // In the file of one server, a single line may be all that is there twice.
         boolean isReadAgain = goesBack && line == previousLine && step.action().isRead();
-        if (!state.leads() && "Leader".equals(step.event().state().get("role")) && outdatedLeads.size() < MEMORY) {
+        boolean isLeadOutdated = !state.leads() && "Leader".equals(step.event().state().get("role"));
+        if (termRises && isLeadOutdated && outdatedLeads.size() < MEMORY) {
             outdatedLeads.add(line);
         }
         boolean leadsAgain = state.leads() && outdatedLeads.contains(line);

@@ -38,7 +38,10 @@ final class TraceReading {
     /** Adds what the initial states of the header show. */
     void start(Source source) {
         promises.at(source);
-        header.initial().keySet().forEach(server -> promises.startWith(server, initial(server)));
+        for (String server : header.initial().keySet()) {
+            promises.startWith(server, initial(server));
+            lastLogs.compute(server, (name, none) -> TracedServer.end(initial(name)));
+        }
     }
 
     /** A server after the events so far. */
