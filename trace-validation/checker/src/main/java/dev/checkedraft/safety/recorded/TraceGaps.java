@@ -66,14 +66,7 @@ final class TraceGaps {
         }
     }
 
-    private record Handled(ReportedMessage message, Source source) {
-        /** Whether it was sent after the trace began. A response was, if its request was. */
-        boolean followsBeginning(Map<String, Long> firstTerms) {
-            Long first = firstTerms.get(message.from());
-            String asker = message.isResponse() ? message.to() : message.from();
-            return first != null && message.term() > Math.min(first, firstTerms.getOrDefault(asker, first));
-        }
-    }
+    private record Handled(ReportedMessage message, Source source) {}
 
     private record Sender(String name, TraceMessage kind) {}
 
@@ -107,7 +100,7 @@ final class TraceGaps {
     /** Whether a server leads at the start, so that reads may have arrived before. */
     private final boolean beginsLate;
 
-    private final Map<String, Long> initialTerms = new HashMap<>();
+    private final Map<String, ReportedState> initial = new HashMap<>();
 
     /** The term of the first election after the initial states. */
     private final long nextTerm;
@@ -121,10 +114,9 @@ final class TraceGaps {
     private @Nullable Line first;
 
     TraceGaps(TraceHeader header) {
-        header.initial().forEach((server, state) -> initialTerms.put(server, ReportedState.of(state).currentTerm()));
-        beginsLate = header.initial().values().stream()
-                .anyMatch(state -> ReportedState.of(state).leads());
-        nextTerm = 1 + initialTerms.values().stream().reduce(0L, Math::max);
+        header.initial().forEach((server, state) -> initial.put(server, ReportedState.of(state)));
+        beginsLate = initial.values().stream().anyMatch(ReportedState::leads);
+        nextTerm = 1 + initial.values().stream().mapToLong(ReportedState::currentTerm).reduce(0, Math::max);
         mayHaveFirstElection = header.omits().contains("StartElection");
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
@@ -161,9 +153,7 @@ final class TraceGaps {
             sent.add(outKey);
             unsent.remove(outKey);
         }
-        // A refusal has its sender's term, and may answer a request of any earlier one.
-        boolean mayBeEarlier = in != null && in.refuses() && in.term() <= initialTerms.getOrDefault(in.from(), 0L);
-        if (in != null && inKey != null && !mayBeEarlier && !sent.contains(inKey) && unsent.size() < MEMORY) {
+        if (in != null && inKey != null && !sent.contains(inKey) && unsent.size() < MEMORY) {
             unsent.putIfAbsent(inKey, new Handled(in, source));
         }
     }
@@ -186,6 +176,8 @@ final class TraceGaps {
         String name = before.name();
         if (step.action() == TraceAction.RESTART) {
             lastReported.remove(List.of(name, "commitIndex"));
+        }
+        if (step.action() == TraceAction.RESTART && (end != null || !before.keeps(step, "log"))) {
             lastReported.remove(List.of(name, "log"));
         }
         boolean termRises = state.currentTerm() > lastReported.getOrDefault(List.of(name, "currentTerm"), Long.MAX_VALUE);
@@ -294,6 +286,20 @@ final class TraceGaps {
                 : null;
     }
 
+    /** Whether a message was sent after the trace began. A response was, if its request was. */
+    private boolean followsBeginning(ReportedMessage message, Map<String, Long> firstTerms) {
+        ReportedState start = initial.get(message.from());
+        Position end = start == null ? null : TracedServer.end(start);
+        if (start != null && message.refuses() && message.term() <= start.currentTerm()) {
+            return false; // it has its sender's term, and may answer a request of any earlier one
+        } else if (start != null && end != null && message.isFromLeader() && message.term() == start.currentTerm() && message.lastIndex() > end.index()) {
+            return true; // the log of a leader only grows
+        }
+        Long first = firstTerms.get(message.from());
+        String asker = message.isResponse() ? message.to() : message.from();
+        return first != null && message.term() > Math.min(first, firstTerms.getOrDefault(asker, first));
+    }
+
     /**
      * The first sign of a gap; null if there is none.
      *
@@ -310,7 +316,7 @@ final class TraceGaps {
                 ? first
                 : unsent.values().stream()
                         .filter(handled -> !vague.contains(new Sender(handled.message.from(), handled.message.kind())))
-                        .filter(handled -> handled.followsBeginning(firstTerms))
+                        .filter(handled -> followsBeginning(handled.message, firstTerms))
                         .findFirst()
                         .map(handled -> handled.source.says("no event of " + handled.message.from() + " has sent this "
                                 + handled.message.kind().label()))
