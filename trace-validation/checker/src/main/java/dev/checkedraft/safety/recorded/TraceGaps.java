@@ -105,6 +105,9 @@ final class TraceGaps {
     /** The term of the first election after the initial states. */
     private final long nextTerm;
 
+    /** Whether a server that may be a candidate at the start answers a read in that term, without being seen to win it. */
+    private boolean mayHaveWon;
+
     private boolean mayHaveFirstElection;
     private long highestTerm;
 
@@ -134,6 +137,10 @@ final class TraceGaps {
         long term = Math.max(step.state().currentTerm(), step.sentTerm());
         highestTerm = Math.max(highestTerm, term);
         mayHaveFirstElection |= step.action() == TraceAction.START_ELECTION && term <= nextTerm;
+        ReportedState start = initial.get(before.name());
+        if (start != null && before.name().equals(start.votedFor()) && start.role().isEmpty()) {
+            mayHaveWon |= step.action() == TraceAction.ANSWER_READ && before.highestTerm() <= start.currentTerm() && !before.leads();
+        }
         String read = String.valueOf(step.event().value());
         if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
             reads.put(read, null);
@@ -158,9 +165,9 @@ final class TraceGaps {
         }
     }
 
-    /** Whether servers are in a later term than at the start, but no event begins the first election since then. */
+    /** Whether events rest on the first election after the start, but none begins or ends it. */
     boolean lacksBeginning() {
-        return highestTerm >= nextTerm && !mayHaveFirstElection;
+        return mayHaveWon || (highestTerm >= nextTerm && !mayHaveFirstElection);
     }
 
     /** Whether the sending of a message that a server handles is in the trace so far. */
@@ -180,7 +187,9 @@ final class TraceGaps {
         if (step.action() == TraceAction.RESTART && (end != null || !before.keeps(step, "log"))) {
             lastReported.remove(List.of(name, "log"));
         }
-        boolean termRises = state.currentTerm() > lastReported.getOrDefault(List.of(name, "currentTerm"), Long.MAX_VALUE);
+        ReportedState start = initial.get(name);
+        long firstTerm = start == null ? 0 : start.currentTerm();
+        boolean termRises = state.currentTerm() > lastReported.getOrDefault(List.of(name, "currentTerm"), firstTerm);
         boolean termFalls = falls(name, "currentTerm", state.currentTerm());
         boolean commitFalls = falls(name, "commitIndex", state.commitIndex());
         boolean logShrinks = falls(name, "log", end == null ? UNKNOWN : end.index());
@@ -226,6 +235,8 @@ final class TraceGaps {
         if (change != null && change.from() > length + 1) {
             return "changes its log from index " + change.from() + " on, but never had more than " + length
                     + " entries";
+        } else if (out != null && out.isFromLeader() && end == null && !before.leads() && out.lastIndex() > length) {
+            return "sends entries that no event has appended";
         } else if (in == null || out == null) {
             return null;
         }
