@@ -184,11 +184,6 @@ final class Harm {
 
     /** Whether a trace handles a message of a kind and term of which it has no sending, and that is not from before it. */
     static boolean hasGapInTrace(Map<String, Object> header, List<Map<String, Object>> lines) {
-        int ledAtStart = part(header, "initial").values().stream()
-                .map(state -> (Map<?, ?>) state)
-                .filter(state -> "Leader".equals(state.get("role")))
-                .mapToInt(state -> number(state, "currentTerm"))
-                .reduce(-1, Math::max);
         List<Object> sent = new ArrayList<>();
         List<Object> handled = new ArrayList<>();
         boolean hasSent = lines.stream().anyMatch(line -> line.containsKey("sent"));
@@ -203,7 +198,8 @@ final class Harm {
                         number(out, "leaderCommit"),
                         Boolean.TRUE.equals(out.get("success")) ? number(out, "matchIndex") : 0));
             }
-            if (!msg.isEmpty() && number(msg, "term") > ledAtStart && (hasSent || msg.containsKey("entries"))) {
+            int firstTerm = number(part(part(header, "initial"), String.valueOf(msg.get("from"))), "currentTerm");
+            if (!msg.isEmpty() && number(msg, "term") > firstTerm && (hasSent || msg.containsKey("entries"))) {
                 handled.add(List.of(
                         msg.get("from"),
                         msg.get("type"),

@@ -119,7 +119,10 @@ final class TraceGaps {
     TraceGaps(TraceHeader header) {
         header.initial().forEach((server, state) -> initial.put(server, ReportedState.of(state)));
         beginsLate = initial.values().stream().anyMatch(ReportedState::leads);
-        nextTerm = 1 + initial.values().stream().mapToLong(ReportedState::currentTerm).reduce(0, Math::max);
+        nextTerm = 1
+                + initial.values().stream()
+                        .mapToLong(ReportedState::currentTerm)
+                        .reduce(0, Math::max);
         mayHaveFirstElection = header.omits().contains("StartElection");
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
@@ -138,8 +141,12 @@ final class TraceGaps {
         highestTerm = Math.max(highestTerm, term);
         mayHaveFirstElection |= step.action() == TraceAction.START_ELECTION && term <= nextTerm;
         ReportedState start = initial.get(before.name());
-        if (start != null && before.name().equals(start.votedFor()) && start.role().isEmpty()) {
-            mayHaveWon |= step.action() == TraceAction.ANSWER_READ && before.highestTerm() <= start.currentTerm() && !before.leads();
+        if (start != null
+                && before.name().equals(start.votedFor())
+                && start.role().isEmpty()) {
+            mayHaveWon |= step.action() == TraceAction.ANSWER_READ
+                    && before.highestTerm() <= start.currentTerm()
+                    && !before.leads();
         }
         String read = String.valueOf(step.event().value());
         if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
@@ -205,7 +212,8 @@ final class TraceGaps {
         boolean isRepeated = pairs.size() < MEMORY ? !pairs.add(pair) : pairs.contains(pair);
         // In the file of one server, a single line may be all that is there twice.
         boolean isReadAgain = goesBack && line == previousLine && step.action().isRead();
-        boolean isLeadOutdated = !state.leads() && "Leader".equals(step.event().state().get("role"));
+        boolean isLeadOutdated =
+                !state.leads() && "Leader".equals(step.event().state().get("role"));
         if (termRises && isLeadOutdated && outdatedLeads.size() < MEMORY) {
             outdatedLeads.add(line);
         }
@@ -303,7 +311,11 @@ final class TraceGaps {
         Position end = start == null ? null : TracedServer.end(start);
         if (start != null && message.refuses() && message.term() <= start.currentTerm()) {
             return false; // it has its sender's term, and may answer a request of any earlier one
-        } else if (start != null && end != null && message.isFromLeader() && message.term() == start.currentTerm() && message.lastIndex() > end.index()) {
+        } else if (start != null
+                && end != null
+                && message.isFromLeader()
+                && message.term() == start.currentTerm()
+                && message.lastIndex() > end.index()) {
             return true; // the log of a leader only grows
         }
         Long first = firstTerms.get(message.from());
