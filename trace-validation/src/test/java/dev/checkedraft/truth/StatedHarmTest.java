@@ -41,6 +41,10 @@ class StatedHarmTest {
         value-for-an-unnamed-receiver      | 3 | went to a witness
         witnesses-that-are-a-quorum        | 2 | expected fewer
         read-at-two-leaders                | 0 | of 1 reads
+        entry-on-its-way-after-a-crash     | 1 | UpToDateRule
+        late-send-of-replaced-entries      | 1 | UpToDateRule
+        send-before-write-without-roles    | 1 | UpToDateRule
+        stale-read-at-an-initial-candidate | 1 | ReadsAreCurrent
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
         TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT.anyRaft(), null, Set.of(), true)

@@ -5,6 +5,7 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.rules.Position;
+import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
@@ -83,6 +84,9 @@ final class TraceGaps {
     /** The greatest length of each server's log. One that wrongly reports less, and goes on as before, shows no gap. */
     private final Map<String, Long> longest = new HashMap<>();
 
+    /** The first entry of each message that goes beyond its sender's log. A leader may send it before it appends it. */
+    private final Map<Position, Line> unwritten = new LinkedHashMap<>();
+
     /** The last number that each server has reported for a field, whether or not the header observes that. */
     private final Map<List<String>, Long> lastReported = new HashMap<>();
 
@@ -105,6 +109,11 @@ final class TraceGaps {
     /** The term of the first election after the initial states. */
     private final long nextTerm;
 
+    /** The servers that may be candidates at the start, each with the votes that it is seen to get. */
+    private final Map<String, Set<String>> candidates = new HashMap<>();
+
+    private final int quorum;
+
     /** Whether a server that may be a candidate at the start answers a read in that term, without being seen to win it. */
     private boolean mayHaveWon;
 
@@ -123,6 +132,15 @@ final class TraceGaps {
                 + initial.values().stream()
                         .mapToLong(ReportedState::currentTerm)
                         .reduce(0, Math::max);
+        initial.forEach((server, state) -> {
+            Position end = TracedServer.end(state);
+            longest.put(server, end == null ? 0 : end.index());
+            if (server.equals(state.votedFor()) && state.role().isEmpty()) {
+                candidates.put(server, new HashSet<>(Set.of(server)));
+            }
+        });
+        Quorums given = header.quorums();
+        quorum = (given == null ? Quorums.majorities(header.servers().size()) : given).election();
         mayHaveFirstElection = header.omits().contains("StartElection");
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
@@ -134,19 +152,20 @@ final class TraceGaps {
         if (first != null) {
             return;
         }
-        String sign = isRepeated(step, before) ? "repeats earlier lines" : logWithoutEvent(step, before);
+        String sign = isRepeated(step, before) ? "repeats earlier lines" : logWithoutEvent(step, before, source);
         sign = sign == null ? roleWithoutEvent(step, before) : sign;
         first = sign == null ? null : source.says(before.name() + " " + sign);
         long term = Math.max(step.state().currentTerm(), step.sentTerm());
         highestTerm = Math.max(highestTerm, term);
         mayHaveFirstElection |= step.action() == TraceAction.START_ELECTION && term <= nextTerm;
         ReportedState start = initial.get(before.name());
-        if (start != null
-                && before.name().equals(start.votedFor())
-                && start.role().isEmpty()) {
-            mayHaveWon |= step.action() == TraceAction.ANSWER_READ
-                    && before.highestTerm() <= start.currentTerm()
-                    && !before.leads();
+        Set<String> votes = candidates.get(before.name());
+        ReportedMessage in = step.received();
+        if (start != null && votes != null && before.highestTerm() <= start.currentTerm()) {
+            if (in != null && in.isOfElection() && in.accepts() && in.term() == start.currentTerm()) {
+                votes.add(in.from());
+            }
+            mayHaveWon |= step.action() == TraceAction.ANSWER_READ && !before.leads() && votes.size() < quorum;
         }
         String read = String.valueOf(step.event().value());
         if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
@@ -158,7 +177,6 @@ final class TraceGaps {
             reads.put(read, source);
         }
         ReportedMessage out = step.sent();
-        ReportedMessage in = step.received();
         Key outKey = out == null ? null : Key.of(out);
         Key inKey = in == null ? null : Key.of(in);
         if (out != null && (outKey == null || sent.size() >= MEMORY)) {
@@ -230,7 +248,7 @@ final class TraceGaps {
         return last != null && number < last;
     }
 
-    private @Nullable String logWithoutEvent(TraceStep step, TracedServer before) {
+    private @Nullable String logWithoutEvent(TraceStep step, TracedServer before, Source source) {
         if (before.length() == UNKNOWN || !before.keeps(step, "log")) {
             return null;
         }
@@ -244,8 +262,13 @@ final class TraceGaps {
             return "changes its log from index " + change.from() + " on, but never had more than " + length
                     + " entries";
         } else if (out != null && out.isFromLeader() && end == null && !before.leads() && out.lastIndex() > length) {
-            return "sends entries that no event has appended";
-        } else if (in == null || out == null) {
+            unwritten.putIfAbsent(
+                    new Position(out.term(), length + 1),
+                    source.says(before.name() + " sends entries that no event has appended"));
+        } else if (end != null && step.action() == TraceAction.PROPOSE) {
+            unwritten.remove(end);
+        }
+        if (in == null || out == null) {
             return null;
         }
         boolean hasMore = end != null
@@ -312,6 +335,7 @@ final class TraceGaps {
         if (start != null && message.refuses() && message.term() <= start.currentTerm()) {
             return false; // it has its sender's term, and may answer a request of any earlier one
         } else if (start != null
+                && start.leads()
                 && end != null
                 && message.isFromLeader()
                 && message.term() == start.currentTerm()
@@ -343,6 +367,6 @@ final class TraceGaps {
                         .findFirst()
                         .map(handled -> handled.source.says("no event of " + handled.message.from() + " has sent this "
                                 + handled.message.kind().label()))
-                        .orElse(null);
+                        .orElse(unwritten.values().stream().findFirst().orElse(null));
     }
 }
