@@ -186,7 +186,7 @@ final class RecordedPromises implements Promises {
         } else if (!server.isEmpty()) {
             its.senders.putIfAbsent(server, source);
         }
-        if (request.hasEntries()) {
+        if (request.hasEntries() || request.logTerm() == term) {
             its.sendersOfEntries.add(server);
         }
     }

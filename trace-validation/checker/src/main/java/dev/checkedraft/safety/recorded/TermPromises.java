@@ -78,7 +78,7 @@ final class TermPromises {
     final Map<String, Source> leaders = new LinkedHashMap<>();
     /** The servers that send what a leader sends. One that also follows may only pass the leader's entries on. */
     final Map<String, Source> senders = new LinkedHashMap<>();
-    /** Those of them that send entries. */
+    /** Those of them that send entries, or name one of this term. */
     final Set<String> sendersOfEntries = new HashSet<>();
     /** The receivers of acknowledgements, in a log of messages. */
     final Map<String, Source> followed = new LinkedHashMap<>();
