@@ -5,7 +5,6 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.rules.Position;
-import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
@@ -106,19 +105,7 @@ final class TraceGaps {
 
     private final Map<String, ReportedState> initial = new HashMap<>();
 
-    /** The term of the first election after the initial states. */
-    private final long nextTerm;
-
-    /** The servers that may be candidates at the start, each with the votes that it is seen to get. */
-    private final Map<String, Set<String>> candidates = new HashMap<>();
-
-    private final int quorum;
-
-    /** Whether a server that may be a candidate at the start answers a read in that term, without being seen to win it. */
-    private boolean mayHaveWon;
-
-    private boolean mayHaveFirstElection;
-    private long highestTerm;
+    final TraceBeginning beginning;
 
     private int previousLine;
     private boolean hasGoneBack;
@@ -128,20 +115,11 @@ final class TraceGaps {
     TraceGaps(TraceHeader header) {
         header.initial().forEach((server, state) -> initial.put(server, ReportedState.of(state)));
         beginsLate = initial.values().stream().anyMatch(ReportedState::leads);
-        nextTerm = 1
-                + initial.values().stream()
-                        .mapToLong(ReportedState::currentTerm)
-                        .reduce(0, Math::max);
         initial.forEach((server, state) -> {
             Position end = TracedServer.end(state);
             longest.put(server, end == null ? 0 : end.index());
-            if (server.equals(state.votedFor()) && state.role().isEmpty()) {
-                candidates.put(server, new HashSet<>(Set.of(server)));
-            }
         });
-        Quorums given = header.quorums();
-        quorum = (given == null ? Quorums.majorities(header.servers().size()) : given).election();
-        mayHaveFirstElection = header.omits().contains("StartElection");
+        beginning = new TraceBeginning(header);
         if (header.omits().contains("SendAppendEntries") || header.omits().contains("Heartbeat")) {
             header.servers().forEach(server -> vague.add(new Sender(server, TraceMessage.APPEND_ENTRIES)));
         }
@@ -155,18 +133,7 @@ final class TraceGaps {
         String sign = isRepeated(step, before) ? "repeats earlier lines" : logWithoutEvent(step, before, source);
         sign = sign == null ? roleWithoutEvent(step, before) : sign;
         first = sign == null ? null : source.says(before.name() + " " + sign);
-        long term = Math.max(step.state().currentTerm(), step.sentTerm());
-        highestTerm = Math.max(highestTerm, term);
-        mayHaveFirstElection |= step.action() == TraceAction.START_ELECTION && term <= nextTerm;
-        ReportedState start = initial.get(before.name());
-        Set<String> votes = candidates.get(before.name());
-        ReportedMessage in = step.received();
-        if (start != null && votes != null && before.highestTerm() <= start.currentTerm()) {
-            if (in != null && in.isOfElection() && in.accepts() && in.term() == start.currentTerm()) {
-                votes.add(in.from());
-            }
-            mayHaveWon |= step.action() == TraceAction.ANSWER_READ && !before.leads() && votes.size() < quorum;
-        }
+        beginning.add(step, before);
         String read = String.valueOf(step.event().value());
         if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
             reads.put(read, null);
@@ -177,6 +144,7 @@ final class TraceGaps {
             reads.put(read, source);
         }
         ReportedMessage out = step.sent();
+        ReportedMessage in = step.received();
         Key outKey = out == null ? null : Key.of(out);
         Key inKey = in == null ? null : Key.of(in);
         if (out != null && (outKey == null || sent.size() >= MEMORY)) {
@@ -188,11 +156,6 @@ final class TraceGaps {
         if (in != null && inKey != null && !sent.contains(inKey) && unsent.size() < MEMORY) {
             unsent.putIfAbsent(inKey, new Handled(in, source));
         }
-    }
-
-    /** Whether events rest on the first election after the start, but none begins or ends it. */
-    boolean lacksBeginning() {
-        return mayHaveWon || (highestTerm >= nextTerm && !mayHaveFirstElection);
     }
 
     /** Whether the sending of a message that a server handles is in the trace so far. */

@@ -164,7 +164,7 @@ public final class TraceRules {
 
     /** Whether they show that the trace does not begin in its initial states. The rules do not assume that it does. */
     public boolean lacksBeginning() {
-        return gaps.lacksBeginning();
+        return gaps.beginning.isMissing();
     }
 
     /** The verdict on the events so far. */
