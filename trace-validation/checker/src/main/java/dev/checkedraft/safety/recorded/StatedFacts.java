@@ -253,7 +253,10 @@ public final class StatedFacts {
                 in != null && in.isOfElection() && !in.isResponse() && in.from().equals(vote);
         // Some Rafts replace their vote by their leader, or store a vote that they have heard of.
         boolean hasVoted = claims.containsKey(new Seat(term, step.event().node()));
-        boolean isReplaced = in != null && in.isFromLeader() && hasVoted;
+        boolean isReplaced = in != null
+                && in.isFromLeader()
+                && hasVoted
+                && (in.from().isEmpty() || in.from().equals(vote));
         if (isNewTerm || !vote.equals(server.vote)) {
             boolean isOwn = in == null ? reported != null : isAsked && (out == null || !out.refuses());
             Basis basis = isOwn ? ofVote.and(server.termBasis).and(inItsTerm("votedFor")) : Basis.LAST_REPORTED;
