@@ -13,6 +13,7 @@ import dev.checkedraft.port.PortException;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.words.CaseFile;
+import dev.checkedraft.schedule.Setup;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -283,13 +284,18 @@ class ReportsTest {
                 TestCluster unused = TestCluster.ofPort(port, options)) {
             FailureLog failures = new FailureLog(options);
             failures.add(1, used.run(new RandomRun(options, 1)));
+            used.executeWithoutSteps(Setup.of(3, 1), run -> {}); // leaves its processes running
             List<List<String>> notes = new ArrayList<>();
+            List<Long> costs = new ArrayList<>();
             for (TestCluster cluster : List.of(used, unused)) {
                 Investigation investigation = new Investigation(cluster, options, line -> {});
+                long before = cluster.cost();
                 notes.add(investigation.of(failures.findings()).get(0).notes());
+                costs.add(cluster.cost() - before);
             }
             assertTrue(notes.get(0).toString().contains("A search of"), notes::toString);
             assertEquals(notes.get(0), notes.get(1));
+            assertEquals(costs.get(0), costs.get(1));
         }
     }
 
