@@ -34,6 +34,7 @@ class StatedHarmTest {
         no-op-and-value                    | 3 | witnesses
         two-senders-of-heartbeats          | 3 | b both follows and sends
         heartbeat-of-a-rival-that-votes    | 3 | n2 both follows and sends
+        entry-that-the-initial-leader-lacks | 3 | no event of a has sent this
         leader-votes-for-another           | 3 | a leads term 1
         vote-for-itself-and-another        | 3 | a votes for itself and for b
         acknowledgements-to-two-leaders    | 3 | b gets an acknowledgement in term 4, which a leads
