@@ -22,9 +22,9 @@ import javax.tools.ToolProvider;
 /** Compiles and loads the Java core with a planted bug. */
 final class PlantedCore {
     /** The sources of the core, relative to this module's directory, in which tests run. */
-    private static final Path CORE = Path.of("..", "impl", "src", "main", "java", "dev", "checkedraft", "core");
+    private static final Path CORE = Path.of("../impl/core/src/main/java/dev/checkedraft/core");
 
-    private static final Path CORE_TESTS = Path.of("..", "impl", "src", "test", "java", "dev", "checkedraft", "core");
+    private static final Path CORE_TESTS = Path.of("../impl/core/src/test/java/dev/checkedraft/core");
     /** The output directory of this JVM. Another one may be planting the same bug. */
     private static final Path OUTPUT =
             Path.of("target", "planted", Long.toString(ProcessHandle.current().pid()));

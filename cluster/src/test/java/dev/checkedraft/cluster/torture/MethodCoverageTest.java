@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
  * {@link RaftNode}, by the core itself. Otherwise, a bug in it would not be found.
  */
 class MethodCoverageTest {
+    private static final String CORE = "../impl/core/src/main/java/dev/checkedraft/";
     private static final String IMPL = "../impl/src/main/java/dev/checkedraft/";
     private static final String CHECKER = "../trace-validation/checker/src/main/java/dev/checkedraft/";
 
@@ -39,7 +40,7 @@ class MethodCoverageTest {
                 List.of(IMPL + "schedule", IMPL + "sim", IMPL + "safety", IMPL + "trace", CHECKER + "replay/tlc"));
         TESTS.put("raft explore", List.of(CHECKER + "conform/explore"));
         TESTS.put("raft conform", List.of(CHECKER + "port", CHECKER + "drive/port", CHECKER + "drive"));
-        TESTS.put("NodesTest", List.of(NODE + "replica", NODE + "snapshot", NODE + "disk", IMPL + "options"));
+        TESTS.put("NodesTest", List.of(NODE + "replica", NODE + "snapshot", NODE + "disk", CORE + "options"));
     }
 
     /** The methods that every class or every enum has. */
@@ -51,10 +52,10 @@ class MethodCoverageTest {
         for (Map.Entry<String, List<String>> test : TESTS.entrySet()) {
             calls.put(test.getKey(), calls(test.getValue()));
         }
-        Set<String> own = calls(List.of(IMPL + "core"));
+        Set<String> own = calls(List.of(CORE + "core"));
         Map<String, String> callers = new TreeMap<>();
         List<String> missed = new ArrayList<>();
-        for (Class<?> type : classes(IMPL + "core")) {
+        for (Class<?> type : classes(CORE + "core")) {
             for (Method method : type.getDeclaredMethods()) {
                 boolean isAbstract = Modifier.isAbstract(method.getModifiers());
                 if (!isPublic(type)

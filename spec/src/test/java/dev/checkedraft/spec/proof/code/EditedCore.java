@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** The core's sources with some changes. */
 record EditedCore(String what, Outcome expect, List<Edit> edits) {
     static final Path SPEC = Path.of("").toAbsolutePath();
-    static final Path CORE = SPEC.resolve("../impl/src/main/java/dev/checkedraft/core");
+    static final Path CORE = SPEC.resolve("../impl/core/src/main/java/dev/checkedraft/core");
 
     /** Most obligations are the same after an edit. These are the texts of those that have been proved. */
     private static final Set<String> PROVED = ConcurrentHashMap.newKeySet();

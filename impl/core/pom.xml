@@ -1,0 +1,61 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.checkedraft</groupId>
+    <artifactId>checked-raft</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>checked-raft-core</artifactId>
+  <name>Checked Raft: core</name>
+  <description>The proved Raft core, and a whole server around it. No dependency at run time.</description>
+
+  <dependencies>
+    <dependency>
+      <!-- Only annotations, which a JVM ignores if they are missing. -->
+      <groupId>org.checkerframework</groupId>
+      <artifactId>checker-qual</artifactId>
+      <scope>provided</scope>
+    </dependency>
+  </dependencies>
+
+  <profiles>
+    <!-- Mutation testing of the core, see ../README.md; the report is in target/pit-reports. -->
+    <profile>
+      <id>pit</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.pitest</groupId>
+            <artifactId>pitest-maven</artifactId>
+            <configuration>
+              <targetClasses>
+                <param>dev.checkedraft.core.*</param>
+              </targetClasses>
+              <targetTests>
+                <param>dev.checkedraft.core.*</param>
+              </targetTests>
+              <timestampedReports>false</timestampedReports>
+              <threads>2</threads>
+              <mutationThreshold>95</mutationThreshold>
+            </configuration>
+            <executions>
+              <execution>
+                <id>mutants</id>
+                <goals>
+                  <goal>mutationCoverage</goal>
+                </goals>
+                <phase>verify</phase>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
+</project>
