@@ -30,7 +30,7 @@ VARIABLES
     \* For each list, the position of each server in it.
     isJoint, firstVoters, secondVoters, rank,
     \* The server's state beyond that of the spec.
-    nextIndex, leader, elapsed,
+    nextIndex, leader, elapsed, aheadSince,
     \* The arguments of a call.
     msg, proposed, upTo, peer
 
@@ -40,7 +40,7 @@ Sorts ==
     /\ minTimeout \in Nat /\ maxTimeout \in Nat /\ heartbeatInterval \in Nat /\ maxEntries \in Nat
     /\ isJoint \in [Configs -> BOOLEAN] /\ rank \in [Seq(Server) -> [Server -> Nat]]
     /\ firstVoters \in [Configs -> Seq(Server)] /\ secondVoters \in [Configs -> Seq(Server)]
-    /\ nextIndex \in [Server -> Nat] /\ leader \in Server \cup {Nil} /\ elapsed \in Nat
+    /\ nextIndex \in [Server -> Nat] /\ leader \in Server \cup {Nil} /\ elapsed \in Nat /\ aheadSince \in Nat
     /\ msg \in AnyMessage /\ proposed \in Value /\ upTo \in Nat /\ peer \in Server
 
 ----------------------------------------------------------------------------
@@ -53,6 +53,7 @@ Large  == Half * Half
 \* The servers of the Config. The spec may have more, and they stand for the names that the server does not know.
 Cluster == {j \in Server : place[j] > 0}
 Peers   == Cluster \ {self}
+Anyone  == {j \in Server : TRUE}
 
 PeerPlace(j) == IF place[j] < place[self] THEN place[j] ELSE place[j] - 1
 
@@ -84,8 +85,9 @@ IsInCluster(config) ==
     /\ \A k \in DOMAIN firstVoters[config] : firstVoters[config][k] \in Cluster
     /\ \A k \in DOMAIN secondVoters[config] : secondVoters[config][k] \in Cluster
 
-\* The configurations of the spec are Voters of the cluster. Every server has the same Config.servers and Config.voters.
-ConfigsAreVoters == \A config \in Configs : IsVoters(config) /\ IsInCluster(config)
+\* The configurations of the spec are Voters. Every server has the same Config.voters. Its Config.servers may lack some
+\* voters, which it then treats as down.
+ConfigsAreVoters == \A config \in Configs : IsVoters(config)
 
 \* There are fewer than 2^30 servers. Before a call, there are fewer than 2^30 entries in memory, terms and indexes are
 \* below about 2^60, and the timer was reset within 2^31 ticks.
@@ -97,7 +99,7 @@ Bounds ==
 
 \* The invariant of the server's objects. It holds initially, and no step of another server affects it.
 Kept ==
-    /\ elapsed >= 0
+    /\ elapsed >= 0 /\ aheadSince \in (0 - 1)..MaxInt
     \* Log.termAt knows no term before the snapshot's last. None of these entries could be committed by counting.
     /\ role[self] # Raft!Follower /\ compacted[self] > commitIndex[self] =>
            log[self][compacted[self]].term < currentTerm[self]
@@ -146,10 +148,11 @@ JavaConfig == [id |-> self, servers |-> List(servers), voters |-> JavaVoters(Ini
 VotersIndex == Raft!Max(LastConfig(log[self]), compacted[self])
 
 Node ==
-    [config    |-> JavaConfig,
-     elapsed   |-> elapsed,
-     handedOut |-> SurelyCommitted(self),
-     raft      |->
+    [config     |-> JavaConfig,
+     elapsed    |-> elapsed,
+     aheadSince |-> aheadSince,
+     handedOut  |-> SurelyCommitted(self),
+     raft       |->
         [config         |-> JavaConfig,
          peers          |-> List(peers),
          currentTerm    |-> currentTerm[self],
@@ -191,7 +194,8 @@ After(node) ==
         compacted    |-> Put(compacted, raft.log.snapshot.index),
         nextIndex    |-> [j \in Server |-> r.progress.at[j].nextIndex],
         leader       |-> r.leader,
-        elapsed      |-> node.elapsed]
+        elapsed      |-> node.elapsed,
+        aheadSince   |-> node.aheadSince]
 
 ----------------------------------------------------------------------------
 \* What a Ready says. This is all that the world sees of a server.
@@ -372,8 +376,8 @@ ProposeStep(ready) == proposed # NoOp /\ Propose(self, proposed) /\ Tells(ready,
 \* Two configurations have a set of voters in common, as on entering and leaving joint consensus.
 SharesVoters(a, b) == \E set \in a : set \in b
 
-\* The argument is any Voters; those of the cluster are configurations.
-ChangeGiven     == IsVoters(proposed) /\ (IsInCluster(proposed) => proposed \in Configurations)
+\* The argument is any Voters, since the spec may have all of them as configurations.
+ChangeGiven     == IsVoters(proposed) /\ proposed \in Configurations
 ChangeArguments == <<JavaVoters(proposed)>>
 ChangeAccepted  ==
     /\ role[self] = Raft!Leader /\ IsInCluster(proposed) /\ SharesVoters(Config(log[self]), proposed)
@@ -420,10 +424,17 @@ SnapshotResult     == JavaSnapshot(log[self], compacted[self])
 LastIndexResult    == Len(log[self])
 VotersResult       == JavaVoters(Config(log[self]))
 VotersIndexResult  == VotersIndex
-HasVoteResult      == IsVoter(self, log[self]) \/ LastConfig(log[self]) > SurelyCommitted(self)
 ElapsedResult      == elapsed
 
-ElectionDueReturns(due) == due => role[self] # Raft!Leader /\ HasVoteResult
+\* The last configuration removes the server, and is not known to be committed.
+IsLeaving ==
+    /\ LastConfig(log[self]) > SurelyCommitted(self)
+    /\ \E set \in ConfigUpTo(log[self], LastConfig(log[self]) - 1) : self \in set
+
+HasVoteResult == IsVoter(self, log[self]) \/ IsLeaving
+
+\* A server without a vote stands only with a reason.
+ElectionDueReturns(due) == due => role[self] # Raft!Leader /\ (HasVoteResult \/ aheadSince >= 0)
 
 IsListOf(list, set) ==
     /\ list.size = Cardinality(set)
@@ -438,7 +449,7 @@ TermAtAccepted  == upTo <= Len(log[self])
 TermAtReturns(term) == TermAtAccepted /\ term = IF upTo < compacted[self] THEN 0 ELSE Raft!TermAt(log[self], upTo)
 
 MatchIndexArguments == <<peer>>
-MatchIndexAccepted  == peer \in Peers
+MatchIndexAccepted  == peer \in Peers \/ (peer # self /\ IsVoter(peer, log[self]))
 MatchIndexResult    == matchIndex[self][peer]
 
 NextIndexArguments == <<peer>>
@@ -518,8 +529,8 @@ IsConfig(config) == config \in Configs
 QuorumContract(config, some, result) == result = IsQuorum(config, some)
 
 QuorumIndexContract(config, lastIndex, result) ==
-    /\ IsQuorum(config, {j \in Cluster : lastIndex[j] >= result})
-    /\ ~IsQuorum(config, {j \in Cluster : lastIndex[j] > result})
+    /\ IsQuorum(config, {j \in Server : lastIndex[j] >= result})
+    /\ ~IsQuorum(config, {j \in Server : lastIndex[j] > result})
 
 IncludeContract(config, j, result) == result = \E set \in config : j \in set
 

@@ -22,7 +22,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * ticks itself. The election timer is reset when a node grants a vote, receives an AppendEntries from the leader of its
  * term or starts an election, and at no other time. The expected timeout in each term is {@link
  * Config#electionTimeout}; whether timeouts vary between nodes and terms is observed on nodes whose timers were not
- * reset.
+ * reset. A node without a vote waits longer, and needs a reason: see {@link RaftNode#electionDue}.
  */
 public final class TimerChecker {
     /** If the timeout interval is at least this wide, in ticks, timeouts must vary. */
@@ -42,6 +42,9 @@ public final class TimerChecker {
         /** Ticks since the election timer was last reset or, for a leader, since its last heartbeat was due. */
         int waited = 0;
 
+        /** The ticks since it first refused a candidate for its log, after the last reset; -1 if it has not. */
+        int ahead = -1;
+
         /** The term in which the timer was last reset. */
         long resetTerm = 0;
 
@@ -52,6 +55,7 @@ public final class TimerChecker {
 
         void reset(long term) {
             waited = 0;
+            ahead = -1;
             resetTerm = term;
         }
     }
@@ -88,6 +92,9 @@ public final class TimerChecker {
             checkNamed(step, message.from(), after);
         }
         Timer timer = timers[node];
+        if (timer.ahead < 0 && message instanceof RequestVote request && isBehind(request, after)) {
+            timer.ahead = 0;
+        }
         boolean leads = after.isLeader();
         if (leads && !led) {
             checkSent(step, timer.config, () -> "became leader and sent AppendEntries", timer.peers, ready);
@@ -95,6 +102,12 @@ public final class TimerChecker {
         if (leads != led || ready.action() == Action.START_ELECTION || (!leads && resetsTimer(message, after, ready))) {
             timer.reset(after.currentTerm());
         }
+    }
+
+    private static boolean isBehind(RequestVote request, RaftNode node) {
+        long lastTerm = node.termAt(node.lastIndex());
+        return request.lastLogTerm() < lastTerm
+                || (request.lastLogTerm() == lastTerm && request.lastLogIndex() < node.lastIndex());
     }
 
     private static void checkAnswered(long step, Message request, Ready ready) {
@@ -142,10 +155,11 @@ public final class TimerChecker {
     public void ticked(long step, int node, boolean led, long oldTerm, RaftNode after, Ready ready) {
         Timer timer = timers[node];
         timer.waited++;
+        timer.ahead += timer.ahead < 0 ? 0 : 1;
         if (led) {
             checkHeartbeat(step, timer, ready);
         } else {
-            checkElection(step, node, timer, oldTerm, Reconfiguration.hasVote(after), ready);
+            checkElection(step, node, timer, oldTerm, after, ready);
         }
         if (led != after.isLeader() || ready.action() == Action.START_ELECTION) {
             timer.reset(after.currentTerm());
@@ -181,17 +195,22 @@ public final class TimerChecker {
         }
     }
 
-    private void checkElection(long step, int node, Timer timer, long term, boolean hasVote, Ready ready) {
+    private void checkElection(long step, int node, Timer timer, long term, RaftNode after, Ready ready) {
         int timeout = timer.config.electionTimeout(term);
         boolean started = ready.action() == Action.START_ELECTION;
         boolean bounded = setup.minElectionTimeout() <= timeout && timeout <= setup.maxElectionTimeout();
-        if (!bounded || started != (hasVote && timer.waited >= timeout)) {
+        boolean isVoter = after.voters().include(after.id());
+        int needed = Reconfiguration.hasVote(after) ? timer.waited : timer.ahead;
+        boolean isDue = needed >= timeout + (isVoter ? 0 : timer.config.learnerDelay());
+        if (!bounded || started != isDue) {
             String what = timer.config.id() + (started ? " starts an election " : " starts no election ") + timer.waited
                     + " ticks after its timer was reset; the timeout of term " + term + " is " + timeout
-                    + ", from " + setup.minElectionTimeout() + " to " + setup.maxElectionTimeout();
+                    + ", from " + setup.minElectionTimeout() + " to " + setup.maxElectionTimeout()
+                    + (isVoter ? "" : "; it is no voter");
             throw new SafetyViolation(Property.ELECTION_IN_TIME, step, what, null);
         }
         if (started
+                && isVoter
                 && timer.resetTerm == term
                 && setup.maxElectionTimeout() - setup.minElectionTimeout() >= MIN_RANGE) {
             String wrong = timeouts.add(node, term, timer.waited);

@@ -8,9 +8,11 @@ import java.util.Set;
  * The configuration of a server. Times are in ticks, whose length the caller chooses.
  *
  * @param id this server, one of {@code servers}
- * @param servers all servers of the cluster, without duplicates, also those without a vote; the same on every server
+ * @param servers the servers with which this one exchanges messages, without duplicates, also those without a vote. The
+ *     list may grow at a restart. Until then, a voter that it lacks counts as down
  * @param minElectionTimeout the shortest election timeout, in ticks (section 5.2)
- * @param maxElectionTimeout the longest election timeout, in ticks, at least the shortest
+ * @param maxElectionTimeout the longest election timeout, in ticks, at least the shortest. Leave several ticks between
+ *     the two: servers with equal timeouts may split their votes for ever
  * @param heartbeatInterval the time between a leader's heartbeats, in ticks, less than the shortest election timeout
  * @param maxEntries the maximum number of entries in one AppendEntries, at least 1
  * @param seed the seed of the randomized election timeouts
@@ -84,6 +86,14 @@ public record Config(
         List<String> others = new ArrayList<>(servers);
         others.remove(id);
         return List.copyOf(others);
+    }
+
+    /**
+     * The ticks for which a server without a vote leaves elections to the voters: four of the longest timeouts, since
+     * their votes may be split several times. See {@link RaftNode#electionDue}.
+     */
+    public long learnerDelay() {
+        return 4L * maxElectionTimeout;
     }
 
     /**

@@ -143,8 +143,13 @@ final class Log {
         return configuration.voters();
     }
 
+    /** The configuration before the one in force, whose entry must not be compacted. */
+    Voters formerVoters() {
+        return configurationAt(configuration.index() - 1).voters();
+    }
+
     /**
-     * The index of that configuration, or the snapshot's if its entry was compacted; 0 if it is that of an empty log.
+     * The index of the configuration in force, or the snapshot's if its entry was compacted; 0 if it is that of an empty log.
      */
     long votersIndex() {
         return configuration.index();

@@ -127,7 +127,7 @@ final class Raft {
      * Whether the candidate's log is "at least as up-to-date": a later last term, or the same last term and at least
      * the same last index (section 5.4.1).
      */
-    private boolean isUpToDate(RequestVote m) {
+    boolean isUpToDate(RequestVote m) {
         if (m.lastLogTerm() != log.lastTerm()) {
             return m.lastLogTerm() > log.lastTerm();
         }
@@ -255,7 +255,7 @@ final class Raft {
             if (m.success()) {
                 advanceCommitIndex(leader);
             }
-            if (commitIndex > committed && !Reconfiguration.hasVote(this)) {
+            if (commitIndex > committed && Reconfiguration.isRemoved(this)) {
                 role = new Follower(null);
             } else if (!after.equals(before) && after.nextIndex() <= log.lastIndex()) {
                 sendAppendEntries(leader, m.from());
@@ -300,8 +300,8 @@ final class Raft {
      * leader counts itself, since its entries are durable before any message leaves.
      */
     void advanceCommitIndex(Leader leader) {
-        ToLongFunction<String> lastIndex = voter ->
-                voter.equals(config.id()) ? log.lastIndex() : leader.of(voter).matchIndex();
+        ToLongFunction<String> lastIndex =
+                voter -> voter.equals(config.id()) ? log.lastIndex() : leader.matchIndex(voter);
         long held = log.voters().quorumIndex(lastIndex);
         if (held > commitIndex && log.termAt(held) == currentTerm) {
             commitIndex = held;

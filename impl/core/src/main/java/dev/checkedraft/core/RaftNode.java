@@ -29,6 +29,9 @@ public final class RaftNode implements RaftState {
     /** Ticks since the election timer was reset, or since the leader's last heartbeat. */
     private int elapsed = 0;
 
+    /** What {@link #elapsed} was when a candidate's log was first behind this one, since the last reset; or -1. */
+    private int aheadSince = -1;
+
     /** The last index handed out to be applied, or that of the snapshot. */
     long handedOut = 0;
 
@@ -57,13 +60,14 @@ public final class RaftNode implements RaftState {
     public RaftNode copy() {
         RaftNode copy = new RaftNode(config, raft.copy());
         copy.elapsed = elapsed;
+        copy.aheadSince = aheadSince;
         copy.handedOut = handedOut;
         return copy;
     }
 
     /**
-     * Advances the clock by one tick. When its timeout elapses, a follower or candidate with a vote starts an election,
-     * and a leader sends heartbeats.
+     * Advances the clock by one tick. A follower or candidate starts an election if {@link #electionDue}, and a leader
+     * sends heartbeats when they are due.
      */
     public Ready tick() {
         if (electionDue()) {
@@ -78,12 +82,26 @@ public final class RaftNode implements RaftState {
     }
 
     /**
-     * Whether the next {@link #tick} starts an election. The caller may do something else first, such as a pre-vote.
+     * Whether the next {@link #tick} starts an election. One of the {@link #voters} stands when its timeout elapses.
+     *
+     * <p>Any other server would step down again with its first commit, but it may be the only one that can win. So it
+     * stands if it has refused a candidate for its log, or its removal is not known to be committed, and no leader
+     * appears for {@link Config#learnerDelay} and a timeout.
+     *
+     * <p>A pre-vote hides such candidates. So it cannot rely on this method, and must let every server ask, as {@code
+     * options.PreVoting} does.
      */
     public boolean electionDue() {
-        return !isLeader()
-                && elapsed + 1 >= config.electionTimeout(raft.currentTerm())
-                && Reconfiguration.hasVote(raft);
+        long overdue = elapsed + 1L - config.electionTimeout(raft.currentTerm());
+        if (isLeader() || overdue < 0) {
+            return false;
+        }
+        return voters().include(config.id()) || isNeeded(overdue - config.learnerDelay());
+    }
+
+    /** Whether a server without a vote has had a reason to stand since the first ticks after its timer was reset. */
+    private boolean isNeeded(long firstTicks) {
+        return firstTicks >= 0 && ((aheadSince >= 0 && aheadSince <= firstTicks) || Reconfiguration.hasVote(raft));
     }
 
     /** The ticks since the election timer was reset, or since the leader's last heartbeat. */
@@ -100,6 +118,9 @@ public final class RaftNode implements RaftState {
     public Ready step(Message message) {
         checkAddress(message.from(), message.to());
         if (message instanceof RequestVote m) {
+            if (aheadSince < 0 && !raft.isUpToDate(m)) {
+                aheadSince = elapsed;
+            }
             return after(Action.HANDLE_REQUEST_VOTE, () -> raft.handleRequestVote(m));
         } else if (message instanceof RequestVoteResponse m) {
             return after(Action.HANDLE_REQUEST_VOTE_RESPONSE, () -> raft.handleRequestVoteResponse(m));
@@ -157,6 +178,7 @@ public final class RaftNode implements RaftState {
         handler.run();
         if (raft.takeHeardInTime() || led != isLeader()) {
             elapsed = 0;
+            aheadSince = -1;
         }
         HardState hardState = raft.hardState();
         boolean kept = hardState.equals(before);
@@ -253,7 +275,10 @@ public final class RaftNode implements RaftState {
 
     @Override
     public long matchIndex(String peer) {
-        return raft.role() instanceof Leader leader ? leader.of(peer).matchIndex() : 0;
+        boolean isUnlistedVoter = !config.servers().contains(peer) && voters().include(peer);
+        return raft.role() instanceof Leader leader && !isUnlistedVoter
+                ? leader.of(peer).matchIndex()
+                : 0;
     }
 
     /**

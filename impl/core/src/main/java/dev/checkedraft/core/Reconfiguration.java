@@ -2,6 +2,8 @@ package dev.checkedraft.core;
 
 import dev.checkedraft.core.Role.Leader;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Changes of the voters (section 6; {@code spec/RaftMembership.tla}). A server uses the last configuration in its log,
@@ -12,7 +14,7 @@ public final class Reconfiguration {
 
     /**
      * Changes the voters, if this server leads and the last change is committed. {@link Voters#next} computes the steps
-     * that lead to other voters.
+     * that lead to other voters. A new voter must be one of {@link Config#servers}.
      */
     public static Ready changeVoters(RaftNode node, Voters next) {
         return node.after(Action.CHANGE_VOTERS, () -> changeVoters(node.raft, next));
@@ -34,7 +36,7 @@ public final class Reconfiguration {
             throw new InvalidInputException(id + " cannot change voters before it has committed "
                     + (isPending ? log.voters() : "an entry of term " + raft.currentTerm()));
         }
-        boolean areKnown = areAmong(next, raft.config().servers());
+        boolean areKnown = areKnown(next, raft);
         if (!areKnown || !log.voters().overlap(next)) {
             throw new InvalidInputException("no step leads from " + log.voters() + " to " + next);
         }
@@ -43,10 +45,17 @@ public final class Reconfiguration {
         raft.sendMissingEntries(leader);
     }
 
-    private static boolean areAmong(Voters voters, List<String> servers) {
+    /** A voter that this server does not list may keep its vote, as one that is down may. It cannot get one. */
+    private static boolean areKnown(Voters voters, Raft raft) {
+        Set<String> known = new TreeSet<>(raft.config().servers());
+        for (List<String> set : raft.log().voters().sets()) {
+            known.addAll(set);
+        }
         for (List<String> set : voters.sets()) {
-            if (!servers.containsAll(set)) {
-                return false;
+            for (String voter : set) {
+                if (!known.contains(voter)) {
+                    return false;
+                }
             }
         }
         return true;
@@ -59,13 +68,21 @@ public final class Reconfiguration {
 
     /**
      * Whether this server has a vote, as far as it knows. One whose removal is not known to be committed counts as a
-     * voter: it may be the only one that can win.
+     * voter. To know whether a server should start an election, ask {@link RaftNode#electionDue}: one without a vote
+     * may be the only one that can win.
      */
     public static boolean hasVote(RaftNode node) {
         return hasVote(node.raft);
     }
 
     static boolean hasVote(Raft raft) {
-        return raft.log().voters().include(raft.config().id()) || raft.log().votersIndex() > raft.surelyCommitted();
+        String id = raft.config().id();
+        return raft.log().voters().include(id)
+                || (!isRemoved(raft) && raft.log().formerVoters().include(id));
+    }
+
+    /** Whether the configuration in force lacks this server, and is known to be committed. */
+    static boolean isRemoved(Raft raft) {
+        return !raft.log().voters().include(raft.config().id()) && raft.log().votersIndex() <= raft.surelyCommitted();
     }
 }

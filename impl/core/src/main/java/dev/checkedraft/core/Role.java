@@ -55,6 +55,11 @@ sealed interface Role {
             return new Leader(progress);
         }
 
+        /** A voter that {@link Config#servers} does not list counts as down: it holds nothing. */
+        long matchIndex(String voter) {
+            return progress.containsKey(voter) ? of(voter).matchIndex() : 0;
+        }
+
         Progress of(String peer) {
             Progress known = progress.get(peer);
             if (known == null) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.options;
 
+import dev.checkedraft.core.Config;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
 import java.util.List;
@@ -11,6 +12,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * PreVote: a node starts an election only if a quorum would vote for it (section 9.6 of Ongaro's thesis). Without this,
  * a partitioned server starts term after term, and deposes a working leader when the partition heals. A server grants a
  * PreVote only if it hears from no leader.
+ *
+ * <p>A server without a vote asks, too, since it may be the only one that can win. It starts an election only after a
+ * quorum has granted its requests for {@link Config#learnerDelay}: then the voters are up, and elect none of their own.
  *
  * <p>Call {@link #tick} instead of {@link RaftNode#tick}, and {@link #step} with the messages of this class. These
  * messages change no term or vote, so they may be lost, repeated or wrong, and nothing needs to be persisted. Use
@@ -24,6 +28,9 @@ public final class PreVoting {
 
     /** The ticks left until the next round of requests. */
     private int ticksToRetry = 0;
+
+    /** The length of the rounds that a quorum has granted to this node without a vote, since its timeout, in ticks. */
+    private long supportedTicks = 0;
 
     /** The messages that precede an election. */
     public sealed interface Message {
@@ -59,15 +66,19 @@ public final class PreVoting {
         this.node = node;
     }
 
-    /** Advances the clock by one tick. Sends PreVote requests when the node would otherwise start an election. */
+    /** Advances the clock by one tick. Sends PreVote requests once the node's election timeout has elapsed. */
     public Step tick() {
-        if (!node.electionDue()) {
+        if (!hasTimedOut()) {
             granted = null;
+            supportedTicks = 0;
             return new Step(node.tick(), List.of());
         }
         ticksToRetry--;
         if (granted != null && ticksToRetry > 0) {
             return new Step(null, List.of());
+        }
+        if (granted != null && node.voters().isQuorum(granted)) {
+            supportedTicks += node.config().minElectionTimeout();
         }
         ticksToRetry = node.config().minElectionTimeout();
         Set<String> voters = new TreeSet<>(Set.of(node.id()));
@@ -91,11 +102,18 @@ public final class PreVoting {
         }
         Set<String> voters = granted;
         PreVoteResponse m = (PreVoteResponse) message;
-        if (voters == null || !m.voteGranted() || m.term() != node.currentTerm() + 1 || !node.electionDue()) {
+        if (voters == null || !m.voteGranted() || m.term() != node.currentTerm() + 1 || !hasTimedOut()) {
             return new Step(null, List.of());
         }
         voters.add(m.from());
-        return node.voters().isQuorum(voters) ? startElection() : new Step(null, List.of());
+        boolean mayStand = node.voters().include(node.id())
+                || supportedTicks >= node.config().learnerDelay();
+        return mayStand && node.voters().isQuorum(voters) ? startElection() : new Step(null, List.of());
+    }
+
+    /** Whether the election timeout ends with the next tick. The node's timer stands still then. */
+    private boolean hasTimedOut() {
+        return !node.isLeader() && node.elapsed() + 1 >= node.config().electionTimeout(node.currentTerm());
     }
 
     /**
@@ -104,10 +122,8 @@ public final class PreVoting {
      * one.
      */
     private boolean wouldVoteFor(PreVote m) {
-        // Once an election is due, no leader has been heard from for a whole timeout. The node's timer stands still
-        // then.
         boolean hasLeader = node.leader() != null
-                && !node.electionDue()
+                && !hasTimedOut()
                 && (node.isLeader() || node.elapsed() < node.config().minElectionTimeout());
         long lastTerm = node.termAt(node.lastIndex());
         boolean upToDate =
@@ -117,6 +133,7 @@ public final class PreVoting {
 
     private Step startElection() {
         granted = null;
+        supportedTicks = 0;
         return new Step(node.startElection(), List.of());
     }
 }

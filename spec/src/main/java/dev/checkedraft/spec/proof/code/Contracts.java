@@ -87,8 +87,8 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
         return argument instanceof Keyed ? bridge.spec().formula("IsConfig", List.of(toTla(argument))) : Term.TRUE;
     }
 
-    private Translation.Set cluster() {
-        return (Translation.Set) bridge.spec().value("Cluster");
+    private Translation.Set allServers() {
+        return (Translation.Set) bridge.spec().value("Anyone");
     }
 
     /** Any argument of this type. */
@@ -102,7 +102,7 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
             case "java.util.function.ToLongFunction<java.lang.String>" ->
                 new Lambda(arguments -> {
                     Term server = Sequences.server(arguments.get(0));
-                    machine.check(cluster().has(new Scalar(server, Kinds.SERVER)), "the server is in the cluster");
+                    machine.check(allServers().has(new Scalar(server, Kinds.SERVER)), "the argument is a server");
                     Term number = values.symbols.declared("any.function", List.of(server), Term.INT);
                     machine.assume(Arithmetic.fits(number, 64));
                     return new Prim(number);
@@ -130,11 +130,11 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
         } else if (argument instanceof Lambda lambda) {
             Term.Variable server = machine.values.symbols.variable("server", Kinds.SERVER);
             Value number = machine.forAll(
-                    cluster().has(new Scalar(server, Kinds.SERVER)),
+                    allServers().has(new Scalar(server, Kinds.SERVER)),
                     () -> new Prim(machine.term(lambda.body().apply(List.of(new Prim(server))), Term.INT)));
             Term term = machine.term(number, Term.INT);
             return new Translation.Mapping(
-                    cluster(),
+                    allServers(),
                     one -> new Scalar(Term.substitute(term, Map.of(server, ((Scalar) one).term())), Kinds.INT),
                     true);
         }

@@ -329,7 +329,7 @@ final class PortNode extends DrivenNode {
         }
         options.check(exchange, before, now, connection.mustAcceptProposals());
         if (survives) {
-            timing.check(exchange, before, now, state.snapshotIndex());
+            timing.check(exchange, before, now);
         }
     }
 

@@ -42,22 +42,17 @@ final class TimingCheck {
         this.sinceAppendEntries = new int[setup.nodes() + 1];
     }
 
-    /**
-     * Checks the node after an input.
-     *
-     * @param snapshotIndex the index of the node's snapshot, up to which it knows that entries are committed
-     */
-    void check(Exchange exchange, ServerView before, ServerView now, long snapshotIndex) {
+    /** Checks the node after an input. */
+    void check(Exchange exchange, ServerView before, ServerView now) {
         boolean newTerm = now.currentTerm() > before.currentTerm();
         boolean startsElection = newTerm && (exchange.isTick() || exchange.input() instanceof Timeout);
         if (before.leads()) {
             checkHeartbeats(exchange, now.leads());
         } else if (exchange.isTick()) {
-            // A node need not start an election if it sends PreVotes first, or knows that its removal is committed.
-            boolean hasVote = !run.hasOption(Extra.MEMBERS)
-                    || before.votersIndex() > Math.max(before.commitIndex(), snapshotIndex)
+            // A node need not start an election at its timeout if it sends PreVotes first, or is no voter.
+            boolean isVoter = !run.hasOption(Extra.MEMBERS)
                     || before.voters(setup.firstVoters()).include(NodeIds.name(node));
-            checkElection(startsElection, hasVote && !run.hasOption(Extra.PRE_VOTE));
+            checkElection(startsElection, isVoter && !run.hasOption(Extra.PRE_VOTE));
         }
         MessageKind ofTerm = exchange.number("term") == now.currentTerm() ? exchange.kind() : null;
         boolean grantsVote = exchange.answer().grantsVote();
