@@ -6,6 +6,7 @@ import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.report.picture.FoundRun;
+import dev.checkedraft.spec.invariant.ReducedNetworks;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.Model.Expectation;
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -183,6 +184,7 @@ final class CheckCommand implements Callable<Integer> {
     }
 
     private int check(SpecFiles files, CheckOptions options, Model chosen) throws IOException, InterruptedException {
+        ReducedNetworks.check(files, chosen);
         ProgressLine line = new ProgressLine();
         Consumer<TlcProgress> progress = far -> line.show(
                 "%s: %,d states, %,d distinct, %,d in the queue, depth %d, %,.0f s",

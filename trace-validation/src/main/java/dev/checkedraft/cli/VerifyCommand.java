@@ -16,6 +16,7 @@ import dev.checkedraft.report.verify.FailingRun;
 import dev.checkedraft.report.verify.Summary;
 import dev.checkedraft.sim.Milestones;
 import dev.checkedraft.sim.search.RunPart;
+import dev.checkedraft.spec.invariant.ReducedNetworks;
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Obligation;
@@ -117,6 +118,7 @@ final class VerifyCommand implements Callable<Integer> {
     private boolean checkSpec() throws IOException, InterruptedException {
         SpecFiles files = SpecFiles.extract();
         Model model = files.models().find("small").orElseThrow();
+        ReducedNetworks.check(files, model);
         CheckResult result = new ModelChecker(files, CheckOptions.defaults())
                 .check(model, far -> line.show("spec: %,d states, %,d distinct", far.generated(), far.distinct()));
         line.clear();

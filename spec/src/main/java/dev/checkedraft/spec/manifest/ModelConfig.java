@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The configuration of a model, as far as a run needs to know it.
@@ -80,6 +81,17 @@ public record ModelConfig(String name, List<String> words) {
         List<String> all = new ArrayList<>(inSections("INVARIANT"));
         all.addAll(properties());
         return all;
+    }
+
+    /** The operator that takes the place of another, in any module; null if none does. */
+    public @Nullable String replacement(String operator) {
+        for (int k = 0; k + 2 < words.size(); k++) {
+            if (words.get(k).equals(operator) && words.get(k + 1).equals("<-")) {
+                String by = words.get(k + 2);
+                return by.substring(by.indexOf(']') + 1);
+            }
+        }
+        return null;
     }
 
     /** Whether TLC reports deadlocks. */

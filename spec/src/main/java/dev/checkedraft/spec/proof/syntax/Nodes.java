@@ -60,6 +60,14 @@ public final class Nodes {
         return ((OpApplNode) application).getArgs();
     }
 
+    /** The nodes directly within a node: arguments, the sets of bound names, and the parts of a LET or a definition. */
+    public static List<SemanticNode> children(SemanticNode node) {
+        SemanticNode[] children = node.getChildren();
+        return children == null
+                ? List.of()
+                : Stream.of(children).filter(child -> !isOther(child)).toList();
+    }
+
     /** The definition that a node applies; null if it applies none, or a built-in operator. */
     public static @Nullable OpDefNode definition(SemanticNode node) {
         return node instanceof OpApplNode application

@@ -59,9 +59,18 @@ public final class SpecTree {
         return read(folder, folder.resolve(module + ".tla"));
     }
 
-    /** Parses a module in a file, which may be in another directory than the modules it extends. */
-    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // shared by all users of SANY in a JVM
+    /** Parses a module in a file. The modules that it extends are in the folder, or else beside the file. */
     public static SpecTree read(Path folder, Path file) throws IOException {
+        return read(folder, file, false);
+    }
+
+    /** The same, but like TLC it accepts a module with warnings, such as two definitions of one name. */
+    public static SpecTree readDespiteWarnings(Path folder, Path file) throws IOException {
+        return read(folder, file, true);
+    }
+
+    @SuppressWarnings("LockOnNonEnclosingClassLiteral") // shared by all users of SANY in a JVM
+    private static SpecTree read(Path folder, Path file, boolean acceptsWarnings) throws IOException {
         String module = String.valueOf(file.getFileName()).replace(".tla", "");
         if (!Files.isRegularFile(file)) {
             throw new NoSuchFileException(file.toString());
@@ -74,7 +83,7 @@ public final class SpecTree {
         ByteArrayOutputStream said = new ByteArrayOutputStream();
         // SANY keeps global state, so all its users in this JVM must hold this lock.
         synchronized (SANY.class) {
-            SpecObj spec = new SpecObj(file.toString(), new InFolder(folder));
+            SpecObj spec = new SpecObj(file.toString(), new InFolder(folder, file.resolveSibling("")));
             PrintStream before = ToolIO.out;
             try (PrintStream out = new PrintStream(said, true, StandardCharsets.UTF_8)) {
                 // SANY reports every file that it parses there.
@@ -88,7 +97,10 @@ public final class SpecTree {
             ModuleNode root = spec.getExternalModuleTable() == null
                     ? null
                     : spec.getExternalModuleTable().getModuleNode(UniqueString.uniqueStringOf(module));
-            if (root == null || spec.getErrorLevel() != 0) {
+            boolean hasErrors = acceptsWarnings
+                    ? spec.parseErrors.isFailure() || spec.semanticErrors.isFailure()
+                    : spec.getErrorLevel() != 0;
+            if (root == null || hasErrors) {
                 throw new IOException(
                         file + ": " + said.toString(StandardCharsets.UTF_8).strip());
             }
@@ -151,6 +163,23 @@ public final class SpecTree {
     public static boolean isStandard(OpDefNode definition) {
         ModuleNode module = definition.getOriginallyDefinedInModuleNode();
         return module != null && STANDARD.contains(module.getName().toString());
+    }
+
+    /** Whether {@link #definition} has an operator with this name. */
+    public boolean defines(String name) {
+        return module.getOpDef(name) != null;
+    }
+
+    /** The definitions of the module, of those that it extends, and of its instances. */
+    public List<OpDefNode> definitions() {
+        return List.of(module.getOpDefs());
+    }
+
+    public List<String> constants() {
+        return Stream.of(module.getConstantDecls())
+                .map(constant -> constant.getName().toString())
+                .sorted()
+                .toList();
     }
 
     public OpDefNode definition(String name) {

@@ -1,0 +1,107 @@
+package dev.checkedraft.spec.invariant;
+
+import dev.checkedraft.spec.manifest.JsonFile;
+import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.manifest.ModelConfig;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.SubstInNode;
+
+/**
+ * The networks that models put in the place of Raft's, as listed in {@code models/networks.json}. In them, the variable
+ * {@code messages} does not hold the messages that were sent, so a property that reads it can hold although it is false
+ * of Raft. Only the properties that were written for such a network may read it.
+ *
+ * @param networks by the operator that replaces {@code Send}
+ */
+public record ReducedNetworks(Map<String, Network> networks) {
+    private static final String FILE = "models/networks.json";
+    private static final String SEND = "Send";
+
+    /**
+     * A reduced network.
+     *
+     * @param holds what {@code messages} holds instead
+     * @param readers the properties that were written for it
+     */
+    public record Network(String holds, Set<String> readers) {}
+
+    /**
+     * Refuses a model that checks a property of messages on a network that hides them.
+     *
+     * @throws IOException if it does; the message names the property, and says how to check it
+     */
+    public static void check(SpecFiles files, Model model) throws IOException {
+        Path file = files.root().resolve(FILE);
+        ModelConfig config = ModelConfig.of(model, files);
+        String send = config.replacement(SEND);
+        // A copy of the specs of an earlier version has no such file.
+        if (send == null || !Files.exists(file)) {
+            return;
+        }
+        Network network = JsonFile.read(file, ReducedNetworks.class).networks.get(send);
+        if (network == null) {
+            throw new IOException("model " + model.name() + " replaces Send by " + send + ": add that to " + FILE);
+        }
+        List<String> hidden = new ArrayList<>(config.allProperties());
+        hidden.removeAll(network.readers);
+        hidden.retainAll(readers(files, model.module(), hidden));
+        if (!hidden.isEmpty()) {
+            throw new IOException("model " + model.name() + " cannot check " + String.join(", ", hidden)
+                    + ", which reads `messages`: there, that variable holds " + network.holds
+                    + ". Use `raft invariant`, or the model plain; a property that is written for this network"
+                    + " belongs in " + FILE);
+        }
+    }
+
+    private static List<String> readers(SpecFiles files, String module, List<String> properties) throws IOException {
+        Path file = files.find(module + ".tla");
+        SpecTree tree;
+        try {
+            tree = SpecTree.readDespiteWarnings(files.root(), file);
+        } catch (IOException e) {
+            // TLC has the same parser, and reports the error with its place.
+            return List.of();
+        }
+        return properties.stream()
+                .filter(name -> tree.defines(name) && readsMessages(tree.definition(name), new HashSet<>()))
+                .toList();
+    }
+
+    private static boolean readsMessages(SemanticNode node, Set<Integer> seen) {
+        if (!seen.add(node.getUid())) {
+            return false;
+        }
+        if ("messages".equals(Nodes.variable(node))) {
+            return true;
+        }
+        String operator = Nodes.operator(node);
+        if (operator.equals("$SquareAct") || operator.equals("$AngleAct")) {
+            // The subscript only says which steps change nothing.
+            return readsMessages(Nodes.arguments(node)[0], seen);
+        }
+        if (node instanceof SubstInNode instance) {
+            // Each instance is given `messages`, whether it reads them or not.
+            return readsMessages(instance.getBody(), seen)
+                    || Stream.of(instance.getSubsts())
+                            .anyMatch(one ->
+                                    !one.getOp().getName().equals("messages") && readsMessages(one.getExpr(), seen));
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        boolean isReplaced = operator.equals(SEND) || operator.endsWith("!" + SEND);
+        return (definition != null && !isReplaced && readsMessages(definition, seen))
+                || Nodes.children(node).stream().anyMatch(child -> readsMessages(child, seen));
+    }
+}
