@@ -48,14 +48,8 @@ EagerSend(new) ==
                                        [] n.type = "AppendEntriesResponse" -> ~Vain(n) \/ MaxTerm > 1
                                        [] OTHER                            -> TRUE}}
         \cup UNION {UNION {UNION {
-            {[type         |-> "AppendEntries",
-              term         |-> currentTerm'[i],
-              from         |-> i,
-              to           |-> j,
-              prevLogIndex |-> prevLogIndex,
-              prevLogTerm  |-> TermAt(log'[i], prevLogIndex),
-              entries      |-> SubSeq(log'[i], prevLogIndex + 1, prevLogIndex + count),
-              leaderCommit |-> leaderCommit] :
+            {Basic!AppendEntries(currentTerm'[i], i, j, prevLogIndex, TermAt(log'[i], prevLogIndex),
+                                 SubSeq(log'[i], prevLogIndex + 1, prevLogIndex + count), leaderCommit) :
                  count \in 0..(Len(log'[i]) - prevLogIndex), leaderCommit \in 0..commitIndex'[i]} :
               prevLogIndex \in 0..Len(log'[i])} :
               j \in Server \ {i}} :
@@ -66,8 +60,7 @@ EagerSend(new) ==
               j \in Server \ {i}} :
               i \in Server}
         \cup UNION {UNION {
-            {[type |-> "AppendEntriesResponse", term |-> currentTerm'[i], from |-> i, to |-> j,
-              success |-> TRUE, matchIndex |-> matches] :
+            {Basic!AppendEntriesResponse(currentTerm'[i], i, j, TRUE, matches) :
                  matches \in {k \in DOMAIN log'[i] : MayAcknowledge(i, j, k)'}} :
               j \in Server} :
               i \in Server}

@@ -144,29 +144,18 @@ MCSend(new) ==
 
 ----------------------------------------------------------------------------
 \* The messages that follow from the facts, as records of AnyRaft.tla.
-RequestVoteMessage(m, j) ==
-    [type |-> "RequestVote", term |-> m.term, from |-> m.from, to |-> j,
-     lastLogIndex |-> m.lastLogIndex, lastLogTerm |-> m.lastLogTerm]
+RequestVoteMessage(m, j) == Basic!RequestVote(m.term, m.from, j, m.lastLogIndex, m.lastLogTerm)
 
-VoteMessage(term, from, to, granted) ==
-    [type |-> "RequestVoteResponse", term |-> term, from |-> from, to |-> to, voteGranted |-> granted]
+VoteMessage(term, from, to, granted) == Basic!RequestVoteResponse(term, from, to, granted)
 
 AppendMessage(r, j, prevLogIndex, count, leaderCommit) ==
-    [type         |-> "AppendEntries",
-     term         |-> r.term,
-     from         |-> r.from,
-     to           |-> j,
-     prevLogIndex |-> prevLogIndex,
-     prevLogTerm  |-> TermAt(r.log, prevLogIndex),
-     entries      |-> SubSeq(r.log, prevLogIndex + 1, prevLogIndex + count),
-     leaderCommit |-> leaderCommit]
+    Basic!AppendEntries(r.term, r.from, j, prevLogIndex, TermAt(r.log, prevLogIndex),
+                        SubSeq(r.log, prevLogIndex + 1, prevLogIndex + count), leaderCommit)
 
 HeartbeatMessage(r, j, leaderCommit) ==
     [type |-> "Heartbeat", term |-> r.term, from |-> r.from, to |-> j, leaderCommit |-> leaderCommit]
 
-AckMessage(m) ==
-    [type |-> "AppendEntriesResponse", term |-> m.term, from |-> m.from, to |-> m.to,
-     success |-> TRUE, matchIndex |-> m.index]
+AckMessage(m) == Basic!AppendEntriesResponse(m.term, m.from, m.to, TRUE, m.index)
 
 \* One entry, or a commit index; with "Batch", any slice with any commit index.
 Appends(r, j) ==

@@ -44,14 +44,8 @@ Ended == {Leadership(currentTerm[i], i, log[i], commitIndex[i]) :
 
 \* To one server: any slice of the leader's log, with any commit index up to its own.
 Appends(r, j) ==
-    UNION {{[type         |-> "AppendEntries",
-             term         |-> r.term,
-             from         |-> r.from,
-             to           |-> j,
-             prevLogIndex |-> prev,
-             prevLogTerm  |-> TermAt(r.log, prev),
-             entries      |-> SubSeq(r.log, prev + 1, prev + count),
-             leaderCommit |-> commit] :
+    UNION {{AppendEntries(r.term, r.from, j, prev, TermAt(r.log, prev),
+                          SubSeq(r.log, prev + 1, prev + count), commit) :
                 count \in 0..(Len(r.log) - prev), commit \in 0..r.commitIndex} :
            prev \in 0..Len(r.log)}
 
@@ -81,25 +75,17 @@ Refuses(m) ==
                        ELSE m.lastLogTerm < LastTerm(log'[m.to])
 
 Refusals(requests) ==
-    {[type        |-> "RequestVoteResponse",
-      term        |-> currentTerm'[m.to],
-      from        |-> m.to,
-      to          |-> m.from,
-      voteGranted |-> FALSE] : m \in {n \in requests : Refuses(n)}}
+    {RequestVoteResponse(currentTerm'[m.to], m.to, m.from, FALSE) : m \in {n \in requests : Refuses(n)}}
 
 \* A server tells a leader of its own term whether the index of a heartbeat matches, and a
 \* leader of an older term that there is a newer one.
 Answers(r, j) ==
     IF currentTerm'[j] < r.term \/ (currentTerm'[j] = r.term /\ role'[j] # Follower) THEN {}
-    ELSE {[type       |-> "AppendEntriesResponse",
-           term       |-> currentTerm'[j],
-           from       |-> j,
-           to         |-> r.from,
-           success    |-> IF currentTerm'[j] > r.term THEN FALSE
-                          ELSE IF k = 0 THEN TRUE
-                          ELSE IF k > Len(log'[j]) THEN FALSE
-                          ELSE log'[j][k].term = r.log[k].term,
-           matchIndex |-> k] : k \in 0..Len(r.log)}
+    ELSE LET Matches(k) == IF currentTerm'[j] > r.term THEN FALSE
+                           ELSE IF k = 0 THEN TRUE
+                           ELSE IF k > Len(log'[j]) THEN FALSE
+                           ELSE log'[j][k].term = r.log[k].term
+         IN {AppendEntriesResponse(currentTerm'[j], j, r.from, Matches(k), k) : k \in 0..Len(r.log)}
 
 \* Replaces Raft's Send. It is the last conjunct of every action, so it sees the servers'
 \* new state. Sending an AppendEntries does not change the servers.

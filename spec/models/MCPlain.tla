@@ -51,14 +51,8 @@ Symmetry == Permutations(Server)
 EagerSend(new) ==
     messages' = messages \cup new \cup
         UNION {UNION {UNION {
-            {[type         |-> "AppendEntries",
-              term         |-> currentTerm'[i],
-              from         |-> i,
-              to           |-> j,
-              prevLogIndex |-> prevLogIndex,
-              prevLogTerm  |-> TermAt(log'[i], prevLogIndex),
-              entries      |-> SubSeq(log'[i], prevLogIndex + 1, prevLogIndex + count),
-              leaderCommit |-> leaderCommit] :
+            {AppendEntries(currentTerm'[i], i, j, prevLogIndex, TermAt(log'[i], prevLogIndex),
+                           SubSeq(log'[i], prevLogIndex + 1, prevLogIndex + count), leaderCommit) :
                  count \in 0..(Len(log'[i]) - prevLogIndex), leaderCommit \in 0..commitIndex'[i]} :
               prevLogIndex \in 0..Len(log'[i])} :
               j \in Server \ {i}} :

@@ -190,7 +190,7 @@ final class FindingPanel {
         String field = difference.field().replaceFirst("^(sent|msg)\\.", "");
         boolean isSent = !field.equals(difference.field());
         String name = field.replaceFirst("[.\\[].*", "");
-        return Pattern.compile("\\b" + Pattern.quote(name) + (isSent ? "\\s*\\|->" : "'"))
+        return Pattern.compile(isSent ? "\\bSend\\(" : "\\b" + Pattern.quote(name) + "'")
                 .matcher(line)
                 .find();
     }
