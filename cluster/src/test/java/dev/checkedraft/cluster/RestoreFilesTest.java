@@ -3,6 +3,7 @@ package dev.checkedraft.cluster;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.disk.NodeIdentity;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -193,36 +195,145 @@ class RestoreFilesTest {
         }
     }
 
-    @Test
-    void restoresOnlineBackupThatReplacedAnotherKind() throws StoreException, IOException, SQLException {
+    /** A {@code .backup} keeps the mark of the file that it replaces, and that came from the node. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cp", "vacuum into"})
+    void doubtsOnlineBackupThatReplacedAnotherKind(String kind) throws StoreException, IOException, SQLException {
         Path database = killedNode().resolve("raft.db");
-        Path copied = Files.copy(database, directory.resolve("copied.db"));
-        assertRestoresAll(onlineBackup(database, vacuumInto(database, directory.resolve("vacuumed.db"))), "first");
-
-        // This one keeps the counters of the plain copy, and so looks like one.
-        assertRefused(onlineBackup(database, copied), " --as-is");
-        try (SingleNode node = restored(copied, "second", "--as-is")) {
+        Path copy = onlineBackup(database, copy(kind, database, directory.resolve("copy.db")));
+        assertRefused(copy, " --as-is");
+        try (SingleNode node = restored(copy, "as-is", "--as-is")) {
             assertEquals(KEYS, node.keys());
         }
     }
 
-    /** Also if the node began with a copy that SQLite made, whose counters are those of a backup. */
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void neverTakesFileOfRunningNodeForBackup(boolean beginsWithCopy) throws StoreException, IOException, SQLException {
-        restored(killedNode().resolve("raft.db"), "restored").close();
-        Path data = directory.resolve("restored/n1");
-        if (beginsWithCopy) {
-            Path moved = Files.createDirectories(directory.resolve("moved/n1"));
-            vacuumInto(data.resolve("raft.db"), moved.resolve("raft.db"));
-            data = moved;
-        }
-        for (int start = 0; start < 4; start++) {
-            try (SingleNode node = new SingleNode(data)) {
-                assertEquals(200, node.put(0, "start" + start));
-                assertRefused(Files.copy(data.resolve("raft.db"), directory.resolve(start + ".db")), " --as-is");
+    private static Path copy(String kind, Path database, Path copy) throws IOException, SQLException {
+        return switch (kind) {
+            case "cp" -> Files.copy(database, copy);
+            case "vacuum into" -> vacuumInto(database, copy);
+            case ".backup" -> onlineBackup(database, copy);
+            default -> throw new IllegalArgumentException(kind);
+        };
+    }
+
+    /** Does what {@code sqlite3 DATABASE SQL...} does. */
+    private static Path sqlite(Path database, String... statements) throws IOException, SQLException {
+        try (Connection db = SqliteStore.connect(database)) {
+            for (String sql : statements) {
+                SqliteStore.execute(db, sql);
             }
         }
+        return database;
+    }
+
+    /** Copies the node's file with cp after a write, and then backs it up. Only the backup has that write. */
+    private void assertTellsCopyFromBackup(SingleNode node, Path database, String key)
+            throws StoreException, IOException, SQLException {
+        assertEquals(200, node.put(0, key));
+        assertRefused(Files.copy(database, directory.resolve(key + ".db")), " --as-is");
+        try (SingleNode restored = restored(onlineBackup(database, directory.resolve(key + ".backup")), key)) {
+            assertEquals(node.keys(), restored.keys());
+        }
+    }
+
+    /**
+     * The node's file was once replaced by a copy, as when it moves to another disk. Then its schema changes, as with the
+     * first snapshot, and other programs move the write-ahead log into it.
+     */
+    @ParameterizedTest
+    @ValueSource(strings = {"cp", "vacuum into", ".backup"})
+    void neverTakesFileOfRunningNodeForBackup(String kind) throws StoreException, IOException, SQLException {
+        Path killed = killedNode();
+        Path data = Files.createDirectories(directory.resolve("moved/n1"));
+        Path source = kind.equals("cp") ? directory.resolve("n1") : killed;
+        Path database = copy(kind, source.resolve("raft.db"), data.resolve("raft.db"));
+        Files.copy(killed.resolve("raft.db-saves"), data.resolve("raft.db-saves"));
+        String checkpoint = "PRAGMA wal_checkpoint(TRUNCATE)";
+        for (int start = 0; start < 2; start++) {
+            try (SingleNode node = new SingleNode(data)) {
+                assertTellsCopyFromBackup(node, database, "started" + start);
+                sqlite(database, "CREATE TABLE a" + start + " (x)", "CREATE TABLE b" + start + " (x)", checkpoint);
+                assertTellsCopyFromBackup(node, database, "changed" + start);
+                sqlite(database, "VACUUM", "ANALYZE", checkpoint);
+                assertTellsCopyFromBackup(node, database, "tidied" + start);
+            }
+        }
+    }
+
+    @Test
+    void refusesPlainCopyThatWasTidiedUp() throws StoreException, IOException, SQLException {
+        Path copy = Files.copy(killedNode().resolve("raft.db"), directory.resolve("copy.db"));
+        for (int times = 0; times < 3; times++) {
+            assertRefused(sqlite(copy, "VACUUM", "ANALYZE", "VACUUM"), " --as-is");
+        }
+    }
+
+    @Test
+    void refusesPlainCopyWithUnreadableNumberOfSaves() throws StoreException, IOException {
+        Path copy = Files.copy(killedNode().resolve("raft.db"), directory.resolve("copy.db"));
+        Files.writeString(directory.resolve("copy.db-saves"), "");
+        assertRefused(copy, " --as-is");
+    }
+
+    /** Makes a stopped node's database one that an earlier version has left: in WAL mode, and without a mark. */
+    private Path ofEarlierVersion(int version) throws StoreException, IOException, SQLException {
+        return sqlite(
+                killedNode().resolveSibling("n1/raft.db"),
+                "PRAGMA user_version = " + version,
+                "PRAGMA schema_version = 3",
+                "PRAGMA journal_mode = WAL");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void doubtsBackupOfEarlierVersionUnlessItNeedsNoLog(int version) throws StoreException, IOException, SQLException {
+        Path database = ofEarlierVersion(version);
+        assertRestoresAll(vacuumInto(database, directory.resolve("vacuumed.db")), "vacuumed");
+        Path backup = onlineBackup(database, directory.resolve("backup.db"));
+        assertRefused(backup, "an earlier version");
+        assertRefused(backup, " --as-is");
+        try (SingleNode node = restored(backup, "as-is", "--as-is")) {
+            assertEquals(KEYS, node.keys());
+        }
+    }
+
+    @Test
+    void marksFileOfEarlierVersionBeforeFirstWrite() throws StoreException, IOException, SQLException {
+        Path database = ofEarlierVersion(2);
+        try (SingleNode node = new SingleNode(database.getParent())) {
+            assertTellsCopyFromBackup(node, database, "upgraded");
+        }
+    }
+
+    /** The mark would be only in the write-ahead log, so the file itself would still look like a backup. */
+    @Test
+    @Tag("real-time") // SQLite waits three seconds for the reader
+    void doesNotStartWhileReaderKeepsMarkOutOfFile() throws StoreException, IOException, SQLException {
+        Path killed = killedNode();
+        Path data = Files.createDirectories(directory.resolve("moved/n1"));
+        Path database = onlineBackup(killed.resolve("raft.db"), data.resolve("raft.db"));
+        Files.copy(killed.resolve("raft.db-saves"), data.resolve("raft.db-saves"));
+        try (Connection reader = SqliteStore.connect(database);
+                Statement statement = reader.createStatement()) {
+            statement.execute("BEGIN");
+            statement.execute("SELECT count(*) FROM log");
+            for (int start = 0; start < 2; start++) {
+                StoreException refusal = assertThrows(StoreException.class, () -> new SingleNode(data).close());
+                assertTrue(String.valueOf(refusal.getMessage()).contains("another program"), refusal::toString);
+            }
+        }
+        try (SingleNode node = new SingleNode(data)) {
+            assertTellsCopyFromBackup(node, database, "later");
+        }
+    }
+
+    @Test
+    void saysWhatDumpLoses() throws StoreException, IOException, SQLException {
+        Path dumped = vacuumInto(killedNode().resolve("raft.db"), directory.resolve("dumped.db"));
+        String refusal = restore(sqlite(dumped, "PRAGMA application_id = 0", "PRAGMA user_version = 0"), "refused");
+        assertTrue(refusal.contains(".dump"), refusal);
+        sqlite(dumped, refusal.replaceAll(".*\"(PRAGMA .*)\".*", "$1").split("; "));
+        assertRestoresAll(dumped, "restored");
     }
 
     @Test

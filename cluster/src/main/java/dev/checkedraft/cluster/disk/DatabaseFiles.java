@@ -1,7 +1,6 @@
 package dev.checkedraft.cluster.disk;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
@@ -22,11 +21,6 @@ public final class DatabaseFiles {
     /** What SQLite and {@link SaveCount} append to the name of a database for the files that belong to it. */
     private static final List<String> SUFFIXES = List.of("", "-wal", "-journal", SAVES);
 
-    /** Positions in the header of a database. */
-    private static final int CHANGE_COUNTER = 24;
-
-    private static final int SCHEMA_COOKIE = 40;
-
     private DatabaseFiles() {}
 
     private static Path beside(Path database, String suffix) {
@@ -35,33 +29,47 @@ public final class DatabaseFiles {
 
     /** Whether a database was in use, and has neither its write-ahead log nor the number of its transactions. */
     static boolean isIncomplete(Path database) throws IOException {
-        return WriteAheadLog.isUsedBy(database)
-                && WriteAheadLog.isEmpty(WriteAheadLog.of(database))
-                && !Files.exists(beside(database, SAVES));
+        return WriteAheadLog.isUsedBy(database) && !hasLog(database) && !Files.exists(beside(database, SAVES));
     }
 
     /**
-     * Whether SQLite has made this file as a copy, with {@code .backup} or {@code VACUUM INTO}, so that it is complete.
-     * Such a copy starts its change counter anew, which then does not exceed its schema cookie. A node's own file has had
-     * more transactions than changes of the schema. See https://sqlite.org/fileformat.html#the_database_header.
+     * Says why a file outside a node's directory may lack the last transactions; null if it has them, or the files beside
+     * it will show whether it does. In a node's directory, the store decides: it knows the data of earlier versions.
      */
-    static boolean isCopyBySqlite(Path database) throws IOException {
-        ByteBuffer header = DiskFiles.read(database, 0, SCHEMA_COOKIE + Integer.BYTES);
-        return header.remaining() == SCHEMA_COOKIE + Integer.BYTES
-                && Integer.compareUnsigned(header.getInt(CHANGE_COUNTER), header.getInt(SCHEMA_COOKIE)) <= 0;
+    public static @Nullable String refusal(Path database) throws IOException {
+        Path file = database.toRealPath();
+        if (isOfNode(file) || hasLog(file) || !isUncounted(file)) {
+            return null;
+        }
+        String name = String.valueOf(database.getFileName());
+        return "may have lost saved data: " + name + "-wal and " + name + SAVES + " are missing. If cp made it from a"
+                + " node that ran or was killed, put them beside it. If .backup of sqlite3 made it, it is whole, but "
+                + (FileMark.isOfEarlierVersion(file)
+                        ? "that cannot be told in a file of an earlier version"
+                        : "was written over an earlier copy, whose mark of a node's own file it has kept");
     }
 
-    /** Whether a file outside a node's directory looks like a plain copy of a database that was in use. */
-    public static boolean isPlainCopy(Path database) throws IOException {
+    /** Says why a file that has no {@link #refusal} may still lack the last transactions; null if it cannot. */
+    public static @Nullable String warning(Path database) throws IOException {
         Path file = database.toRealPath();
-        // In a node's directory, the store decides: it knows the data of earlier versions.
-        return !isOfNode(file) && isIncomplete(file) && !isCopyBySqlite(file);
+        String name = String.valueOf(database.getFileName());
+        if (hasLog(file) && SaveCount.read(beside(file, SAVES)) == 0) {
+            return "without a number in " + name + SAVES + ", it is unknown whether " + name
+                    + "-wal was cut short; if it was, the last writes are missing";
+        }
+        return isOfNode(file) && isUncounted(file)
+                ? "without a number in " + name + SAVES + ", it is unknown whether " + name
+                        + "-wal was removed; if it was, the last writes are missing"
+                : null;
     }
 
-    /** Whether a database has a write-ahead log, but not the number that would show that the log was cut short. */
-    public static boolean hasUncountedLog(Path database) throws IOException {
-        Path file = database.toRealPath();
-        return !WriteAheadLog.isEmpty(WriteAheadLog.of(file)) && !Files.exists(beside(file, SAVES));
+    private static boolean hasLog(Path file) throws IOException {
+        return !WriteAheadLog.isEmpty(WriteAheadLog.of(file));
+    }
+
+    /** Whether a node may have saved transactions beside this file, and nothing says how many. */
+    private static boolean isUncounted(Path file) throws IOException {
+        return WriteAheadLog.isUsedBy(file) && !FileMark.isBackup(file) && SaveCount.read(beside(file, SAVES)) == 0;
     }
 
     private static boolean isOfNode(Path file) {
@@ -85,8 +93,9 @@ public final class DatabaseFiles {
         Path file = database.toRealPath();
         Path lockFile = file.resolveSibling(LOCK);
         boolean isOfNode = isOfNode(file);
-        if (!asIs && isPlainCopy(file)) {
-            throw incomplete(database);
+        String refusal = asIs ? null : refusal(database);
+        if (refusal != null) {
+            throw new StoreException(database + ": " + refusal);
         }
         try (@Nullable FileChannel lock = isOfNode ? FileChannel.open(lockFile) : null) {
             if (lock != null && !isFree(lock)) {

@@ -32,7 +32,15 @@ final class SaveCount implements Closeable {
 
     /** The last number written; 0 if there is none, or the file is damaged. */
     long read() throws IOException {
-        ByteBuffer bytes = DiskFiles.read(file, 0, BYTES);
+        return number(DiskFiles.read(file, 0, BYTES));
+    }
+
+    /** The same for a file that is not open, or is missing. */
+    static long read(Path file) throws IOException {
+        return Files.exists(file) ? number(DiskFiles.read(file, 0, BYTES)) : 0;
+    }
+
+    private static long number(ByteBuffer bytes) {
         return bytes.remaining() == BYTES && bytes.equals(record(bytes.getLong(0))) ? bytes.getLong(0) : 0;
     }
 

@@ -37,13 +37,11 @@ public final class SqliteStore implements Store {
     /** "raft" in the file's header, where {@code file} and this class look for it. */
     private static final int APPLICATION_ID = 0x72616674;
 
-    private static final int VERSION = 2;
-
     /**
-     * The version of a database whose log begins after a snapshot, or contains membership changes. Older programs
-     * refuse it.
+     * The versions of a database that can be opened; it then gets the last one. Version 3 has added snapshots and changes
+     * of voters, and version 4 the {@link FileMark}.
      */
-    private static final int VERSION_WITH_SNAPSHOTS = 3;
+    private static final List<Integer> VERSIONS = List.of(2, 3, FileMark.VERSION);
 
     /** With fewer free pages, of 4 KB each, the database is not compacted. */
     private static final int MIN_FREE_PAGES = 2_000;
@@ -53,7 +51,6 @@ public final class SqliteStore implements Store {
 
     private static final List<String> SCHEMA = List.of(
             "PRAGMA application_id = " + APPLICATION_ID,
-            "PRAGMA user_version = " + VERSION,
             "CREATE TABLE owner (cluster TEXT NOT NULL, node TEXT NOT NULL, members TEXT)",
             "CREATE TABLE hard_state (id INTEGER PRIMARY KEY CHECK (id = 1), current_term INTEGER NOT NULL,"
                     + " voted_for TEXT, last_index INTEGER NOT NULL, trace_part INTEGER, trace_position INTEGER,"
@@ -127,13 +124,10 @@ public final class SqliteStore implements Store {
                         + ", before intact transactions");
             }
             checkLacksNothing(file, saveCount.read());
-            boolean isCopy = DatabaseFiles.isCopyBySqlite(file);
+            // Before SQLite opens the file: closing it afterwards would release SQLite's locks.
+            boolean isMarked = FileMark.isIn(file);
             db = connect(file);
-            if (isCopy && text(db, "PRAGMA application_id").equals("" + APPLICATION_ID)) {
-                // From now on, the file alone may be incomplete, and must not look like a backup.
-                execute(db, "PRAGMA schema_version = 1");
-            }
-            return new SqliteStore(file, lock, saveCount, db, owner, syncs);
+            return new SqliteStore(file, lock, saveCount, db, owner, syncs, isMarked);
         } catch (IOException | java.nio.channels.OverlappingFileLockException e) {
             closeQuietly(db, saveCount, lock);
             throw new StoreException(directory + ": cannot be opened: " + e);
@@ -263,6 +257,7 @@ public final class SqliteStore implements Store {
                     db,
                     "INSERT INTO hard_state (id, current_term, last_index, checksum) VALUES (1, 0, 0, "
                             + checksum(HardState.INITIAL, 0, 0, null) + ")");
+            FileMark.set(db);
         }
         Files.move(created, file, StandardCopyOption.ATOMIC_MOVE);
         DiskFiles.sync(directory);
@@ -274,18 +269,19 @@ public final class SqliteStore implements Store {
     }
 
     private SqliteStore(
-            Path file, FileChannel lock, SaveCount saveCount, Connection db, NodeIdentity owner, boolean syncs)
+            Path file,
+            FileChannel lock,
+            SaveCount saveCount,
+            Connection db,
+            NodeIdentity owner,
+            boolean syncs,
+            boolean isMarked)
             throws SQLException, StoreException, IOException {
         this.file = file;
         this.lock = lock;
         this.saveCount = saveCount;
         this.db = db;
-        String version = text(db, "PRAGMA user_version");
-        check(
-                "a database of this version",
-                APPLICATION_ID + "." + (version.equals("" + VERSION_WITH_SNAPSHOTS) ? version : VERSION),
-                text(db, "PRAGMA application_id") + "." + version,
-                file);
+        checkVersion(db, file);
         check("an undamaged database", "ok", text(db, "PRAGMA integrity_check"), file);
         check("the state of node", owner.node(), text(db, "SELECT node FROM owner"), file);
         check("the state of cluster", owner.cluster(), text(db, "SELECT cluster FROM owner"), file);
@@ -306,13 +302,40 @@ public final class SqliteStore implements Store {
             execute(db, "ALTER TABLE hard_state ADD COLUMN saves INTEGER");
         }
         saves = saves(db);
+        if (!isMarked || !FileMark.isIn(db)) {
+            mark(db, file);
+        }
         // A killed process may have left transactions that are not synced. This run relies on them, so it syncs them.
-        execute(db, "PRAGMA user_version = " + version);
+        execute(db, "PRAGMA user_version = " + FileMark.VERSION);
         db.setAutoCommit(false);
         setHardState = db.prepareStatement(
                 "UPDATE hard_state SET current_term = ?, voted_for = ?, last_index = ?, checksum = ?,"
                         + " trace_part = ?, trace_position = ?, trace_length = ?, trace_checksum = ?, saves = ?");
         writeAheadLog = syncs ? openSynced(WriteAheadLog.of(file)) : null;
+    }
+
+    private static void checkVersion(Connection db, Path file) throws SQLException, StoreException {
+        int application = Integer.parseInt(text(db, "PRAGMA application_id"));
+        int version = Integer.parseInt(text(db, "PRAGMA user_version"));
+        if (application == 0 && version == 0) {
+            throw new StoreException(file + ": expected a database with a version, found none. A copy made by .dump or"
+                    + " .clone of sqlite3 loses it: give sqlite3 this file and \"PRAGMA application_id = "
+                    + APPLICATION_ID + "; PRAGMA user_version = " + FileMark.VERSION + "\"");
+        }
+        if (application != APPLICATION_ID || !VERSIONS.contains(version)) {
+            throw new StoreException(file + ": expected a database of this version " + APPLICATION_ID + "."
+                    + FileMark.VERSION + ", found " + application + "." + version);
+        }
+    }
+
+    /** Puts the mark into the file itself. Nothing may be saved before: a copy of the file would pass for a backup. */
+    private static void mark(Connection db, Path file) throws SQLException, StoreException {
+        FileMark.set(db);
+        boolean isBlocked = !text(db, "PRAGMA wal_checkpoint(TRUNCATE)").equals("0");
+        if (isBlocked) {
+            throw new StoreException(file + ": cannot be opened while another program reads it: start the node again"
+                    + " when that has ended");
+        }
     }
 
     /** Compacts the file if most of it is free. Does nothing if the disk has no space for a copy. */
@@ -450,9 +473,6 @@ public final class SqliteStore implements Store {
             if (checkpoint != null) {
                 log.store(checkpoint);
             }
-            if (checkpoint != null || changes.log().stream().anyMatch(SqliteStore::changesVoters)) {
-                execute(db, "PRAGMA user_version = " + VERSION_WITH_SNAPSHOTS);
-            }
             for (LogChange change : changes.log()) {
                 log.store(change);
             }
@@ -491,10 +511,6 @@ public final class SqliteStore implements Store {
         if (writeAheadLog != null) {
             writeAheadLog.force(false);
         }
-    }
-
-    private static boolean changesVoters(LogChange change) {
-        return change.entries().stream().anyMatch(entry -> entry.voters() != null);
     }
 
     private static long checksum(HardState hardState, LogTable log, @Nullable TraceTail tail) {
