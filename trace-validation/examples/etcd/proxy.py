@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """A proxy between the peers of an unmodified etcd, which writes their messages for `raft validate`.
 
-Each member advertises a port of the proxy as its peer URL, without TLS, and listens on another. Start the proxy first,
-and end it with Ctrl-C.
+Each member advertises a port of the proxy as its peer URL, without TLS, and listens on another. The members reach each
+other only while the proxy runs: for a cluster that must keep running, follow docs/MESSAGES.md.
 """
 
 from __future__ import annotations
@@ -10,10 +10,10 @@ from __future__ import annotations
 import argparse
 import asyncio
 import json
-import shutil
+import os
 import signal
 import sys
-import tempfile
+from contextlib import suppress
 from datetime import datetime, timezone
 from functools import partial
 from typing import IO, Dict, Tuple
@@ -25,6 +25,10 @@ Headers = Dict[str, str]
 
 # What begins each message of a stream of AppendEntries. The third kind only keeps the connection open.
 CONTINUED, COMPLETE = 1, 2
+# The first byte of a connection with TLS.
+HANDSHAKE = b"\x16"
+# The length of the header's line, with space for the 64 servers that a log may have.
+HEADER_BYTES = 1400
 
 
 class Body:
@@ -82,25 +86,93 @@ class Body:
 
 async def head(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> tuple[str, Headers]:
     """Passes on the head of an HTTP message. Returns its path or status, and its headers."""
-    raw = await reader.readuntil(b"\r\n\r\n")
+    raw = await reader.readexactly(1)
+    if raw == HANDSHAKE:
+        raise ValueError(raw)
+    raw += await reader.readuntil(b"\r\n\r\n")
     writer.write(raw)
     start, *rest = raw.decode("latin-1").strip().split("\r\n")
     return start.split()[1], {name.lower(): value.strip() for name, value in (line.split(":", 1) for line in rest)}
 
 
-class Proxy:
-    def __init__(self, lines: IO[str]) -> None:
-        self.lines = lines
-        self.servers: set[str] = set()
-        self.connections: set[asyncio.Future[None]] = set()
-        self.has_failed = False
+def say(text: str, to: IO[str] = sys.stderr) -> None:
+    with suppress(OSError):  # the terminal may have closed
+        os.write(to.fileno(), (text + "\n").encode(errors="replace"))
 
-    def record(self, message: wire.Fields) -> None:
+
+class Recording:
+    """The log of messages. It is whole after each message, so it can be validated however the proxy ends."""
+
+    def __init__(self, path: str, complete: str | None, members: int) -> None:
+        self.path, self.complete, self.members = path, complete, members
+        self.file = os.open(path, os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o666)
+        self.size = HEADER_BYTES
+        self.servers: set[str] = set()
+        self.has_begun = self.has_ended = self.has_gap = self.has_failed = False
+
+    def begin(self) -> None:
+        if not self.has_begun and not self.has_ended:
+            self.has_begun = True
+            say("recording", sys.stdout)
+
+    def end(self) -> None:
+        if not self.has_ended:
+            self.has_ended = True
+            say("the recording has ended; messages are still passed on", sys.stdout)
+
+    def is_on(self) -> bool:
+        return self.has_begun and not self.has_ended
+
+    def is_complete(self) -> bool:
+        """Quorums can only be counted if each member was seen."""
+        return len(self.servers) == self.members and not self.has_gap
+
+    def write(self, text: str, at: int) -> None:
+        data = text.encode()
+        while data:
+            count = os.pwrite(self.file, data, at)
+            data, at = data[count:], at + count
+
+    def write_header(self) -> None:
+        """The header names the members, which appear one by one. So it is padded, and rewritten in place."""
+        promise = {"complete": self.complete} if self.complete and self.is_complete() else {}
+        servers = sorted(self.servers)
+        header = json.dumps({"format": "checked-raft-messages", "version": 1, "servers": servers, **promise})
+        if len(header) >= HEADER_BYTES:
+            raise OSError("expected at most 64 members")
+        self.write(header.ljust(HEADER_BYTES - 1) + "\n", 0)
+
+    def add(self, message: wire.Fields) -> None:
         line = wire.line(message)
-        if line:
-            self.servers.update((line["from"], line["to"]))
-            line["time"] = datetime.now(timezone.utc).isoformat(timespec="milliseconds")
-            self.lines.write(json.dumps(line, separators=(",", ":")) + "\n")
+        if not line or not self.is_on():
+            return
+        line["time"] = datetime.now(timezone.utc).isoformat(timespec="milliseconds")
+        text = json.dumps(line, separators=(",", ":")) + "\n"
+        try:
+            if not self.servers.issuperset((line["from"], line["to"])):
+                self.servers.update((line["from"], line["to"]))
+                self.write_header()
+            self.write(text, self.size)
+            self.size += len(text)
+        except OSError as error:
+            # A full disk must not stop the cluster. The lines so far all end at one moment, so they stay complete.
+            self.has_failed = True
+            with suppress(OSError):
+                os.ftruncate(self.file, self.size)
+            self.end()
+            say(f"proxy.py: {self.path}: {error}")
+
+    def note_gap(self) -> None:
+        if self.is_on():
+            self.has_gap = True
+            self.write_header()
+
+
+class Proxy:
+    def __init__(self, recording: Recording) -> None:
+        self.recording = recording
+        self.connections: set[asyncio.Future[None]] = set()
+        self.has_complained = False
 
     async def appends(self, body: Body) -> None:
         """Only the first message of a series has a term and an index, so this must see the whole connection."""
@@ -113,7 +185,7 @@ class Proxy:
                 entries = [await body.sized() for _ in range(await body.number())]
                 message = wire.next_append(message, entries, await body.number())
             if kind in (COMPLETE, CONTINUED):
-                self.record(message)
+                self.recording.add(message)
             await body.release()
 
     async def exchange(self, client: asyncio.StreamReader, to_client: asyncio.StreamWriter,
@@ -122,16 +194,16 @@ class Proxy:
         path, headers = await head(client, to_member)
         body = Body(client, to_member, headers)
         if path == "/raft":
-            self.record(wire.decode(await body.take(body.left)))
+            self.recording.add(wire.decode(await body.take(body.left)))
         elif path == "/raft/snapshot":
-            self.record(wire.decode(await body.sized()))
+            self.recording.add(wire.decode(await body.sized()))
         await body.rest()
         status, headers = await head(member, to_client)
         body = Body(member, to_client, headers)
         if status == "200" and "/stream/msgapp/" in path:
             await self.appends(body)
         while status == "200" and "/stream/message/" in path:
-            self.record(wire.decode(await body.sized()))
+            self.recording.add(wire.decode(await body.sized()))
             await body.release()
         await body.rest()
 
@@ -145,10 +217,10 @@ class Proxy:
         except (OSError, EOFError, asyncio.CancelledError):
             pass  # etcd connects again
         except (ValueError, LookupError, TypeError, asyncio.LimitOverrunError):
-            if not self.has_failed:
-                print("proxy.py: expected the protocol of etcd's peers without TLS, on the way to %s:%d" % target,
-                      file=sys.stderr)
-            self.has_failed = True
+            if not self.has_complained:
+                say("proxy.py: expected the protocol of etcd's peers without TLS, on the way to %s:%d" % target)
+            self.has_complained = True
+            self.recording.note_gap()
         finally:
             for writer in writers:
                 writer.close()
@@ -158,15 +230,25 @@ class Proxy:
         self.connections.add(task)  # the event loop alone would not keep it alive
         task.add_done_callback(self.connections.discard)
 
-    async def run(self, routes: list[tuple[Address, Address]]) -> None:
+    async def run(self, routes: list[tuple[Address, Address]], is_paused: bool) -> None:
+        loop = asyncio.get_running_loop()
         stopped = asyncio.Event()
         for number in (signal.SIGINT, signal.SIGTERM):
-            asyncio.get_running_loop().add_signal_handler(number, stopped.set)
+            loop.add_signal_handler(number, stopped.set)
+        if signal.getsignal(signal.SIGHUP) != signal.SIG_IGN:  # nohup has it ignored
+            loop.add_signal_handler(signal.SIGHUP, stopped.set)
+        loop.add_signal_handler(signal.SIGUSR1, self.recording.begin)
+        loop.add_signal_handler(signal.SIGUSR2, self.recording.end)
+        self.recording.has_begun = not is_paused
         servers = [await asyncio.start_server(partial(self.accept, target), *own) for own, target in routes]
-        print("recording", flush=True)
+        paused = f"paused: begin to record with kill -USR1 {os.getpid()}, and end with -USR2"
+        say(paused if is_paused else "recording", sys.stdout)
         await stopped.wait()
         for server in servers:
             server.close()
+        if self.connections:
+            say("proxy.py: members that still advertise the proxy are now cut off. If they must keep running, start"
+                " the proxy again, with another file")
 
 
 def address(text: str) -> Address:
@@ -185,31 +267,38 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--complete", choices=["run", "tail"],
                         help="run if the cluster is new, otherwise tail; omit this if members change")
-    parser.add_argument("out", help="the log of messages, which is written at the end")
+    parser.add_argument("--paused", action="store_true",
+                        help="only pass messages on, until kill -USR1 begins the recording; -USR2 ends it")
+    parser.add_argument("out", help="the log of messages, which can be validated at any time")
     parser.add_argument("routes", nargs="+", type=route, metavar="ADVERTISED=LISTENING",
                         help="the two peer addresses of each member, each as [HOST:]PORT")
     args = parser.parse_args()
+    if args.paused and args.complete == "run":
+        parser.error("a recording that begins late is no whole run: use --complete tail with --paused")
+    recording = None
     try:
-        # The header needs the ids of all members, so the lines wait in a temporary file.
-        with open(args.out, "x") as out, tempfile.TemporaryFile("w+") as lines:
-            proxy = Proxy(lines)
-            asyncio.run(proxy.run(args.routes))
-            servers = sorted(proxy.servers)
-            # Quorums can only be counted if each member was seen.
-            is_complete = args.complete and len(servers) == len(args.routes) and not proxy.has_failed
-            promise = {"complete": args.complete} if is_complete else {}
-            header = {"format": "checked-raft-messages", "version": 1, "servers": servers, **promise}
-            print(json.dumps(header), file=out)
-            lines.seek(0)
-            shutil.copyfileobj(lines, out)
+        recording = Recording(args.out, args.complete, len(args.routes))
+        recording.write_header()
+        proxy = Proxy(recording)
+        asyncio.run(proxy.run(args.routes, args.paused))
     except OSError as error:
-        print(f"proxy.py: {error}", file=sys.stderr)
+        say(f"proxy.py: {error}")
+        if recording and not recording.servers:
+            os.remove(args.out)  # so that the same command can be tried again
         return 2
-    if not servers or (args.complete and not is_complete):
-        print(f"proxy.py: the log is not complete: it has {len(servers)} members, of {len(args.routes)} addresses."
-              " Does each member advertise the proxy?", file=sys.stderr)
-        return 3
-    return 0
+    if recording.has_failed:
+        return 2
+    if recording.servers and (not args.complete or recording.is_complete()):
+        return 0
+    if not recording.has_begun:
+        why = "the recording has not begun: that needs kill -USR1"
+    elif proxy.has_complained:
+        why = "a connection had TLS, or another protocol"
+    else:
+        why = (f"it has {len(recording.servers)} members, of {len(args.routes)} addresses."
+               " Does each member advertise the proxy?")
+    say(f"proxy.py: the log is not complete: {why}")
+    return 3
 
 
 if __name__ == "__main__":
