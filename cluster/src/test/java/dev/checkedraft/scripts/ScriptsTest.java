@@ -100,6 +100,15 @@ class ScriptsTest {
         assertTrue(output.contains("<-Xlog:gc*>\n<-Da=1>\n<-Db=2>\n"), output);
     }
 
+    /** JDK 25 warns when Z3 or SQLite is loaded. The jar's manifest allows that, but the archive does not start with it. */
+    @Test
+    void launcherOfArchiveAllowsNativeLibraries() throws IOException, InterruptedException {
+        Path launcher = copy(LAUNCHER, directory);
+        Files.createDirectory(launcher.resolveSibling("../lib"));
+        String output = run(launcher, "prove");
+        assertTrue(output.contains("<--enable-native-access=ALL-UNNAMED>\n<-cp>"), output);
+    }
+
     /** Without flock, as on macOS, the launcher has to remove its lock when a build fails. */
     @Test
     void launcherOfCheckoutTakesNamesOfDirectoriesAsText() throws IOException, InterruptedException {
