@@ -18,7 +18,7 @@ jobs:
     container:
       image: debian:12
       options: --init
-    # A change to Raft.tla runs nearly all models and mutants.
+    # A change to Raft.tla runs nearly all models and mutants, and one to the prover its part.
     timeout-minutes: ${{ inputs.part == '' && 120 || 60 }}
     env:
       # Java takes the home directory from /etc/passwd, but the actions take it from HOME.
@@ -39,7 +39,7 @@ jobs:
           cache: false
       # For Ra, which conda-forge's RabbitMQ contains.
       - if: inputs.part == 'rafts'
-        uses: mamba-org/setup-micromamba@v2
+        uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
           generate-run-shell: false

@@ -27,7 +27,10 @@ class LanesTest {
 
     private static final Pattern TEST =
             Pattern.compile("(?m)^ *@(Test|TestFactory|ParameterizedTest|RepeatedTest|Property|Example)\\b");
-    private static final Pattern DISABLED = Pattern.compile("(?m)^ *@Disabled\\b");
+    /** A condition under which JUnit skips a test, other than that the system is not Linux, on which the lanes run. */
+    private static final Pattern DISABLED =
+            Pattern.compile("(?m)^ *@(?:[a-z.]+)?(?:Disabled|Enabled(?!OnOs\\((?:OS\\.)?LINUX\\)))");
+
     private static final Pattern SLEEP = Pattern.compile("(?m)^[^\"\n]*\\bThread\\.sleep\\(");
 
     @Test
@@ -45,7 +48,12 @@ class LanesTest {
     @Test
     void mavenFindsEveryTestClass() throws IOException {
         assertEquals(List.of(), names(test -> !test.name().matches("\\w+(Test|Benchmark)")));
-        assertEquals(List.of(), names(test -> DISABLED.matcher(test.text()).find()), "disabled");
+    }
+
+    /** A part fails if one of its tests is skipped, which would only show when that part runs. */
+    @Test
+    void noTestIsDisabled() throws IOException {
+        assertEquals(List.of(), names(test -> DISABLED.matcher(test.text()).find()), "make it a benchmark");
     }
 
     @Test

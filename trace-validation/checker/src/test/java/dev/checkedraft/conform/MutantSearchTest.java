@@ -22,7 +22,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -33,15 +32,15 @@ import org.junit.jupiter.params.provider.ValueSource;
  * which selects the half that is not reported.
  *
  * <p>{@code -Draft.seeds=} sets the number of seeds, and {@code -Draft.bugs=} selects mutants by a regular expression.
- * {@code -Draft.budget=20} adds those to the list in which a test with twenty times the budget finds harm, which takes hours.
+ * {@link HarmfulMutantsBenchmark} makes the list.
  */
 @Tag("search") // a test for each mutant
 class MutantSearchTest {
     private static final Path SOURCES =
             PortingKit.MODULE.resolve("checker/src/test/java/dev/checkedraft/conform/mutants");
-    private static final Path HARMFUL = PortingKit.MODULE.resolve("checker/src/test/resources/harmful-mutants.txt");
+    static final Path HARMFUL = PortingKit.MODULE.resolve("checker/src/test/resources/harmful-mutants.txt");
     /** Marks a mutant that does harm only if members change, which an adapter without descriptions cannot ask for. */
-    private static final String NEEDS_MEMBERS = "(members) ";
+    static final String NEEDS_MEMBERS = "(members) ";
 
     private static final int TRIVIAL_RUNS = 10;
     private static final int SEARCH_INPUTS = 300_000;
@@ -81,9 +80,12 @@ class MutantSearchTest {
         List<Long> inputs = new ArrayList<>();
         int trivial = 0;
         int missed = 0;
+        Set<String> everFound = new TreeSet<>();
+        Set<String> everMissed = new TreeSet<>();
         for (Mutant mutant : selected()) {
             for (int seed = 1; seed <= Integer.getInteger("raft.seeds", 3) && listed.contains(mutant.name()); seed++) {
                 Harm harm = test(mutant, isDescribed, seed, 1);
+                (harm == null ? everMissed : everFound).add(mutant.name());
                 if (harm == null) {
                     System.out.println("missed with seed " + seed + ": " + mutant.name());
                     missed++;
@@ -106,24 +108,13 @@ class MutantSearchTest {
                 found,
                 found == 0 ? 0 : inputs.get(found / 2));
         System.out.println(shares);
+        long some = everFound.stream().filter(everMissed::contains).count();
+        System.out.println("mutants found with every seed: " + (everFound.size() - some) + ", with some: " + some
+                + ", with none: " + (everMissed.size() - some));
         assertTrue(trivial + found > 0 && found >= (isDescribed ? 0.9 : 0.8) * (found + missed), shares);
     }
 
-    @Test
-    @EnabledIfSystemProperty(named = "raft.budget", matches = "\\d+")
-    void addsHarmfulMutantsToList() throws IOException, InterruptedException {
-        int budget = Integer.getInteger("raft.budget");
-        Set<String> lines = new TreeSet<>(Files.readAllLines(HARMFUL));
-        for (Mutant mutant : selected()) {
-            boolean isListed = lines.contains(mutant.name()) || lines.contains(NEEDS_MEMBERS + mutant.name());
-            if (!isListed && test(mutant, true, 0, budget) != null) {
-                lines.add((test(mutant, false, 0, budget) == null ? NEEDS_MEMBERS : "") + mutant.name());
-                Files.write(HARMFUL, lines);
-            }
-        }
-    }
-
-    private static List<Mutant> selected() {
+    static List<Mutant> selected() {
         return ALL.stream()
                 .filter(mutant -> mutant.isForTuning() == Boolean.getBoolean("raft.tuning"))
                 .filter(mutant -> mutant.name().matches(System.getProperty("raft.bugs", ".*")))

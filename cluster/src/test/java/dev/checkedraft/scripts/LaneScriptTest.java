@@ -1,0 +1,102 @@
+package dev.checkedraft.scripts;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which tests {@code .ci/run} starts, and with which seed. It runs in a small repository, where Maven only prints these. */
+class LaneScriptTest {
+    private static final String PROOF = "dev/checkedraft/spec/proof/";
+    private static final String PROVER = "spec/src/main/java/" + PROOF;
+    private static final String COMMIT =
+            "git add -A && git -c user.name=a -c user.email=a@example.org commit -q --allow-empty -m a";
+
+    @TempDir
+    Path checkout;
+
+    @BeforeEach
+    void createRepository() throws IOException, InterruptedException {
+        Files.createDirectories(checkout.resolve(".ci"));
+        Files.copy(Path.of("../.ci/run"), checkout.resolve(".ci/run"), StandardCopyOption.COPY_ATTRIBUTES);
+        write("spec/models/models.json", "[]");
+        write(PROVER + "Prover.java", "class Prover {}");
+        write("bin/mvn", "#!/bin/sh\necho \"maven: seed=$RAFT_SEED $*\"");
+        // So that the script finds nothing to install.
+        for (String tool : List.of("bin/node", "bin/python3", "raft")) {
+            write(tool, "#!/bin/sh");
+        }
+        shell("chmod +x bin/* raft && git init -q && " + COMMIT);
+    }
+
+    private void write(String file, String text) throws IOException {
+        Files.createDirectories(checkout.resolve(file).getParent());
+        Files.writeString(checkout.resolve(file), text + "\n");
+    }
+
+    /** Runs a command that has to succeed, and returns the calls of Maven. */
+    private List<String> shell(String command) throws IOException, InterruptedException {
+        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
+                .directory(checkout.toFile())
+                .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().put("PATH", checkout.resolve("bin") + ":" + System.getenv("PATH"));
+        Process process = builder.start();
+        String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+        assertEquals(0, process.waitFor(), output);
+        return output.lines().filter(line -> line.startsWith("maven: ")).toList();
+    }
+
+    private String parts(String command) throws IOException, InterruptedException {
+        return String.join(
+                " ",
+                shell(command).stream()
+                        .map(call -> call.replaceAll(".*-Dpart=(\\S+).*", "$1"))
+                        .toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                PROVER + "Prover.java | prover",
+                PROVER + "translation/Translator.java | prover",
+                "spec/src/main/resources/" + PROOF + "smt/axioms.smt2 | prover",
+                "spec/src/test/java/" + PROOF + "ProofTest.java | prover",
+                PROVER + "code/Machine.java | code",
+                "spec/src/test/resources/" + PROOF + "code/edited-cores.json | code",
+                "spec/proof/RaftCode.json | code",
+                "spec/Raft.tla | models,reductions,mutants",
+                "docs/PROOF.md | ''"
+            })
+    void changeStartsItsParts(String file, String parts) throws IOException, InterruptedException {
+        write(file, "changed");
+        assertEquals(parts, parts(".ci/run --changes"), "before the commit");
+        assertEquals(parts, parts(COMMIT + " && .ci/run --changes"));
+        assertEquals("", parts(COMMIT + " && .ci/run --changes"), "after a later commit");
+        assertEquals(parts, parts("RAFT_BASE=HEAD~2 .ci/run --changes"));
+    }
+
+    @Test
+    void laneForEveryCommitChecksChanges() throws IOException {
+        assertTrue(Files.readString(checkout.resolve(".ci/run")).contains("  every_commit\n  check_changes\n"));
+    }
+
+    @Test
+    void onlyOnePartDrawsNewSeeds() throws IOException, InterruptedException {
+        for (String part : List.of("long", "search", "planted", "pit")) {
+            assertTrue(shell(".ci/run --part " + part).get(0).startsWith("maven: seed=1 "), part);
+        }
+        assertEquals(List.of("maven: seed= -B verify"), shell("RAFT_SEED=7 .ci/run --part new-seeds"));
+    }
+}
