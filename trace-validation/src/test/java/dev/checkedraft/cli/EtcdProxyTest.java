@@ -24,7 +24,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLSocketFactory;
@@ -49,7 +53,7 @@ class EtcdProxyTest {
     private final List<Process> processes = new ArrayList<>();
     private final HttpClient client =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-    private final List<Integer> ports = new ArrayList<>();
+    private final Map<Port, List<Integer>> ports = new EnumMap<>(Port.class);
 
     /** The ports of a member. For peers, it uses either the first two, or the third alone. */
     private enum Port {
@@ -73,7 +77,7 @@ class EtcdProxyTest {
     }
 
     private int port(int member, Port kind) {
-        return ports.get(Port.values().length * member + kind.ordinal());
+        return ports.get(kind).get(member);
     }
 
     private String url(int member, Port kind) {
@@ -132,10 +136,15 @@ class EtcdProxyTest {
 
     @BeforeEach
     void findPorts() throws IOException {
-        while (ports.size() < Port.values().length * MEMBERS) {
-            try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-                ports.remove(Integer.valueOf(free.getLocalPort()));
-                ports.add(free.getLocalPort());
+        Set<Integer> found = new HashSet<>();
+        for (Port kind : Port.values()) {
+            ports.put(kind, new ArrayList<>());
+            while (ports.get(kind).size() < MEMBERS) {
+                try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                    if (found.add(free.getLocalPort())) {
+                        ports.get(kind).add(free.getLocalPort());
+                    }
+                }
             }
         }
     }
