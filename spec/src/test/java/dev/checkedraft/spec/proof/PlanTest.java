@@ -40,6 +40,7 @@ class PlanTest {
         "RaftInduction, compare-tiny",
         "AnyRaftInduction, any-smoke",
         "ReadsInduction, reads",
+        "GuardedReadsInduction, guarded-reads",
         "RaftMessagesInduction, messages",
         "AnyRaftMessagesInduction, any-messages"
     })
@@ -59,6 +60,7 @@ class PlanTest {
                 "AnyRaftInduction",
                 "RaftMembershipInduction",
                 "ReadsInduction",
+                "GuardedReadsInduction",
                 "AnyRaftMessagesInduction",
                 "RaftSnapshotsInduction",
                 "RaftRunsInduction"
@@ -82,6 +84,7 @@ class PlanTest {
                 "AnyRaftInduction",
                 "RaftMembershipInduction",
                 "ReadsInduction",
+                "GuardedReadsInduction",
                 "RaftMessagesInduction",
                 "AnyRaftMessagesInduction",
                 "RaftSnapshotsInduction",
@@ -109,6 +112,7 @@ class PlanTest {
                 "AnyRaftInduction",
                 "RaftMembershipInduction",
                 "ReadsInduction",
+                "GuardedReadsInduction",
                 "AnyRaftMessagesInduction",
                 "RaftSnapshotsInduction",
                 "RaftRunsInduction"

@@ -42,9 +42,9 @@ final class PlainRun {
 
     private static final Pattern CONFIGURATIONS = Pattern.compile("\\b(Initial|Configurations) = [^=]*}");
 
-    /** The steps of Reads.tla, which leave the variables of Raft.tla as they are. */
+    /** The steps of Reads.tla and GuardedReads.tla, which leave the variables of Raft.tla as they are. */
     private static final Set<String> READS = Set.of(
-            "ForwardRead", "StartRead", "ConfirmRead", "KeepRead", "Promise", "EndLease", "EndPromise", "Transfer");
+            "ForwardRead", "StartRead", "ConfirmRead", "KeepRead", "Promise", "EndLease", "EndPromise", "Transfer", "PassTime", "CallStart", "CallVote", "CallAsk", "CallConfirm", "CallConfirmed", "CallBegin", "CallRelease");
 
     private PlainRun() {}
 

@@ -1,0 +1,1 @@
+../GuardedReads.tla
