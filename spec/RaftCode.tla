@@ -30,7 +30,7 @@ VARIABLES
     \* For each list, the position of each server in it.
     isJoint, firstVoters, secondVoters, rank,
     \* The server's state beyond that of the spec.
-    nextIndex, leader, elapsed, aheadSince,
+    nextIndex, leader, elapsed, aheadSince, applied,
     \* The arguments of a call.
     msg, proposed, upTo, peer
 
@@ -41,6 +41,7 @@ Sorts ==
     /\ isJoint \in [Configs -> BOOLEAN] /\ rank \in [Seq(Server) -> [Server -> Nat]]
     /\ firstVoters \in [Configs -> Seq(Server)] /\ secondVoters \in [Configs -> Seq(Server)]
     /\ nextIndex \in [Server -> Nat] /\ leader \in Server \cup {Nil} /\ elapsed \in Nat /\ aheadSince \in Nat
+    /\ applied \in Nat
     /\ msg \in AnyMessage /\ proposed \in Value /\ upTo \in Nat /\ peer \in Server
 
 ----------------------------------------------------------------------------
@@ -152,6 +153,7 @@ Node ==
      elapsed    |-> elapsed,
      aheadSince |-> aheadSince,
      handedOut  |-> SurelyCommitted(self),
+     applied    |-> applied,
      raft       |->
         [config         |-> JavaConfig,
          peers          |-> List(peers),
@@ -195,6 +197,7 @@ After(node) ==
         nextIndex    |-> [j \in Server |-> r.progress.at[j].nextIndex],
         leader       |-> r.leader,
         elapsed      |-> node.elapsed,
+        applied      |-> node.applied,
         aheadSince   |-> node.aheadSince]
 
 ----------------------------------------------------------------------------
@@ -225,9 +228,10 @@ Saves(ready) ==
        ELSE /\ ready.log.isNull /\ compacted'[self] = Len(log'[self])
             /\ IsSnapshotAt(ready.snapshot, log'[self], compacted'[self])
 
-\* Each committed entry is handed out once, in order.
+\* Each committed entry is handed out once, in order, except those that the state machine has `applied` before a restart.
 Applies(ready) ==
-    /\ ready.committedFrom = Raft!Max(SurelyCommitted(self), compacted'[self]) + 1
+    /\ applied' = applied
+    /\ ready.committedFrom = Raft!Max(Raft!Max(SurelyCommitted(self), Raft!Min(applied, commitIndex'[self])), compacted'[self]) + 1
     /\ ready.committedFrom + ready.committed.size = SurelyCommitted(self)' + 1
     /\ Holds(ready.committed, log'[self], ready.committedFrom - 1)
 
@@ -389,12 +393,13 @@ ChangeStep(ready) ==
 RestartArguments == <<JavaConfig, Disk>>
 RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
 RestartStep(node) == RestartAccepted /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ elapsed' = 0
+                     /\ applied' = 0
 
 CompactArguments == <<upTo>>
 CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
 CompactStep(snapshot) ==
     /\ CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo)
-    /\ KeepsLeader /\ elapsed' <= elapsed
+    /\ KeepsLeader /\ elapsed' <= elapsed /\ applied' = applied
 
 \* A result is the steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, result.leaderCommit).
 OfferArguments == <<peer, upTo>>

@@ -24,8 +24,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * a port may omit both.
  */
 final class Raft {
-    private final Config config;
-    private final List<String> peers;
+    private Config config;
+    private List<String> peers;
 
     /** Durable. */
     private long currentTerm;
@@ -352,6 +352,21 @@ final class Raft {
     /** The highest index known to be committed; after a restart, that of the snapshot. */
     long surelyCommitted() {
         return Math.max(commitIndex, log.snapshot().index());
+    }
+
+    /** Forgets all that is not durable, as a crash would. */
+    void restart() {
+        role = new Follower(null);
+        commitIndex = 0;
+    }
+
+    /** Continues with a Config that has one more server, at the end of its list. */
+    void addPeer(Config larger) {
+        config = larger;
+        peers = larger.peers();
+        if (role instanceof Leader leader) {
+            leader.progress().put(peers.get(peers.size() - 1), new Progress(0, log.lastIndex()));
+        }
     }
 
     /** Returns and clears the messages to send. */

@@ -23,8 +23,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * throws {@link InvalidInputException} and changes no state.
  */
 public final class RaftNode implements RaftState {
-    private final Config config;
+    Config config;
     final Raft raft;
+    final Guard guard;
 
     /** Ticks since the election timer was reset, or since the leader's last heartbeat. */
     private int elapsed = 0;
@@ -35,9 +36,13 @@ public final class RaftNode implements RaftState {
     /** The last index handed out to be applied, or that of the snapshot. */
     long handedOut = 0;
 
-    private RaftNode(Config config, Raft raft) {
+    /** Entries up to this index are not handed out, see {@link ServerCalls#skipApplied}. */
+    long applied = 0;
+
+    private RaftNode(Config config, Raft raft, Guard guard) {
         this.config = config;
         this.raft = raft;
+        this.guard = guard;
     }
 
     /**
@@ -51,18 +56,25 @@ public final class RaftNode implements RaftState {
             throw new IllegalArgumentException(
                     config.id() + " has voted for " + votedFor + ", which is not in its cluster " + config.servers());
         }
-        RaftNode node = new RaftNode(config, new Raft(config, durable));
+        RaftNode node = new RaftNode(config, new Raft(config, durable), new Guard());
         node.handedOut = node.snapshot().index();
         return node;
     }
 
     /** An independent copy of this node in its current state. */
     public RaftNode copy() {
-        RaftNode copy = new RaftNode(config, raft.copy());
+        RaftNode copy = new RaftNode(config, raft.copy(), new Guard(guard));
         copy.elapsed = elapsed;
         copy.aheadSince = aheadSince;
         copy.handedOut = handedOut;
+        copy.applied = applied;
         return copy;
+    }
+
+    void restartInPlace() {
+        raft.restart();
+        elapsed = 0;
+        handedOut = snapshot().index();
     }
 
     /**
@@ -186,7 +198,8 @@ public final class RaftNode implements RaftState {
     }
 
     private Ready ready(@Nullable Action action, @Nullable HardState hardState, @Nullable Snapshot installed) {
-        long from = Math.max(handedOut, snapshot().index()) + 1;
+        long skipped = Math.min(applied, raft.commitIndex());
+        long from = Math.max(Math.max(handedOut, skipped), snapshot().index()) + 1;
         List<Entry> committed = raft.log().slice(from, raft.commitIndex());
         handedOut = from - 1 + committed.size();
         return new Ready(action, hardState, installed, raft.takeLogChange(), raft.takeMessages(), from, committed);
