@@ -103,6 +103,12 @@
       </activation>
       <dependencies>
         <dependency>
+          <groupId>dev.checkedraft</groupId>
+          <artifactId>checked-raft-core</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>com.networknt</groupId>
           <artifactId>json-schema-validator</artifactId>
           <scope>test</scope>

@@ -110,6 +110,11 @@ public final class Tracer {
         emit(Action.RESTART, null, null, null, null, changes(after, null));
     }
 
+    /** The name of a leader's round, in which all its reads count as one. It is unique, because a term has one leader. */
+    public static String roundName(String leader, long term, long round) {
+        return leader + "." + term + "." + round;
+    }
+
     /** Traces a step of a client's read, which has a unique name. */
     public void read(TraceAction action, String name) {
         if (action == TraceAction.CONFIRM_READ) {

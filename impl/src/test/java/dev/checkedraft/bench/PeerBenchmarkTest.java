@@ -10,9 +10,15 @@ import java.util.function.Function;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks that the benchmark drives both Rafts correctly: every node applies every command once, in order. */
+/** Checks that the benchmark drives all Rafts correctly: every node applies every command once, in order. */
 class PeerBenchmarkTest {
     private static final long COMMANDS = 1_000;
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 64, 256})
+    void serverAppliesEveryCommandInOrder(int window) {
+        assertAllApplied(ServerCluster::new, window);
+    }
 
     @ParameterizedTest
     @ValueSource(ints = {1, 64, 256})

@@ -42,7 +42,7 @@ class ApiTest {
     /** Internal types. Signatures that contain them are internal, too. */
     private static final Pattern INTERNAL = Pattern.compile(
             "\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|judge\\.UnloggedSends|validate\\.ServerView"
-                    + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place");
+                    + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place|server\\.StepObserver");
 
     /** Methods of every class or every enum. */
     private static final Pattern IMPLICIT = Pattern.compile("boolean equals\\(Object\\)|int hashCode\\(\\)"

@@ -41,6 +41,7 @@ class MethodCoverageTest {
         TESTS.put("raft explore", List.of(CHECKER + "conform/explore"));
         TESTS.put("raft conform", List.of(CHECKER + "port", CHECKER + "drive/port", CHECKER + "drive"));
         TESTS.put("NodesTest", List.of(NODE + "replica", NODE + "snapshot", NODE + "disk", CORE + "options"));
+        TESTS.put("ServerPropertyTest", List.of(CORE + "server"));
     }
 
     /** The methods that every class or every enum has. */

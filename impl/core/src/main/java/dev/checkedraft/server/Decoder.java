@@ -1,0 +1,124 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.core.Voters;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+
+/**
+ * Reads what {@link Encoder} has written. Any other bytes throw an {@link IllegalArgumentException}, and take memory
+ * only in proportion to their length.
+ */
+final class Decoder {
+    /** Terms, indexes and times are below this, as the proofs assume, so that no sum of two overflows. */
+    static final long LIMIT = 1L << 59;
+
+    private final ByteBuffer in;
+
+    Decoder(byte[] bytes, int format) {
+        int length = bytes.length - Integer.BYTES;
+        if (length < 1
+                || Encoder.checksum(bytes, length) != ByteBuffer.wrap(bytes).getInt(length)) {
+            throw new IllegalArgumentException("its checksum is wrong, so it is damaged or incomplete");
+        }
+        if (bytes[0] != format) {
+            throw new IllegalArgumentException("expected format " + format + ", found " + bytes[0]
+                    + ": it is something else, or needs a later version of this library");
+        }
+        in = ByteBuffer.wrap(bytes, 1, length - 1);
+    }
+
+    long number() {
+        long number = 0;
+        for (int shift = 0; shift < 63 && in.hasRemaining(); shift += 7) {
+            byte next = in.get();
+            number |= (next & 0x7FL) << shift;
+            if (next >= 0 && number < LIMIT) {
+                return number;
+            }
+        }
+        throw malformed("a number");
+    }
+
+    boolean flag() {
+        long flag = number();
+        if (flag > 1) {
+            throw malformed("0 or 1");
+        }
+        return flag == 1;
+    }
+
+    /** The length of what follows. Each element takes at least one byte. */
+    private int length() {
+        long length = number();
+        if (length > in.remaining()) {
+            throw malformed("a length up to " + in.remaining());
+        }
+        return (int) length;
+    }
+
+    private byte[] bytes() {
+        byte[] bytes = new byte[length()];
+        in.get(bytes);
+        return bytes;
+    }
+
+    String text() {
+        return new String(bytes(), StandardCharsets.UTF_8);
+    }
+
+    private <T> List<T> list(Supplier<T> element) {
+        List<T> list = new ArrayList<>();
+        for (int left = length(); left > 0; left--) {
+            list.add(element.get());
+        }
+        return list;
+    }
+
+    List<String> names() {
+        return list(this::text);
+    }
+
+    Voters voters() {
+        int sets = length();
+        if (sets < 1 || sets > 2) {
+            throw malformed("one set of voters or two");
+        }
+        return new Voters(sets == 1 ? List.of(names()) : List.of(names(), names()));
+    }
+
+    Snapshot snapshot() {
+        return new Snapshot(number(), number(), voters());
+    }
+
+    List<Entry> entries() {
+        return list(this::entry);
+    }
+
+    private Entry entry() {
+        long term = number();
+        long kind = number();
+        if (kind == Encoder.COMMAND) {
+            return new Entry(term, Command.valueOf(bytes()));
+        } else if (kind == Encoder.VOTERS) {
+            return Entry.of(term, voters());
+        } else if (kind == Encoder.NO_OP) {
+            return Entry.noOp(term);
+        }
+        throw malformed("a kind of entry");
+    }
+
+    void finish() {
+        if (in.hasRemaining()) {
+            throw malformed("the end");
+        }
+    }
+
+    IllegalArgumentException malformed(String expected) {
+        return new IllegalArgumentException("expected " + expected + " near byte " + in.position());
+    }
+}

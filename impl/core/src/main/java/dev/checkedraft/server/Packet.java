@@ -1,0 +1,65 @@
+package dev.checkedraft.server;
+
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A message from one server to another. Immutable, and opaque: carry its {@link #encode}d bytes to the server that
+ * {@link #to} names, or within one JVM the object itself.
+ */
+public final class Packet {
+    /** A checksum of the first voters, by which servers notice that they were set up differently. */
+    final int cluster;
+
+    final Body body;
+
+    Packet(int cluster, Body body) {
+        this.cluster = cluster;
+        this.body = body;
+    }
+
+    public String from() {
+        return body.from();
+    }
+
+    public String to() {
+        return body.to();
+    }
+
+    /**
+     * The sender's name for the snapshot that must travel with this packet; null for all other packets. Copy that
+     * snapshot's data to the recipient, call {@link RaftServer#receiveSnapshot} there, and then {@link
+     * RaftServer#reportSnapshot} at the sender.
+     */
+    public @Nullable String snapshot() {
+        return body instanceof Body.Install install ? install.name() : null;
+    }
+
+    /** The packet as bytes, with a version and a checksum. Later versions of this library will decode them, too. */
+    public byte[] encode() {
+        return PacketCodec.encode(this);
+    }
+
+    /**
+     * Reads the bytes of exactly one packet.
+     *
+     * @throws IllegalArgumentException if they are damaged, or of a later version; treat the packet as lost
+     */
+    public static Packet decode(byte[] bytes) {
+        return PacketCodec.decode(bytes);
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Packet packet && cluster == packet.cluster && body.equals(packet.body);
+    }
+
+    @Override
+    public int hashCode() {
+        return body.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return body.getClass().getSimpleName() + " from " + from() + " to " + to() + " in term " + body.term();
+    }
+}

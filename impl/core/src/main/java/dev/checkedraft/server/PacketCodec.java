@@ -1,0 +1,106 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.core.Guard;
+import dev.checkedraft.core.InstallSnapshot;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
+import dev.checkedraft.core.Message.RequestVote;
+import dev.checkedraft.core.Message.RequestVoteResponse;
+
+/** The bytes of a {@link Packet}: its cluster, term, sender and recipient, then its kind and that kind's fields. */
+final class PacketCodec {
+    /** Version 1 of packets. A change needs a new number here, and a reader for this one. */
+    private static final int FORMAT = 1;
+
+    private static final int VOTE = 0;
+    private static final int VOTE_RESPONSE = 1;
+    private static final int APPEND = 2;
+    private static final int APPEND_RESPONSE = 3;
+    private static final int INSTALL = 4;
+    private static final int PRE_VOTE = 5;
+    private static final int PRE_VOTE_RESPONSE = 6;
+    private static final int TIMEOUT_NOW = 7;
+    private static final int CONFIRM = 8;
+    private static final int CONFIRM_RESPONSE = 9;
+
+    private PacketCodec() {}
+
+    static byte[] encode(Packet packet) {
+        Body body = packet.body;
+        Encoder out = new Encoder(FORMAT).number(Integer.toUnsignedLong(packet.cluster));
+        out.number(body.term()).text(body.from()).text(body.to());
+        if (body instanceof Body.Vote vote) {
+            RequestVote m = vote.message();
+            out.number(VOTE).number(m.lastLogIndex()).number(m.lastLogTerm()).flag(vote.released());
+        } else if (body instanceof Body.VoteResponse response) {
+            out.number(VOTE_RESPONSE).flag(response.message().voteGranted());
+        } else if (body instanceof Body.Append append) {
+            AppendEntries m = append.message();
+            out.number(APPEND).number(m.prevLogIndex()).number(m.prevLogTerm()).entries(m.entries());
+            out.number(m.leaderCommit()).number(append.attempt()).number(append.acknowledged());
+        } else if (body instanceof Body.AppendResponse response) {
+            AppendEntriesResponse m = response.message();
+            out.number(APPEND_RESPONSE).flag(m.success()).number(m.matchIndex()).number(response.attempt());
+        } else if (body instanceof Body.Install install) {
+            InstallSnapshot m = install.message();
+            out.number(INSTALL).snapshot(m.snapshot()).number(m.leaderCommit());
+            out.names(install.target()).text(install.name());
+        } else if (body instanceof Body.PreVote m) {
+            out.number(PRE_VOTE).number(m.lastLogIndex()).number(m.lastLogTerm());
+        } else if (body instanceof Body.PreVoteResponse m) {
+            out.number(PRE_VOTE_RESPONSE).flag(m.voteGranted());
+        } else if (body instanceof Body.TimeoutNow) {
+            out.number(TIMEOUT_NOW);
+        } else if (body instanceof Body.Confirm confirm) {
+            Guard.Confirm m = confirm.message();
+            out.number(CONFIRM).number(m.round()).number(m.stamp()).number(m.promise());
+        } else {
+            Guard.ConfirmResponse m = ((Body.ConfirmResponse) body).message();
+            out.number(CONFIRM_RESPONSE).number(m.round()).number(m.stamp()).number(m.promise());
+        }
+        return out.finish();
+    }
+
+    static Packet decode(byte[] bytes) {
+        try {
+            Decoder in = new Decoder(bytes, FORMAT);
+            Packet packet = new Packet((int) in.number(), body(in, in.number(), in.text(), in.text()));
+            in.finish();
+            return packet;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    "cannot decode a packet of " + bytes.length + " bytes: " + e.getMessage(), e);
+        }
+    }
+
+    private static Body body(Decoder in, long term, String from, String to) {
+        if (term < 1 || from.equals(to)) {
+            throw in.malformed("a term above 0, and two different servers");
+        }
+        return switch ((int) Math.min(in.number(), Integer.MAX_VALUE)) {
+            case VOTE -> new Body.Vote(new RequestVote(term, from, to, in.number(), in.number()), in.flag());
+            case VOTE_RESPONSE -> new Body.VoteResponse(new RequestVoteResponse(term, from, to, in.flag()));
+            case APPEND -> {
+                var m = new AppendEntries(term, from, to, in.number(), in.number(), in.entries(), in.number());
+                yield new Body.Append(m, in.number(), in.number());
+            }
+            case APPEND_RESPONSE -> {
+                var m = new AppendEntriesResponse(term, from, to, in.flag(), in.number());
+                yield new Body.AppendResponse(m, in.number());
+            }
+            case INSTALL -> {
+                var m = new InstallSnapshot(term, from, to, in.snapshot(), in.number());
+                yield new Body.Install(m, Names.sorted(in.names()), in.text());
+            }
+            case PRE_VOTE -> new Body.PreVote(term, from, to, in.number(), in.number());
+            case PRE_VOTE_RESPONSE -> new Body.PreVoteResponse(term, from, to, in.flag());
+            case TIMEOUT_NOW -> new Body.TimeoutNow(term, from, to);
+            case CONFIRM -> new Body.Confirm(new Guard.Confirm(term, from, to, in.number(), in.number(), in.number()));
+            case CONFIRM_RESPONSE -> {
+                var m = new Guard.ConfirmResponse(term, from, to, in.number(), in.number(), in.number());
+                yield new Body.ConfirmResponse(m);
+            }
+            default -> throw in.malformed("a kind of packet that this version knows");
+        };
+    }
+}

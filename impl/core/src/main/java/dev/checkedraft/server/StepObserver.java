@@ -1,0 +1,56 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.core.Guard;
+import dev.checkedraft.core.InstallSnapshot;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.Ready;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Is told of each step of a server's core, right after it. Internal: programs use {@code trace.ServerTracer}.
+ * An observer only reads the node.
+ */
+public interface StepObserver {
+    /** The observer that does nothing. */
+    StepObserver NONE = new StepObserver() {};
+
+    /** The servers about which the observer asks the node, so that the node must list them from its start. */
+    default List<String> servers() {
+        return List.of();
+    }
+
+    /** The server has started. It is new if it had no records. */
+    default void started(RaftNode node, boolean isNew) {}
+
+    /**
+     * The core has taken a step. The server sends none of the AppendEntries in {@code ready}, see {@link #sends}.
+     *
+     * @param handled the message that the step has handled; null if there is none
+     */
+    default void stepped(@Nullable Message handled, Ready ready) {}
+
+    /** The core has handled a leader's snapshot. */
+    default void installed(InstallSnapshot handled, Ready ready) {}
+
+    /** A leader has become a follower in its term, which is a Restart in the spec. */
+    default void steppedDown() {}
+
+    default void sends(Message.AppendEntries message) {}
+
+    default void sends(InstallSnapshot message) {}
+
+    default void roundBegun(Guard.Round round) {}
+
+    /** This server has responded to a leader's question. */
+    default void confirmed(Guard.Confirm question) {}
+
+    default void roundConfirmed(Guard.Round round) {}
+
+    /** This leader has answered a read by its lease. */
+    default void leaseRead() {}
+
+    /** An Output has been taken, with all steps so far. */
+    default void outputTaken() {}
+}

@@ -1,0 +1,86 @@
+package dev.checkedraft.embedded;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+
+/** Carries packets between hosts, and loses, repeats, delays and reorders them. Time is in steps. */
+final class Network {
+    private record Flight(Host.Parcel parcel, long arrival, boolean isLost) {}
+
+    private final Random random;
+    private final Set<List<String>> cuts = new HashSet<>();
+    private List<Flight> flights = new ArrayList<>();
+    private long now = 0;
+    private double loss = 0;
+    private int jitter = 0;
+
+    Network(Random random) {
+        this.random = random;
+    }
+
+    void changeWeather() {
+        loss = random.nextInt(3) * 0.1;
+        jitter = random.nextInt(3) * 4;
+    }
+
+    void calm() {
+        heal();
+        loss = 0;
+        jitter = 0;
+    }
+
+    void heal() {
+        cuts.clear();
+    }
+
+    void cut(String from, String to) {
+        cuts.add(List.of(from, to));
+    }
+
+    void isolate(Collection<String> side, Collection<String> all) {
+        for (String inside : side) {
+            for (String outside : all) {
+                if (!side.contains(outside)) {
+                    cut(inside, outside);
+                    cut(outside, inside);
+                }
+            }
+        }
+    }
+
+    void send(Host.Parcel parcel) {
+        int copy = parcel.snapshot() == null ? 0 : random.nextInt(40);
+        flights.add(new Flight(parcel, now + copy + random.nextInt(jitter + 1), random.nextDouble() < loss));
+        if (random.nextDouble() < loss / 2) {
+            // A copy that comes late, perhaps terms later.
+            flights.add(new Flight(parcel, now + random.nextInt(400), false));
+        }
+    }
+
+    /** Delivers what is due. A packet for a paused host waits. */
+    void step(Map<String, Host> hosts) {
+        now++;
+        List<Flight> due = flights;
+        flights = new ArrayList<>();
+        for (Flight flight : due) {
+            Host from = hosts.get(flight.parcel().packet().from());
+            Host to = hosts.get(flight.parcel().packet().to());
+            if (flight.arrival() >= now || to.isPaused) {
+                flights.add(flight);
+                continue;
+            }
+            if (!flight.isLost() && to.runs() && !cuts.contains(List.of(from.id, to.id))) {
+                to.receive(flight.parcel());
+            }
+            if (flight.parcel().snapshot() != null
+                    && from.server == flight.parcel().sender()) {
+                from.server.reportSnapshot(flight.parcel().packet());
+            }
+        }
+    }
+}

@@ -1,0 +1,370 @@
+package dev.checkedraft.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.server.Answer;
+import dev.checkedraft.server.Command;
+import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.ServerBuilder;
+import dev.checkedraft.server.Status;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * A cluster of servers under faults and load, which uses only their public API. All settings, clocks and timings come
+ * from a seed. A wrong answer, an exception or a stall fails with an {@link AssertionError}.
+ */
+public final class RandomCluster {
+    /** Lets a test trace the servers. */
+    public interface Tracing {
+        Tracing NONE = new Tracing() {};
+
+        default void begin(List<String> servers, List<String> firstVoters) {}
+
+        default void starts(String id, ServerBuilder builder) {}
+
+        default void saved(String id) {}
+    }
+
+    private static final int STEPS_PER_TICK = 4;
+    private static final long STEP_NANOS = 25_000_000;
+    private static final int REQUEST_TIMEOUT = 150;
+
+    private final Random random;
+    private final Tracing tracing;
+    private final Network network;
+    private final Clients clients = new Clients();
+    private final Map<String, Host> hosts = new TreeMap<>();
+    private final Map<String, Double> clockRates = new HashMap<>();
+    private final List<String> firstVoters;
+    private final boolean hasLeases;
+    private final boolean hasLearners;
+    private final boolean hasSmallLimits;
+    private final double diskSpeed;
+    private double load = 0.2;
+    private long step = 0;
+
+    /** @param clockError by how much a clock may be slow or fast; the leases allow for 0.05 */
+    public RandomCluster(long seed, double clockError, Tracing tracing) {
+        random = new Random(seed);
+        this.tracing = tracing;
+        network = new Network(random);
+        int founders = List.of(1, 2, 3, 3, 3, 4, 5, 5).get(random.nextInt(8));
+        List<String> ids = List.of("a", "b", "c", "d", "e", "f", "g").subList(0, founders + random.nextInt(3));
+        firstVoters = ids.subList(0, founders);
+        hasLeases = random.nextBoolean();
+        hasLearners = random.nextBoolean();
+        hasSmallLimits = random.nextBoolean();
+        diskSpeed = random.nextBoolean() ? 1 : 0.5;
+        tracing.begin(ids, firstVoters);
+        for (String id : ids) {
+            clockRates.put(id, 1 + clockError * (random.nextInt(3) - 1));
+            Host host = new Host(id, () -> builder(id), network::send, new Observers());
+            host.isMachineDurable = random.nextBoolean();
+            hosts.put(id, host);
+            start(host);
+        }
+    }
+
+    private final class Observers implements Host.Listener {
+        @Override
+        public void saved(Host host) {
+            tracing.saved(host.id);
+        }
+
+        @Override
+        public void applied(Host host, Command command) {
+            clients.applied(host, command);
+        }
+
+        @Override
+        public void answered(Host host, Answer answer) {
+            clients.answered(host, answer);
+        }
+    }
+
+    /** Each start has other settings, and a clock with another origin. */
+    private ServerBuilder builder(String id) {
+        int shortest = 8 + random.nextInt(5);
+        ServerBuilder builder = RaftServer.builder(id, firstVoters)
+                .seed(random.nextLong())
+                .heartbeatInterval(1 + random.nextInt(3))
+                .electionTimeout(shortest, 2 * shortest)
+                .requestTimeout(REQUEST_TIMEOUT);
+        if (hasSmallLimits) {
+            builder.maxPacketBytes(50)
+                    .maxBytesInFlight(200)
+                    .maxWaitingBytes(500)
+                    .maxKeptBytes(random.nextInt(400));
+        }
+        if (hasLeases) {
+            long origin = random.nextLong();
+            double rate = clockRates.get(id);
+            int ticks = List.of(0, 5, 10, 40, 40, 40).get(random.nextInt(6));
+            Duration duration = Duration.ofNanos(ticks * STEPS_PER_TICK * STEP_NANOS);
+            builder.leases(() -> origin + (long) (rate * step * STEP_NANOS), duration, duration.dividedBy(10));
+        }
+        tracing.starts(id, builder);
+        return builder;
+    }
+
+    private void start(Host host) {
+        host.start();
+        if (hasLearners) {
+            host.server.setLearners(hosts.keySet());
+        }
+    }
+
+    /** Lets the faults happen one after the other. Then only a bare quorum stays up, which must work. */
+    public void run(List<Fault> faults) {
+        runFor(30);
+        for (Fault fault : faults) {
+            inject(fault);
+            runFor(1 + random.nextInt(random.nextBoolean() ? 10 : 45));
+            clients.checkAnswered(2 * REQUEST_TIMEOUT + 20);
+        }
+        recoverWithBareQuorum();
+    }
+
+    public long writesDone() {
+        return clients.done(Clients.Kind.WRITE);
+    }
+
+    public long changesDone() {
+        return clients.done(Clients.Kind.CHANGE);
+    }
+
+    public long transfersDone() {
+        return clients.done(Clients.Kind.TRANSFER);
+    }
+
+    private void inject(Fault fault) {
+        Host any = pick(host -> true);
+        Host leader = pick(host -> host.runs() && host.leads());
+        switch (fault) {
+            case NONE -> {}
+            case HEAL -> network.heal();
+            case WEATHER -> network.changeWeather();
+            case SPLIT -> isolate(someIds());
+            case CUT_LINKS -> someIds().forEach(to -> network.cut(any.id, to));
+            case ISOLATE_LEADER -> isolate(Set.of(leader.id));
+            case ISOLATE_LEADER_AND_FOLLOWER -> isolate(new TreeSet<>(List.of(leader.id, any.id)));
+            case PAUSE_LEADER -> leader.isPaused = leader.server != null;
+            case RESUME -> hosts.values().forEach(this::resume);
+            case CRASH -> crash(random.nextBoolean() ? leader : any);
+            case RESTART ->
+                hosts.values().stream().filter(host -> host.server == null).forEach(this::start);
+            case RESTART_ALL -> hosts.values().forEach(this::start);
+            case RESTART_FOLLOWERS -> {
+                isolate(Set.of(leader.id));
+                hosts.values().stream().filter(host -> host != leader).forEach(this::start);
+                hosts.values().forEach(host -> ifRuns(host, () -> host.server.campaign()));
+            }
+            case TRANSFER -> ifRuns(leader, () -> clients.transfer(leader, any.id));
+            case TRANSFER_AND_ISOLATE -> {
+                ifRuns(leader, () -> clients.transfer(leader, any.id));
+                runSteps(random.nextInt(4));
+                hosts.keySet().forEach(from -> network.cut(from, leader.id));
+            }
+            case CHANGE_VOTERS -> changeVoters();
+            case CHANGE_VOTERS_AND_CRASH -> {
+                changeVoters();
+                runSteps(random.nextInt(30));
+                crash(leader);
+            }
+            case COMPACT -> hosts.values().forEach(host -> ifRuns(host, host::compact));
+            case LOAD -> load = List.of(0.02, 0.2, 2.0).get(random.nextInt(3));
+        }
+    }
+
+    private void isolate(Set<String> side) {
+        network.heal();
+        network.isolate(side, hosts.keySet());
+    }
+
+    private void resume(Host host) {
+        if (host.isPaused) {
+            host.isPaused = false;
+            clients.read(host);
+            // It may be asked for the voters that it still believes in.
+            Status status = host.server.status();
+            clients.change(host, status.nextVoters() == null ? status.voters() : status.nextVoters());
+        }
+    }
+
+    private void crash(Host host) {
+        if (host.runs()) {
+            host.take();
+        }
+        if (random.nextBoolean()) {
+            host.crashAfterSave();
+        }
+        host.crash();
+    }
+
+    /** Asks each server that believes that it leads. */
+    private void changeVoters() {
+        Set<String> voters = someIds();
+        hosts.values().stream()
+                .filter(host -> host.runs() && host.leads())
+                .forEach(host -> clients.change(host, voters));
+    }
+
+    private static void ifRuns(Host host, Runnable action) {
+        if (host.runs()) {
+            action.run();
+        }
+    }
+
+    /** A host of which something holds, or else any. */
+    private Host pick(Predicate<Host> wanted) {
+        List<Host> found = hosts.values().stream().filter(wanted).toList();
+        List<Host> among = found.isEmpty() ? List.copyOf(hosts.values()) : found;
+        return among.get(random.nextInt(among.size()));
+    }
+
+    private Set<String> someIds() {
+        List<String> ids = new ArrayList<>(hosts.keySet());
+        Collections.shuffle(ids, random);
+        return new TreeSet<>(ids.subList(0, Math.max(1 + random.nextInt(ids.size()), 1 + random.nextInt(ids.size()))));
+    }
+
+    private void runFor(int ticks) {
+        runSteps(ticks * STEPS_PER_TICK);
+    }
+
+    private void runSteps(int steps) {
+        for (int k = 0; k < steps; k++) {
+            step++;
+            network.step(hosts);
+            for (Host host : hosts.values()) {
+                if (host.runs()) {
+                    work(host);
+                }
+            }
+        }
+    }
+
+    private void work(Host host) {
+        if ((step + host.id.charAt(0)) % STEPS_PER_TICK == 0) {
+            host.tick();
+        }
+        for (double left = load; random.nextDouble() < left; left--) {
+            clients.write(host, random.nextInt(10) == 0 ? 60 : 0);
+        }
+        if (random.nextInt(3) == 0) {
+            clients.read(host);
+        }
+        if (random.nextInt(300) == 0) {
+            host.compact();
+        }
+        if (random.nextDouble() < diskSpeed + 0.3) {
+            host.take();
+        }
+        if (random.nextDouble() < diskSpeed) {
+            host.flush();
+        }
+    }
+
+    // The end of a run ------------------------------------------------------------------------------------------------
+
+    private void recoverWithBareQuorum() {
+        network.calm();
+        load = 0.2;
+        for (Host host : hosts.values()) {
+            resume(host);
+            if (host.server == null) {
+                start(host);
+            }
+        }
+        Set<String> quorum = bareQuorum();
+        hosts.values().stream().filter(host -> !quorum.contains(host.id)).forEach(Host::crash);
+        // Requests from before count for nothing, so first let a leader without a quorum notice that.
+        runFor(25);
+        long writes = writesDone();
+        long reads = clients.done(Clients.Kind.READ);
+        for (int ticks = 0;
+                writesDone() == writes || clients.done(Clients.Kind.READ) == reads || isJoint();
+                ticks += 5) {
+            assertTrue(ticks < 800, () -> "the quorum " + quorum + " makes no progress: " + statuses());
+            runFor(5);
+        }
+        clients.checkAnswered(2 * REQUEST_TIMEOUT + 20);
+        checkFollowersCatchUp();
+    }
+
+    private boolean isJoint() {
+        return hosts.values().stream()
+                .anyMatch(host -> host.leads() && host.server.status().nextVoters() != null);
+    }
+
+    /** Without load, each follower that is up gets all commands, and a leader keeps no snapshot that it does not need. */
+    private void checkFollowersCatchUp() {
+        load = 0;
+        for (int ticks = 0; !haveFollowersCaughtUp(); ticks += 5) {
+            assertTrue(ticks < 800, () -> "followers do not catch up: " + statuses());
+            runFor(5);
+        }
+    }
+
+    private boolean haveFollowersCaughtUp() {
+        Host leader = pick(Host::leads);
+        if (!leader.leads()) {
+            return false;
+        }
+        Status status = leader.server.status();
+        assertEquals(leader.id, status.leader());
+        return leader.snapshots.size() <= 1
+                && leader.machine.index() == status.lastIndex()
+                && status.matchIndexes().keySet().stream()
+                        .map(hosts::get)
+                        .allMatch(host -> host.server == null || host.machine.equals(leader.machine));
+    }
+
+    /** One of the smallest sets of servers that are a quorum by the voters of each of them. */
+    private Set<String> bareQuorum() {
+        List<String> ids = List.copyOf(hosts.keySet());
+        Map<String, Status> statuses = new HashMap<>();
+        ids.forEach(id -> statuses.put(id, hosts.get(id).server.status()));
+        List<Set<String>> quorums = new ArrayList<>();
+        for (int bits = 1; bits < 1 << ids.size(); bits++) {
+            Set<String> up = new TreeSet<>();
+            for (int k = 0; k < ids.size(); k++) {
+                if ((bits >> k & 1) == 1) {
+                    up.add(ids.get(k));
+                }
+            }
+            if (up.stream()
+                    .map(statuses::get)
+                    .allMatch(of -> isMajority(up, of.voters()) && isMajority(up, of.nextVoters()))) {
+                quorums.add(up);
+            }
+        }
+        // Any from which no server can be left out, so also those that need a server without a vote.
+        List<Set<String>> bare = quorums.stream()
+                .filter(up -> quorums.stream().noneMatch(other -> other.size() < up.size() && up.containsAll(other)))
+                .toList();
+        return bare.get(random.nextInt(bare.size()));
+    }
+
+    private static boolean isMajority(Set<String> up, Set<String> voters) {
+        return voters == null || 2 * voters.stream().filter(up::contains).count() > voters.size();
+    }
+
+    private List<Status> statuses() {
+        return hosts.values().stream()
+                .filter(Host::runs)
+                .map(host -> host.server.status())
+                .toList();
+    }
+}

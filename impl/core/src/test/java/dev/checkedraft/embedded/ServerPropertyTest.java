@@ -1,0 +1,52 @@
+package dev.checkedraft.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Random;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.constraints.Size;
+import net.jqwik.api.statistics.Statistics;
+import org.junit.jupiter.api.Test;
+
+/** Runs servers under all {@link Fault}s. {@code ServerTracesTest} does the same, and also validates their traces. */
+public class ServerPropertyTest {
+    /** The largest error of a clock that the leases of a {@link RandomCluster} allow for. */
+    public static final double CLOCK_ERROR = 0.05;
+
+    @Property(tries = 600)
+    void answersAreLinearizableAndBareQuorumCommits(@ForAll long seed, @ForAll @Size(max = 40) List<Fault> faults) {
+        RandomCluster cluster = new RandomCluster(seed, CLOCK_ERROR, RandomCluster.Tracing.NONE);
+        cluster.run(faults);
+        Statistics.label("a change of the voters is done")
+                .collect(cluster.changesDone() > 0)
+                .coverage(checker -> checker.check(true).percentage(share -> share > 20));
+        Statistics.label("a transfer is done")
+                .collect(cluster.transfersDone() > 0)
+                .coverage(checker -> checker.check(true).percentage(share -> share > 10));
+    }
+
+    @Test
+    void clocksThatDriftTooMuchGiveStaleRead() {
+        AssertionError found = assertThrows(AssertionError.class, () -> run(0, 600, 0.5));
+        assertTrue(found.getMessage().contains("stale read"), found::getMessage);
+    }
+
+    /** Runs with fixed seeds, for the tests that must find a fault. */
+    static void run(int firstSeed, int runs, double clockError) {
+        for (int k = firstSeed; k < firstSeed + runs; k++) {
+            long seed = k * 0x9E3779B97F4A7C15L;
+            List<Fault> faults = new Random(~seed)
+                    .ints(20, 0, Fault.values().length)
+                    .mapToObj(number -> Fault.values()[number])
+                    .toList();
+            try {
+                new RandomCluster(seed, clockError, RandomCluster.Tracing.NONE).run(faults);
+            } catch (AssertionError | RuntimeException e) {
+                throw new AssertionError("run " + k + ": " + e, e);
+            }
+        }
+    }
+}

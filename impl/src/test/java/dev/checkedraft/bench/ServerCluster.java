@@ -1,0 +1,118 @@
+package dev.checkedraft.bench;
+
+import dev.checkedraft.server.Answer;
+import dev.checkedraft.server.Command;
+import dev.checkedraft.server.Output;
+import dev.checkedraft.server.Packet;
+import dev.checkedraft.server.RaftServer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** A cluster of {@link RaftServer}s with default settings. Each takes one Output for all inputs that have arrived. */
+final class ServerCluster implements BenchmarkCluster {
+    /** With a heartbeat every 3 ticks, that is every 2 seconds, as by MicroRaft. */
+    private static final long TICK_MILLIS = 667;
+
+    private static final long COMMANDS_PER_SNAPSHOT = 50_000;
+
+    private final Loop loop;
+    private final Map<String, Member> members = new LinkedHashMap<>();
+    private final List<AppliedCommands> appliedCommands;
+    private Member leader;
+
+    ServerCluster(Loop loop) {
+        this.loop = loop;
+        NODES.forEach(id -> members.put(id, new Member(id)));
+        appliedCommands =
+                members.values().stream().map(member -> member.appliedCommands).toList();
+        members.values().forEach(Member::scheduleTick);
+    }
+
+    @Override
+    public boolean hasLeader() {
+        List<String> leaders = members.values().stream()
+                .map(member -> member.server.status().leader())
+                .distinct()
+                .toList();
+        leader = leaders.size() == 1 ? members.get(leaders.get(0)) : null;
+        return leader != null;
+    }
+
+    @Override
+    public CompletableFuture<?> replicate(String command) {
+        CompletableFuture<Object> done = new CompletableFuture<>();
+        leader.server.propose(command.getBytes(StandardCharsets.UTF_8));
+        leader.waiting.add(done);
+        leader.scheduleTurn();
+        return done;
+    }
+
+    @Override
+    public List<AppliedCommands> appliedCommands() {
+        return appliedCommands;
+    }
+
+    private final class Member {
+        private final RaftServer server;
+        private final AppliedCommands appliedCommands;
+        private final ArrayDeque<Packet> inbox = new ArrayDeque<>();
+        private final ArrayDeque<CompletableFuture<Object>> waiting = new ArrayDeque<>();
+        private boolean isTurnScheduled = false;
+        private long snapshotIndex = 0;
+
+        Member(String id) {
+            server = RaftServer.builder(id, NODES).start(List.of(), 0);
+            appliedCommands = new AppliedCommands(id);
+        }
+
+        void scheduleTick() {
+            loop.schedule(
+                    () -> {
+                        server.tick();
+                        scheduleTurn();
+                        scheduleTick();
+                    },
+                    TICK_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+
+        void scheduleTurn() {
+            if (!isTurnScheduled) {
+                isTurnScheduled = true;
+                loop.execute(this::runTurn);
+            }
+        }
+
+        /** Nothing is saved, as by MicroRaft's store, so no record is encoded. */
+        private void runTurn() {
+            isTurnScheduled = false;
+            for (Packet packet = inbox.poll(); packet != null; packet = inbox.poll()) {
+                server.receive(packet);
+            }
+            Output output = server.takeOutput();
+            for (Packet packet : output.packets()) {
+                Member to = members.get(packet.to());
+                to.inbox.add(packet);
+                to.scheduleTurn();
+            }
+            for (Command command : output.commands()) {
+                appliedCommands.apply(new String(command.bytes(), StandardCharsets.UTF_8));
+            }
+            if (output.appliedIndex() >= snapshotIndex + COMMANDS_PER_SNAPSHOT) {
+                snapshotIndex = output.appliedIndex();
+                server.compact(snapshotIndex, "snapshot " + snapshotIndex);
+            }
+            for (Answer answer : output.answers()) {
+                if (answer.outcome() != Answer.Outcome.DONE) {
+                    throw new IllegalStateException(answer.toString());
+                }
+                waiting.remove().complete(answer);
+            }
+        }
+    }
+}

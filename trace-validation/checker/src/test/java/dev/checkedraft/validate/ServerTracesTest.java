@@ -1,0 +1,72 @@
+package dev.checkedraft.validate;
+
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.checkedraft.embedded.Fault;
+import dev.checkedraft.embedded.RandomCluster;
+import dev.checkedraft.embedded.ServerPropertyTest;
+import dev.checkedraft.explain.TraceAssertions;
+import dev.checkedraft.server.ServerBuilder;
+import dev.checkedraft.trace.ServerTracer;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
+import net.jqwik.api.constraints.Size;
+
+/** The runs of {@link ServerPropertyTest}, with all of their checks, are also runs of the spec. */
+class ServerTracesTest {
+    @Property(tries = 25, shrinking = ShrinkingMode.OFF)
+    void tracesConform(@ForAll long seed, @ForAll @Size(min = 4, max = 12) List<Fault> faults) {
+        Trace trace = run(seed, faults);
+        TraceAssertions.assertConforms(trace.header, trace.events);
+    }
+
+    @Tag("long") // about a minute
+    @Property(tries = 400, shrinking = ShrinkingMode.OFF)
+    void longTracesConform(@ForAll long seed, @ForAll @Size(min = 10, max = 30) List<Fault> faults) {
+        tracesConform(seed, faults);
+    }
+
+    @Example
+    void traceWithoutVotesDiverges() {
+        Trace trace = run(2, List.of(Fault.CHANGE_VOTERS, Fault.RESTART_ALL));
+        trace.events.removeIf(event -> event.action() == TraceAction.START_ELECTION);
+        assertThrows(AssertionError.class, () -> TraceAssertions.assertConforms(trace.header, trace.events));
+    }
+
+    private static Trace run(long seed, List<Fault> faults) {
+        Trace trace = new Trace();
+        new RandomCluster(seed, ServerPropertyTest.CLOCK_ERROR, trace).run(faults);
+        return trace;
+    }
+
+    private static final class Trace implements RandomCluster.Tracing {
+        final List<TraceEvent> events = new ArrayList<>();
+        final Map<String, ServerTracer> tracers = new HashMap<>();
+        TraceHeader header;
+
+        @Override
+        public void begin(List<String> servers, List<String> firstVoters) {
+            header = ServerTracer.header(servers, firstVoters);
+        }
+
+        @Override
+        public void starts(String id, ServerBuilder builder) {
+            tracers.put(id, ServerTracer.attach(builder, header, events::add));
+        }
+
+        @Override
+        public void saved(String id) {
+            tracers.get(id).saved();
+        }
+    }
+}
