@@ -14,7 +14,9 @@
 (*   there is an XStep, the spec has a next state of which XStep holds,    *)
 (*   and, if XGenuine, Node and Kept. Otherwise it has changed nothing.    *)
 (*                                                                         *)
-(* A condition that is not defined, such as XGiven, is TRUE.               *)
+(* A condition that is not defined, such as XGiven, is TRUE. A variable    *)
+(* that gets no value from After or from an equation of XStep keeps its    *)
+(* value. So only a call that says so changes the Config or the Guard.     *)
 (*                                                                         *)
 (* An object is written as a record, and null as Nil or with the field     *)
 (* isNull. A field that is not written may hold anything. A list that      *)
@@ -31,8 +33,13 @@ VARIABLES
     isJoint, firstVoters, secondVoters, rank,
     \* The server's state beyond that of the spec.
     nextIndex, leader, elapsed, aheadSince, applied,
-    \* The arguments of a call.
-    msg, proposed, upTo, peer
+    \* That of its Guard, as in Guard.tla.
+    promisedTerm, promisedUntil, round, releasedTerm, heardTerm, heardRound, heardUntil,
+    \* The arguments of a call. A note is a Confirm or a ConfirmResponse.
+    msg, proposed, upTo, peer, note, now, length, isReleased
+
+\* Its operators use no variable of Reads.tla.
+Guard == INSTANCE Guard WITH stored <- log, OnAppend <- TRUE, reads <- {}, forwarded <- {}, promised <- {}, lease <- {}
 
 \* Not assumed: it only tells the prover of which sort each variable is. A number may be negative.
 Sorts ==
@@ -42,6 +49,11 @@ Sorts ==
     /\ firstVoters \in [Configs -> Seq(Server)] /\ secondVoters \in [Configs -> Seq(Server)]
     /\ nextIndex \in [Server -> Nat] /\ leader \in Server \cup {Nil} /\ elapsed \in Nat /\ aheadSince \in Nat
     /\ applied \in Nat
+    /\ promisedTerm \in [Server -> Nat] /\ promisedUntil \in [Server -> Nat]
+    /\ round \in [Server -> Nat] /\ releasedTerm \in [Server -> Nat] /\ heardTerm \in [Server -> [Server -> Nat]]
+    /\ heardRound \in [Server -> [Server -> Nat]] /\ heardUntil \in [Server -> [Server -> Nat]]
+    /\ note \in [term : Nat, from : Server, to : Server, round : Nat, stamp : Nat, promise : Nat]
+    /\ now \in Nat /\ length \in Nat /\ isReleased \in BOOLEAN
     /\ msg \in AnyMessage /\ proposed \in Value /\ upTo \in Nat /\ peer \in Server
 
 ----------------------------------------------------------------------------
@@ -142,9 +154,17 @@ ConfigUpTo(entries, index) ==
 JavaSnapshot(entries, index) ==
     [index |-> index, term |-> Raft!TermAt(entries, index), voters |-> JavaVoters(ConfigUpTo(entries, index))]
 
-JavaConfig == [id |-> self, servers |-> List(servers), voters |-> JavaVoters(Initial), maxEntries |-> maxEntries,
-               minElectionTimeout |-> minTimeout, maxElectionTimeout |-> maxTimeout,
-               heartbeatInterval |-> heartbeatInterval]
+ConfigWith(list) == [id |-> self, servers |-> list, voters |-> JavaVoters(Initial), maxEntries |-> maxEntries,
+                     minElectionTimeout |-> minTimeout, maxElectionTimeout |-> maxTimeout,
+                     heartbeatInterval |-> heartbeatInterval]
+
+JavaConfig == ConfigWith(List(servers))
+
+JavaGuard ==
+    [promisedTerm |-> promisedTerm[self], promisedUntil |-> promisedUntil[self],
+     round |-> round[self], releasedTerm |-> releasedTerm[self],
+     heard |-> Mutable([j \in {k \in Server : heardTerm[self][k] > 0} |->
+                           [term |-> heardTerm[self][j], round |-> heardRound[self][j], until |-> heardUntil[self][j]]])]
 
 VotersIndex == Raft!Max(LastConfig(log[self]), compacted[self])
 
@@ -154,6 +174,7 @@ Node ==
      aheadSince |-> aheadSince,
      handedOut  |-> SurelyCommitted(self),
      applied    |-> applied,
+     guard      |-> JavaGuard,
      raft       |->
         [config         |-> JavaConfig,
          peers          |-> List(peers),
@@ -235,12 +256,14 @@ Applies(ready) ==
     /\ ready.committedFrom + ready.committed.size = SurelyCommitted(self)' + 1
     /\ Holds(ready.committed, log'[self], ready.committedFrom - 1)
 
-\* The guard and the message of SendAppendEntries, and the limit of the Config.
-MaySend(j) ==
+\* The guard and the message of SendAppendEntries.
+IsSlice(j) ==
     /\ role[self] = Raft!Leader /\ j.term = currentTerm[self]
     /\ j.prevLogIndex >= 0 /\ j.prevLogIndex + j.entries.size <= Len(log[self])
     /\ j.prevLogTerm = Raft!TermAt(log[self], j.prevLogIndex) /\ Holds(j.entries, log[self], j.prevLogIndex)
-    /\ j.leaderCommit \in 0..commitIndex[self] /\ j.entries.size <= maxEntries
+    /\ j.leaderCommit \in 0..commitIndex[self]
+
+MaySend(j) == IsSlice(j) /\ j.entries.size <= maxEntries
 
 \* Each message is one that the action sends, or that a step of SendAppendEntries can send after it.
 IsSent(j) ==
@@ -264,6 +287,7 @@ KeepsLeader ==
 
 Reports(ready, action) ==
     /\ ready.action = action
+    /\ action \notin {"Action.HANDLE_REQUEST_VOTE", "Action.START_ELECTION"} => ~Guard!Votes(self)
     /\ IF action = "Action.HANDLE_APPEND_ENTRIES" /\ msg.term >= currentTerm[self] THEN leader' = msg.from ELSE KeepsLeader
     /\ elapsed' <= elapsed + (IF action = "null" THEN 1 ELSE 0)
     /\ Saves(ready)
@@ -393,7 +417,7 @@ ChangeStep(ready) ==
 RestartArguments == <<JavaConfig, Disk>>
 RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
 RestartStep(node) == RestartAccepted /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ elapsed' = 0
-                     /\ applied' = 0
+                     /\ applied' = 0 /\ Guard!Start(self, 0)
 
 CompactArguments == <<upTo>>
 CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
@@ -410,6 +434,116 @@ OfferReturns(result) ==
                          /\ result.term = currentTerm[self] /\ result.from = self
                          /\ result.to = peer /\ peer \in Peers
                          /\ result.leaderCommit \in 0..commitIndex[self]
+
+----------------------------------------------------------------------------
+\* The class Guard does what the operators of Guard.tla say. GuardedReads.tla shows that its reads are then current.
+
+KeepsRaft ==
+    /\ UNCHANGED <<serverVars, messages, compacted, elapsed, aheadSince>> /\ KeepsLeader
+    /\ role[self] = Raft!Leader => \A j \in Peers : nextIndex'[j] = nextIndex[j]
+
+KeepsCore  == KeepsRaft /\ applied' = applied
+KeepsGuard == UNCHANGED Guard!guardVars
+
+\* Times, lengths of time and the numbers of rounds are below about 2^60, like terms.
+IsSmall ==
+    /\ now \in 0..Large /\ length \in 0..Large /\ note.stamp \in 0..Large /\ note.promise \in 0..Large
+    /\ promisedTerm[self] \in 0..Large /\ round[self] \in 0..Large
+
+Note == [term |-> note.term, from |-> note.from, to |-> note.to, round |-> note.round, stamp |-> note.stamp,
+         promise |-> note.promise]
+
+IsNote(java, m) ==
+    /\ java.term = m.term /\ java.from = m.from /\ java.to = m.to
+    /\ java.round = m.round /\ java.stamp = m.stamp /\ java.promise = m.promise
+
+\* Right after a restart, which is Start(self, 0).
+ResumeGiven     == /\ length >= 0 /\ promisedUntil[self] = 0 /\ round[self] = 0 /\ releasedTerm[self] = 0
+                   /\ \A j \in Server : heardTerm[self][j] = 0
+ResumeArguments == <<length>>
+ResumeStep(nothing) == KeepsCore /\ Guard!Start(self, length)
+
+IsBoundArguments == <<now>>
+IsBoundResult    == Guard!IsBound(self, now)
+
+MayVoteGiven     == IsSmall
+MayVoteArguments == <<upTo, isReleased, now>>
+MayVoteResult    == Guard!MayVote(self, upTo, isReleased, now)
+
+GuardedVoteGiven      == VoteGiven /\ IsSmall
+GuardedVoteWellFormed == VoteWellFormed
+GuardedVoteArguments  == <<VoteArguments[1], isReleased, now>>
+GuardedVoteAccepted   == VoteAccepted /\ Guard!MayVote(self, msg.term, isReleased, now)
+GuardedVoteStep(ready) == Guard!EndPromiseFor(self, msg.term, isReleased, now) /\ VoteStep(ready)
+
+StandGiven     == IsSmall
+StandArguments == <<isReleased, now>>
+StandAccepted  == ElectAccepted /\ Guard!MayVote(self, currentTerm[self] + 1, isReleased, now)
+StandStep(ready) == Guard!EndPromiseFor(self, currentTerm[self] + 1, isReleased, now) /\ ElectStep(ready)
+
+ConfirmGiven     == IsSmall
+ConfirmArguments == <<Note, length, now>>
+ConfirmStep(response) ==
+    /\ KeepsCore /\ response.isNull = (note.term # currentTerm[self])
+    /\ IF response.isNull
+       THEN KeepsGuard
+       ELSE Guard!Confirm(self, note, length, now) /\ IsNote(response, Guard!Response(self, note, length, now))
+
+AskArguments == <<peer, length, now>>
+AskReturns(m) == m.isNull = (role[self] # Raft!Leader) /\ (~m.isNull => IsNote(m, Guard!Ask(self, peer, length, now)))
+
+ConfirmedGiven     == IsSmall
+ConfirmedArguments == <<Note>>
+ConfirmedStep(nothing) == KeepsCore /\ IF Guard!Counts(self, note) THEN Guard!Confirmed(self, note) ELSE KeepsGuard
+
+BeginGiven == IsSmall
+BeginStep(new) ==
+    LET next == Guard!NextRound(self)
+    IN /\ KeepsCore /\ new.isNull = ~Guard!KnowsCommitted(self)
+       /\ IF new.isNull
+          THEN KeepsGuard
+          ELSE Guard!Begin(self) /\ new.term = next.term /\ new.number = next.number /\ new.index = next.index
+
+ReleaseStep(leads) ==
+    KeepsCore /\ leads = (role[self] = Raft!Leader) /\ IF leads THEN Guard!Release(self) ELSE KeepsGuard
+
+IsConfirmedArguments == <<[term |-> note.term, number |-> note.round, index |-> upTo]>>
+IsConfirmedResult    == Guard!IsConfirmed(self, IsConfirmedArguments[1])
+
+HoldsLeaseGiven     == IsSmall
+HoldsLeaseArguments == <<length, now>>
+HoldsLeaseResult    == Guard!HoldsLease(self, length, now)
+
+----------------------------------------------------------------------------
+\* The class ServerCalls.
+
+\* The result is the message of a step of SendAppendEntries, with the entries after msg.prevLogIndex and up to upTo.
+SliceArguments == <<peer, msg.prevLogIndex, upTo>>
+SliceAccepted  ==
+    /\ role[self] = Raft!Leader /\ peer \in Peers
+    /\ compacted[self] <= msg.prevLogIndex /\ msg.prevLogIndex <= upTo /\ upTo <= Len(log[self])
+SliceReturns(j) ==
+    /\ SliceAccepted /\ IsSlice(j) /\ j.from = self /\ j.to = peer
+    /\ j.prevLogIndex = msg.prevLogIndex /\ j.prevLogIndex + j.entries.size = upTo /\ j.leaderCommit = commitIndex[self]
+
+\* It is Restart. All that was handed out counts as applied, so Applies hands it out no more. The promise stays.
+StepDownStep(nothing) ==
+    /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ elapsed' = 0 /\ aheadSince' = 0 - 1
+    /\ applied' = Raft!Max(applied, SurelyCommitted(self))
+
+SkipAppliedArguments == <<upTo>>
+SkipAppliedStep(nothing) == KeepsRaft /\ applied' = Raft!Max(applied, upTo)
+
+\* No step of the spec. The argument is the server's Config, with one more server at the end of its list.
+Longer(list) == [k \in 1..(Len(list) + 1) |-> IF k <= Len(list) THEN list[k] ELSE peer]
+
+AddServerGiven     == peer \notin Cluster
+AddServerArguments == <<ConfigWith(Longer(servers))>>
+AddServerStep(nothing) ==
+    /\ KeepsCore
+    /\ servers' = Append(servers, peer) /\ peers' = Append(peers, peer)
+    /\ place' = [place EXCEPT ![peer] = Len(servers) + 1]
+    /\ IsConfigured'
 
 ----------------------------------------------------------------------------
 \* The calls that change nothing.

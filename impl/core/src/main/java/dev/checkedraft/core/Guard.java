@@ -6,8 +6,9 @@ import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Takes every decision on which reads and leases depend (sections 6.4 and 6.4.1 of Ongaro's thesis; {@code
- * spec/Reads.tla}). Internal: it serves {@code server.RaftServer}.
+ * Takes every decision on which reads and leases depend (sections 6.4 and 6.4.1 of Ongaro's thesis). Each
+ * method is proved to do what {@code spec/Guard.tla} says, and {@code spec/GuardedReads.tla} has the duties of its
+ * caller. Internal: it serves {@code server.RaftServer}.
  *
  * <p>A leader sends {@link Confirm}s. A server that responds shows that it is still in the leader's term, and may also
  * promise not to vote for a while. A read is current once a quorum has responded to a Confirm that was made after the
@@ -82,37 +83,35 @@ public final class Guard {
     }
 
     /**
-     * Handles a request for a vote; null if a promise makes the server ignore it.
+     * Whether this server may vote in a term, also for itself. Only the leader that has a promise can end it early.
      *
-     * @param released whether the candidate stands because the leader of the term before has given up its lease
+     * @param released whether the leader of the term before has called {@link #release}, and asked for this election
      */
-    public static @Nullable Ready vote(RaftNode node, RequestVote m, boolean released, long now) {
-        if (!mayVote(node, m.term(), released, now)) {
-            return null;
-        }
+    public static boolean mayVote(RaftNode node, long term, boolean released, long now) {
+        long promisedTerm = node.guard.promisedTerm;
+        return !isBound(node, now) || (released && promisedTerm > 0 && term == promisedTerm + 1);
+    }
+
+    /** Handles a request for a vote. Invalid unless the server {@link #mayVote} in the request's term. */
+    public static Ready vote(RaftNode node, RequestVote m, boolean released, long now) {
+        checkMayVote(node, m.term(), released, now);
         Ready ready = node.step(m);
         node.guard.promisedUntil = 0;
         return ready;
     }
 
-    /**
-     * Starts an election; null if this server leads, or has promised not to.
-     *
-     * @param released whether the leader of the current term has called {@link #release}, and asked this server to stand
-     */
-    public static @Nullable Ready stand(RaftNode node, boolean released, long now) {
-        if (node.isLeader() || !mayVote(node, node.currentTerm() + 1, released, now)) {
-            return null;
-        }
+    /** Starts an election. Invalid on a leader, and unless the server {@link #mayVote} in the next term. */
+    public static Ready stand(RaftNode node, boolean released, long now) {
+        checkMayVote(node, node.currentTerm() + 1, released, now);
         Ready ready = node.startElection();
         node.guard.promisedUntil = 0;
         return ready;
     }
 
-    /** Only the leader that has a promise can end it early. */
-    private static boolean mayVote(RaftNode node, long term, boolean released, long now) {
-        long promisedTerm = node.guard.promisedTerm;
-        return !isBound(node, now) || (released && promisedTerm > 0 && term == promisedTerm + 1);
+    private static void checkMayVote(RaftNode node, long term, boolean released, long now) {
+        if (!mayVote(node, term, released, now)) {
+            throw new InvalidInputException(node.id() + " has promised not to vote in term " + term + " yet");
+        }
     }
 
     /**

@@ -365,7 +365,7 @@ final class Raft {
         config = larger;
         peers = larger.peers();
         if (role instanceof Leader leader) {
-            leader.progress().put(peers.get(peers.size() - 1), new Progress(0, log.lastIndex()));
+            leader.progress().put(peers.get(peers.size() - 1), new Progress(0, Math.max(1, log.lastIndex())));
         }
     }
 

@@ -74,6 +74,7 @@ public final class RaftNode implements RaftState {
     void restartInPlace() {
         raft.restart();
         elapsed = 0;
+        aheadSince = -1;
         handedOut = snapshot().index();
     }
 

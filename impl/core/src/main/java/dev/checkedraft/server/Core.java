@@ -104,10 +104,11 @@ final class Core {
     /** Starts an election, and asks these servers for votes. Returns false if a promise forbids it. */
     boolean stand(boolean released, Set<String> asked) {
         asked.forEach(this::meet);
-        Ready ready = Guard.stand(node, released, clock.now());
-        if (ready == null) {
+        long now = clock.now();
+        if (isLeader() || !Guard.mayVote(node, term() + 1, released, now)) {
             return false;
         }
+        Ready ready = Guard.stand(node, released, now);
         stepped(null, ready);
         for (Message sent : ready.messages()) {
             if (sent instanceof RequestVote request && asked.contains(request.to())) {
@@ -119,10 +120,11 @@ final class Core {
 
     /** Returns whether the vote is granted. */
     boolean vote(Body.Vote request) {
-        Ready ready = Guard.vote(node, request.message(), request.released(), clock.now());
-        if (ready == null) {
+        long now = clock.now();
+        if (!Guard.mayVote(node, request.message().term(), request.released(), now)) {
             return false;
         }
+        Ready ready = Guard.vote(node, request.message(), request.released(), now);
         stepped(request.message(), ready);
         RequestVoteResponse response = (RequestVoteResponse) ready.messages().get(0);
         outbox.send(new Body.VoteResponse(response));
