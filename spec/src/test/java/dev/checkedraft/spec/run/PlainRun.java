@@ -44,7 +44,22 @@ final class PlainRun {
 
     /** The steps of Reads.tla and GuardedReads.tla, which leave the variables of Raft.tla as they are. */
     private static final Set<String> READS = Set.of(
-            "ForwardRead", "StartRead", "ConfirmRead", "KeepRead", "Promise", "EndLease", "EndPromise", "Transfer", "PassTime", "CallStart", "CallVote", "CallAsk", "CallConfirm", "CallConfirmed", "CallBegin", "CallRelease");
+            "ForwardRead",
+            "StartRead",
+            "ConfirmRead",
+            "KeepRead",
+            "Promise",
+            "EndLease",
+            "EndPromise",
+            "Transfer",
+            "PassTime",
+            "CallStart",
+            "CallVote",
+            "CallAsk",
+            "CallConfirm",
+            "CallConfirmed",
+            "CallBegin",
+            "CallRelease");
 
     private PlainRun() {}
 
