@@ -29,10 +29,11 @@ final class RatisBugs {
     /** The failures of a run that are none of the known bugs, and cannot follow from one. */
     static List<String> unknownFailures(ThreadedReport report) {
         RatisBugs bugs = new RatisBugs(report);
-        // What clients saw in a run with a known bug may follow from it.
+        // In a run with a known bug, what clients saw and what the rules find may follow from it.
         boolean hasKnownBug = report.findings().stream().anyMatch(finding -> bugs.isKnown(finding.name()));
         return report.failures(bugs::isKnown).stream()
-                .filter(failure -> !(hasKnownBug && report.wrong().contains(failure)))
+                .filter(failure -> !hasKnownBug
+                        || report.findings().stream().map(Finding::headline).anyMatch(failure::equals))
                 .filter(failure -> !bugs.isReadOfDeposedLeader(failure))
                 .toList();
     }

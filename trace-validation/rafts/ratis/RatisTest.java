@@ -77,7 +77,7 @@ class RatisTest {
                 assertTrue(report.events().size() > 10, () -> String.join("\n", report.lines()));
                 unknown.addAll(RatisBugs.unknownFailures(report));
                 if (report.findings().isEmpty() && report.verdict() instanceof Verdict.Undecided) {
-                    unknown.remove(report.verdict().toString());
+                    unknown.removeIf(failure -> failure.contains(": undecided: "));
                     undecided++;
                 }
             }

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.report.picture.PlayPage;
 import dev.checkedraft.schedule.Setup;
@@ -84,7 +83,7 @@ class PicturePageTest {
 
     private static Browser openPicture(Path trace, Verdict verdict) throws IOException {
         Path page = dir.resolve("page.html");
-        new Picture(trace, verdict, TraceReport.of("run", verdict, 0)).write(page);
+        new Picture(trace, verdict).write(page);
         return Browser.open(page.toUri());
     }
 

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.lang.reflect.RecordComponent;
+import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -67,6 +68,8 @@ public final class JsonWriter {
             json.writeNull();
         } else if (value instanceof Long || value instanceof Integer || value instanceof LongAdder) {
             json.writeNumber(((Number) value).longValue());
+        } else if (value instanceof BigDecimal number) {
+            json.writeNumber(number);
         } else if (value instanceof String string) {
             json.writeString(string);
         } else if (value instanceof Boolean flag) {

@@ -80,7 +80,7 @@ public final class LineReader {
     }
 
     /** The eight bytes from an index on, the first one lowest. */
-    public static long eightBytes(byte[] bytes, int index) {
+    private static long eightBytes(byte[] bytes, int index) {
         return (long) LONGS.get(bytes, index);
     }
 

@@ -36,7 +36,7 @@ final class EventParser extends StateParser {
     static {
         for (TraceMessage kind : TraceMessage.values()) {
             ObjectFormat<EventParser> format = new ObjectFormat<>("a message, an object");
-            Names type = new Names(List.of(kind.label()));
+            List<String> type = List.of(kind.label());
             String quoted = '"' + kind.label() + '"';
             for (String field : kind.fields()) {
                 format.key(
@@ -56,7 +56,7 @@ final class EventParser extends StateParser {
     /** The actions of this trace's version, and their names. */
     private final List<TraceAction> actions = new ArrayList<>();
 
-    private final Names labels;
+    private final List<String> labels;
     private final Set<String> observes;
 
     /** The part of the current line that was read so far. */
@@ -78,14 +78,14 @@ final class EventParser extends StateParser {
         super(lines, name, limits);
         version = header.version();
         observes = header.observes();
-        servers = new Names(header.servers());
+        servers = header.servers();
         for (TraceAction each : TraceAction.values()) {
             boolean isOfAll = each.raft() != null || each.isRead();
             if (each == TraceAction.CHANGE_VOTERS ? version >= MEMBERS : isOfAll || version >= ANY_RAFT) {
                 actions.add(each);
             }
         }
-        labels = new Names(actions.stream().map(TraceAction::label).toList());
+        labels = actions.stream().map(TraceAction::label).toList();
     }
 
     TraceEvent event() throws IOException {
@@ -135,7 +135,7 @@ final class EventParser extends StateParser {
     private TraceAction action() throws IOException {
         int position = indexIn(labels, "an event's name");
         if (position < 0) {
-            throw expected("one of " + new TreeSet<>(labels.all));
+            throw expected("one of " + new TreeSet<>(labels));
         }
         return actions.get(position);
     }

@@ -34,7 +34,7 @@ final class HeaderParser extends StateParser {
     private static final List<String> INITIAL =
             List.of("currentTerm", "votedFor", "role", "commitIndex", "matchIndex", "log", TraceEvent.STORED);
 
-    private static final Names EFFECTS = new Names(List.of(Membership.effect(true), Membership.effect(false)));
+    private static final List<String> EFFECTS = List.of(Membership.effect(true), Membership.effect(false));
 
     private static final ObjectFormat<HeaderParser> HEADER = new ObjectFormat<HeaderParser>("a header")
             .key("format", HeaderParser::format)
@@ -43,22 +43,22 @@ final class HeaderParser extends StateParser {
             .key("observes", in -> in.names(in.stateFields(), ""))
             .key("omits", in -> in.names(TraceHeader.OMITTABLE, ""))
             .key("about", HeaderParser::about)
-            .key("quorums", ANY_RAFT, in -> in.version < MEMBERS ? in.quorums(in.servers.all.size()) : in.bySize())
+            .key("quorums", ANY_RAFT, in -> in.version < MEMBERS ? in.quorums(in.servers.size()) : in.bySize())
             .key("initial", ANY_RAFT, in -> in.byServer("an object of servers and their states", in::initial))
             .key("late", ANY_RAFT, in -> in.names(TraceHeader.LATE, ""))
-            .key("witnesses", ANY_RAFT, in -> in.names(in.servers.all, "the servers "))
+            .key("witnesses", ANY_RAFT, in -> in.names(in.servers, "the servers "))
             .key("voters", MEMBERS, StateParser::voters)
             .key("votersTakeEffect", MEMBERS, in -> in.oneOf(EFFECTS, "\"appended\" or \"committed\""));
 
-    private static final Names COMPLETE = new Names(List.of("run", "tail"));
+    private static final List<String> COMPLETE = List.of("run", "tail");
 
     private static final ObjectFormat<HeaderParser> MESSAGES_HEADER = new ObjectFormat<HeaderParser>("a header")
             .key("format", in -> in.string("the format's name"))
             .key("version", HeaderParser::messagesVersion)
             .key("servers", HeaderParser::servers)
-            .key("witnesses", in -> in.names(in.servers.all, "the servers "))
+            .key("witnesses", in -> in.names(in.servers, "the servers "))
             .key("complete", in -> in.oneOf(COMPLETE, "\"run\" or \"tail\", or no key if messages may be missing"))
-            .key("quorums", in -> in.quorums(in.servers.all.size()))
+            .key("quorums", in -> in.quorums(in.servers.size()))
             .key("about", HeaderParser::about);
 
     private static final ObjectFormat<HeaderParser> QUORUMS = new ObjectFormat<HeaderParser>(
@@ -94,13 +94,13 @@ final class HeaderParser extends StateParser {
             lookAhead(this::servers, "servers");
             KnownFields header = MESSAGES_HEADER.read(this);
             checkRequired(header);
-            Quorums quorums = header.get("quorums", Quorums.majorities(servers.all.size()));
+            Quorums quorums = header.get("quorums", Quorums.majorities(servers.size()));
             Set<String> witnesses = header.get("witnesses", Set.of());
             if (witnesses.size() >= quorums.commit()) {
                 throw problem(TOO_MANY_WITNESSES);
             }
             return new MessageLogHeader(
-                    servers.all,
+                    servers,
                     quorums,
                     Completeness.valueOf(header.get("complete", "unknown").toUpperCase(Locale.ROOT)),
                     witnesses);
@@ -115,13 +115,12 @@ final class HeaderParser extends StateParser {
     }
 
     private String format() throws IOException {
-        if (is(JsonToken.VALUE_STRING) && in.text().equals(MessageLogHeader.FORMAT)) {
+        if (is(JsonToken.VALUE_STRING) && in.getText().equals(MessageLogHeader.FORMAT)) {
             throw problem("expected a trace, found a log of messages, which only validate takes, and not with traces,"
                     + " --follow, --by-the-book, --without or --html");
         }
         return oneOf(
-                new Names(List.of(TraceHeader.FORMAT)),
-                '"' + TraceHeader.FORMAT + "\" or \"" + MessageLogHeader.FORMAT + '"');
+                List.of(TraceHeader.FORMAT), '"' + TraceHeader.FORMAT + "\" or \"" + MessageLogHeader.FORMAT + '"');
     }
 
     private void checkRequired(KnownFields header) throws IOException {
@@ -144,7 +143,7 @@ final class HeaderParser extends StateParser {
         }
         TraceHeader parsed = new TraceHeader(
                 version,
-                servers.all,
+                servers,
                 observes,
                 header.get("about", Map.of()),
                 header.get("omits", Set.of()),
@@ -177,7 +176,7 @@ final class HeaderParser extends StateParser {
             throw problem("expected a header with \"votersTakeEffect\", \"appended\" or \"committed\"");
         }
         boolean onAppend = effect.equals(Membership.effect(true));
-        return new Membership(header.get("voters", Voters.of(servers.all)), onAppend, header.get("quorums", Map.of()));
+        return new Membership(header.get("voters", Voters.of(servers)), onAppend, header.get("quorums", Map.of()));
     }
 
     /** Also recognizes a key of a later version, and a line that is no header. */
@@ -216,7 +215,7 @@ final class HeaderParser extends StateParser {
         if (names.isEmpty()) {
             throw problem("expected 1 to " + most + " servers, found none");
         }
-        servers = new Names(names);
+        servers = names;
         return names;
     }
 
@@ -309,13 +308,13 @@ final class HeaderParser extends StateParser {
     private Map<String, String> about() throws IOException {
         Map<String, String> about = new LinkedHashMap<>();
         require(JsonToken.START_OBJECT, "an object with string values");
-        while (in.next() != JsonToken.END_OBJECT) {
-            String key = in.text();
-            JsonToken token = in.next();
+        while (in.nextToken() != JsonToken.END_OBJECT) {
+            String key = in.getText();
+            JsonToken token = in.nextToken();
             if (token == null || !token.isScalarValue() || (token == JsonToken.VALUE_NUMBER_FLOAT && in.isNaN())) {
                 throw expected("a string, a number, true, false or null");
             }
-            if (about.put(key, in.text()) != null) {
+            if (about.put(key, in.getText()) != null) {
                 throw repeatedKey(key);
             }
             if (about.size() > MAX_ABOUT) {

@@ -33,6 +33,9 @@ abstract class LineParser {
     /** The maximum length of trace text in an error message, in characters. */
     private static final int MAX_SHOWN = 100;
 
+    /** The maximum length of a key or a number, in characters. */
+    private static final int MAX_LENGTH = 100;
+
     /** The maximum nesting depth of objects and arrays. */
     private static final int MAX_DEPTH = 10;
 
@@ -49,7 +52,7 @@ abstract class LineParser {
     /** The version of the trace's format. */
     int version = TraceHeader.VERSION;
 
-    Tokens in;
+    JsonParser in;
 
     @SuppressWarnings("nullness:initialization.fields.uninitialized") // "in" is set before each use
     LineParser(LineReader lines, String name, TraceLimits limits) {
@@ -59,8 +62,8 @@ abstract class LineParser {
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(MAX_DEPTH)
                         .maxStringLength(limits.lineBytes())
-                        .maxNameLength(Tokens.MAX_LENGTH)
-                        .maxNumberLength(Tokens.MAX_LENGTH)
+                        .maxNameLength(MAX_LENGTH)
+                        .maxNumberLength(MAX_LENGTH)
                         .build())
                 // Accept NaN and the like as values, so that the error can say what was expected.
                 .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
@@ -78,23 +81,8 @@ abstract class LineParser {
         T read(K key) throws IOException;
     }
 
-    /** Parses the current line, which must be one object. A line with an error is parsed again by Jackson, which explains it. */
+    /** Parses the current line, which must be one object. */
     <T> T line(String what, Value<T> object) throws IOException {
-        in = new Tokens(lines.buffer(), lines.start(), lines.length());
-        try {
-            if (in.next() == JsonToken.START_OBJECT) {
-                T result = object.read();
-                if (in.isAtEnd()) {
-                    return result;
-                }
-            }
-        } catch (IOException e) {
-            // Jackson finds it again, with its position in the line.
-        }
-        return lineByJackson(what, object);
-    }
-
-    private <T> T lineByJackson(String what, Value<T> object) throws IOException {
         byte[] buffer = lines.buffer();
         int start = lines.start();
         int length = lines.length();
@@ -110,10 +98,10 @@ abstract class LineParser {
         }
         JsonParser parser = json.createParser(buffer, start, length);
         try {
-            in = new Tokens(parser);
-            in.next();
+            in = parser;
+            in.nextToken();
             T result = object.read();
-            if (in.next() != null) {
+            if (in.nextToken() != null) {
                 throw expected("the end of the line (jq -c . writes one object per line)");
             }
             return result;
@@ -122,7 +110,7 @@ abstract class LineParser {
         } catch (JsonEOFException e) {
             throw errorAt(length, LineDiagnosis.describeUnfinished(lines));
         } catch (StreamConstraintsException e) {
-            throw problem("limit exceeded: keys and numbers have at most " + Tokens.MAX_LENGTH
+            throw problem("limit exceeded: keys and numbers have at most " + MAX_LENGTH
                     + " characters, and objects are nested at most " + MAX_DEPTH + " deep");
         } catch (IOException e) {
             throw notJson(e, parser);
@@ -133,9 +121,7 @@ abstract class LineParser {
 
     /** Describes a line that is not valid JSON or not valid UTF-8. */
     private TraceFormatException notJson(IOException e, JsonParser parser) {
-        if (lines.isUnended()
-                && !parser.getParsingContext().inRoot()
-                && LineDiagnosis.endsInToken(lines, in.offset())) {
+        if (lines.isUnended() && !parser.getParsingContext().inRoot() && LineDiagnosis.endsInToken(lines, offset())) {
             return errorAt(lines.length(), LineDiagnosis.describeUnfinished(lines));
         }
         String other = LineDiagnosis.describeNonText(lines);
@@ -153,9 +139,9 @@ abstract class LineParser {
 
     /** Advances to the value of the next key that is present, and returns the key; null at the end of the object. */
     private @Nullable String nextKey() throws IOException {
-        while (in.next() == JsonToken.FIELD_NAME) {
-            String key = in.text();
-            if (in.next() != JsonToken.VALUE_NULL || isNullAValue(key)) {
+        while (in.nextToken() == JsonToken.FIELD_NAME) {
+            String key = in.getText();
+            if (in.nextToken() != JsonToken.VALUE_NULL || isNullAValue(key)) {
                 return key;
             }
         }
@@ -168,10 +154,10 @@ abstract class LineParser {
 
     /** Reads the value at a path of keys from the line's object, without advancing; null if it is absent. */
     <T> @Nullable T lookAhead(Value<T> value, String... path) throws IOException {
-        Tokens behind = in;
+        JsonParser behind = in;
         try (JsonParser ahead = json.createParser(lines.buffer(), lines.start(), lines.length())) {
-            in = new Tokens(ahead);
-            in.next();
+            in = ahead;
+            in.nextToken();
             T found = skipTo(path, ahead) ? value.read() : null;
             // After an exception, the position of the error is that of the parser ahead.
             in = behind;
@@ -192,7 +178,7 @@ abstract class LineParser {
     }
 
     boolean is(JsonToken token) {
-        return in.current == token;
+        return in.currentToken() == token;
     }
 
     void require(JsonToken token, String what) throws IOException {
@@ -205,7 +191,7 @@ abstract class LineParser {
     <T> List<T> list(String what, Value<T> element) throws IOException {
         require(JsonToken.START_ARRAY, what);
         List<T> list = new ArrayList<>(2);
-        while (in.next() != JsonToken.END_ARRAY) {
+        while (in.nextToken() != JsonToken.END_ARRAY) {
             list.add(element.read());
         }
         return list;
@@ -226,10 +212,10 @@ abstract class LineParser {
     /** Reads an array of some of these names; {@code source} precedes them in the error message. */
     Set<String> names(Collection<String> allowed, String source) throws IOException {
         List<String> names = distinct("an array of names", "", () -> {
-            if (!is(JsonToken.VALUE_STRING) || !allowed.contains(in.text())) {
+            if (!is(JsonToken.VALUE_STRING) || !allowed.contains(in.getText())) {
                 throw expected("one of " + source + allowed);
             }
-            return in.text();
+            return in.getText();
         });
         return Collections.unmodifiableSet(new LinkedHashSet<>(names));
     }
@@ -266,19 +252,19 @@ abstract class LineParser {
     // ------------------------------------------------------------------------------------------------------- scalars
 
     long integer() throws IOException {
-        if (in.current == JsonToken.VALUE_NUMBER_INT) {
-            long number = in.integer();
+        if (in.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+            long number = (long) in.getValueAsDouble();
             if (number >= 0 && number <= TraceEvent.MAX_NUMBER) {
                 return number;
             }
         } else if (is(JsonToken.VALUE_NUMBER_FLOAT)) {
             // JSON Schema treats 1.0 as an integer, and some languages write integers like that.
-            double number = in.isNaN() ? -1 : Double.parseDouble(in.text());
+            double number = in.isNaN() ? -1 : Double.parseDouble(in.getText());
             if (number == Math.rint(number) && number >= 0 && number <= TraceEvent.MAX_NUMBER) {
                 return (long) number;
             }
         }
-        boolean isTooLarge = is(JsonToken.VALUE_NUMBER_INT) && in.integer() > TraceEvent.MAX_NUMBER;
+        boolean isTooLarge = is(JsonToken.VALUE_NUMBER_INT) && in.getValueAsDouble() > TraceEvent.MAX_NUMBER;
         throw expected("an integer from 0 to " + TraceEvent.MAX_NUMBER
                 + (isTooLarge ? " (if indexes are greater, subtract the same number from all)" : ""));
     }
@@ -292,7 +278,7 @@ abstract class LineParser {
     }
 
     boolean bool() throws IOException {
-        JsonToken token = in.current;
+        JsonToken token = in.currentToken();
         if (token != JsonToken.VALUE_TRUE && token != JsonToken.VALUE_FALSE) {
             throw expected("true or false");
         }
@@ -301,36 +287,36 @@ abstract class LineParser {
 
     String string(String what) throws IOException {
         require(JsonToken.VALUE_STRING, what);
-        return in.text();
+        return in.getText();
     }
 
-    String oneOf(Names names, String what) throws IOException {
+    String oneOf(List<String> names, String what) throws IOException {
         int index = indexIn(names, what);
         if (index < 0) {
             throw expected(what);
         }
-        return names.all.get(index);
+        return names.get(index);
     }
 
     /** Reads a string, and returns its index among the names; -1 if it is none of them. */
-    int indexIn(Names names, String what) throws IOException {
+    int indexIn(List<String> names, String what) throws IOException {
         require(JsonToken.VALUE_STRING, what);
-        return in.indexIn(names);
+        return names.indexOf(in.getText());
     }
 
     // -------------------------------------------------------------------------------------------------------- errors
 
     TraceFormatException expected(String what) throws IOException {
-        JsonToken token = in.current;
+        JsonToken token = in.currentToken();
         String found = token == null
                 ? "the end of the line"
                 : switch (token) {
                     case START_OBJECT -> "an object";
                     case START_ARRAY -> "an array";
-                    case VALUE_STRING -> "\"" + shown(in.text()) + "\"";
+                    case VALUE_STRING -> "\"" + shown(in.getText()) + "\"";
                     case VALUE_NUMBER_FLOAT ->
-                        shown(in.text()) + (in.isNaN() ? " (omit an unknown value, or write null)" : "");
-                    default -> shown(in.text());
+                        shown(in.getText()) + (in.isNaN() ? " (omit an unknown value, or write null)" : "");
+                    default -> shown(in.getText());
                 };
         return problem("expected " + what + ", found " + found);
     }
@@ -349,12 +335,17 @@ abstract class LineParser {
     }
 
     private TraceFormatException errorAtKey(String problem) {
-        int value = in.offset();
+        int value = offset();
         return errorAt(LineDiagnosis.findKeyOffset(lines, value), problem);
     }
 
     TraceFormatException problem(String problem) {
-        return errorAt(Math.max(0, in.offset()), problem);
+        return errorAt(Math.max(0, offset()), problem);
+    }
+
+    /** Where the current token begins in its line. */
+    private int offset() {
+        return (int) in.currentTokenLocation().getByteOffset();
     }
 
     private TraceFormatException errorAt(long offset, String problem) {

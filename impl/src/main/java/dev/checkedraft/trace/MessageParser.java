@@ -16,8 +16,8 @@ final class MessageParser extends StateParser {
     private static final int MAX_TIME = 64;
 
     private static final List<TraceMessage> KINDS = List.of(TraceMessage.values());
-    private static final Names TYPES =
-            new Names(KINDS.stream().map(TraceMessage::label).toList());
+    private static final List<String> TYPES =
+            KINDS.stream().map(TraceMessage::label).toList();
 
     /** The fields of all kinds of messages, since the type may come last in a line. */
     private static final List<String> FIELDS =
@@ -64,7 +64,7 @@ final class MessageParser extends StateParser {
     MessageParser(LineReader lines, String name, TraceLimits limits, List<String> all) {
         super(lines, name, limits);
         version = TraceHeader.MEMBERS; // entries in any form
-        servers = new Names(all);
+        servers = all;
     }
 
     ReportedMessage message() throws IOException {
@@ -98,7 +98,7 @@ final class MessageParser extends StateParser {
     private int type() throws IOException {
         int position = indexIn(TYPES, "a message's type");
         if (position < 0) {
-            throw expected("one of " + TYPES.all + " (leave out PreVote and other messages)");
+            throw expected("one of " + TYPES + " (leave out PreVote and other messages)");
         }
         return position;
     }
@@ -106,10 +106,10 @@ final class MessageParser extends StateParser {
     private String readTime() throws IOException {
         boolean isScalar =
                 is(JsonToken.VALUE_STRING) || is(JsonToken.VALUE_NUMBER_INT) || is(JsonToken.VALUE_NUMBER_FLOAT);
-        if (!isScalar || in.text().length() > MAX_TIME) {
+        if (!isScalar || in.getText().length() > MAX_TIME) {
             throw expected("a number, or a string of at most " + MAX_TIME + " characters");
         }
-        time = in.text();
+        time = in.getText();
         return time;
     }
 
@@ -137,8 +137,8 @@ final class MessageParser extends StateParser {
         return new ReportedMessage(
                 kind,
                 values[TERM],
-                servers.all.get((int) values[FROM]),
-                values[TO] == UNKNOWN ? "" : servers.all.get((int) values[TO]),
+                servers.get((int) values[FROM]),
+                values[TO] == UNKNOWN ? "" : servers.get((int) values[TO]),
                 Math.max(values[LAST_LOG_INDEX], values[PREV_LOG_INDEX]),
                 Math.max(values[LAST_LOG_TERM], values[PREV_LOG_TERM]),
                 ReportedMessage.entriesIn(entries),

@@ -1,5 +1,6 @@
 package dev.checkedraft.trace;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import java.io.IOException;
 import java.util.Arrays;
@@ -21,7 +22,6 @@ final class ObjectFormat<P extends LineParser> {
     private record Key<P>(String name, int since, Value<P> value) {}
 
     private final String what;
-    private Names names = new Names(List.of());
 
     @SuppressWarnings("unchecked") // Java cannot create a generic array, and a list is measurably slower
     private Key<P>[] keys = (Key<P>[]) new Key<?>[0];
@@ -41,7 +41,7 @@ final class ObjectFormat<P extends LineParser> {
     ObjectFormat<P> key(String name, int since, Value<P> value) {
         keys = Arrays.copyOf(keys, keys.length + 1);
         keys[keys.length - 1] = new Key<>(name, since, value);
-        names = new Names(names(Integer.MAX_VALUE));
+
         return this;
     }
 
@@ -49,21 +49,10 @@ final class ObjectFormat<P extends LineParser> {
     KnownFields read(P parser) throws IOException {
         parser.require(JsonToken.START_OBJECT, what);
         @Nullable Object[] values = new @Nullable Object[keys.length];
-        int position = -1;
-        Tokens in = parser.in;
-        while (true) {
-            position = in.toValueOf(names, position + 1); // keys usually come in the order of the table
-            String name;
-            if (position >= 0) {
-                name = keys[position].name;
-            } else if (in.next() == JsonToken.END_OBJECT) {
-                return new KnownFields(this, values);
-            } else {
-                name = in.text();
-                position = position(name);
-                in.next();
-            }
-            if (in.current != JsonToken.VALUE_NULL || LineParser.isNullAValue(name)) {
+        JsonParser in = parser.in;
+        for (String name = in.nextFieldName(); name != null; name = in.nextFieldName()) {
+            int position = position(name);
+            if (in.nextToken() != JsonToken.VALUE_NULL || LineParser.isNullAValue(name)) {
                 if (position < 0 || keys[position].since > parser.version) {
                     throw parser.unknownKey(name, this);
                 }
@@ -73,6 +62,7 @@ final class ObjectFormat<P extends LineParser> {
                 values[position] = keys[position].value.read(parser);
             }
         }
+        return new KnownFields(this, values);
     }
 
     /** The position of a key in the table; -1 if there is no such key. */

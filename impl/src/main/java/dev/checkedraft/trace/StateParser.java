@@ -15,7 +15,7 @@ import java.util.Optional;
 
 /** Parses the states of servers, for the header and for events. */
 abstract class StateParser extends LineParser {
-    private static final Names ROLES = new Names(StateField.ROLES);
+    private static final List<String> ROLES = StateField.ROLES;
 
     private static final ObjectFormat<StateParser> STATE = stateFormat();
 
@@ -37,7 +37,7 @@ abstract class StateParser extends LineParser {
     private final TraceLimits limits;
 
     /** The header's servers. All events share these strings. */
-    Names servers = new Names(List.of());
+    List<String> servers = List.of();
 
     StateParser(LineReader lines, String name, TraceLimits limits) {
         super(lines, name, limits);
@@ -78,7 +78,7 @@ abstract class StateParser extends LineParser {
     }
 
     private String server(String what) throws IOException {
-        return servers.all.get(serverNumber(what));
+        return servers.get(serverNumber(what));
     }
 
     /** Reads a server's name, and returns its position in the header. */
@@ -91,7 +91,7 @@ abstract class StateParser extends LineParser {
     }
 
     private String allServers() {
-        return "the servers " + String.join(", ", servers.all);
+        return "the servers " + String.join(", ", servers);
     }
 
     private List<String> serverSet() throws IOException {
@@ -100,7 +100,7 @@ abstract class StateParser extends LineParser {
 
     /** Reads an object whose keys are names of servers. */
     <T> Map<String, T> byServer(String what, KeyedValue<String, T> value) throws IOException {
-        return map(what, key -> servers.all.contains(key) ? key : null, this::allServers, value);
+        return map(what, key -> servers.contains(key) ? key : null, this::allServers, value);
     }
 
     Voters voters() throws IOException {

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.BiConsumer;
 
 /** A file or stream of which the first line has been read, to tell a trace from a log of messages. */
 public final class TraceInput implements Closeable {
@@ -21,7 +20,6 @@ public final class TraceInput implements Closeable {
     final String name;
     final TraceLimits limits;
     final LineReader lines;
-    BiConsumer<TraceEvent, TraceLocation> listener = (event, where) -> {};
 
     /**
      * Reads the first line of a stream, which {@link #close()} closes.
@@ -64,11 +62,6 @@ public final class TraceInput implements Closeable {
     /** Reads the input as a trace. */
     public TraceReader trace() throws IOException {
         return new TraceReader(this);
-    }
-
-    /** Shows a listener each further event of the trace, in the thread that reads it. */
-    public void onEvent(BiConsumer<TraceEvent, TraceLocation> each) {
-        listener = each;
     }
 
     /** Reads the input as a log of messages. */

@@ -80,7 +80,7 @@ public final class TraceReader implements Closeable {
         while (lines.next()) {
             TraceEvent event = without == null ? events.event() : without.event(events.event());
             if (event != null) {
-                in.listener.accept(event, new TraceLocation(in.name, lines.number()));
+
                 return event;
             }
         }

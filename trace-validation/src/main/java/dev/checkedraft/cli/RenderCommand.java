@@ -1,18 +1,21 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.ValidatorOptions;
-import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ErrorText;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.picture.Picture;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.trace.TraceReader;
-import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,12 +58,11 @@ final class RenderCommand implements Callable<Integer> {
         Picture picture;
         long began = System.nanoTime();
         try (TraceReader reader = TraceReader.open(trace)) {
-            Verdict verdict = TraceValidator.validateReadingAhead(
-                    reader, options, events -> progress.show("%,d events validated", events));
+            Judgement judgement = new Judge(options, Acceptance.NOTHING, false)
+                    .ofFiles(List.of(reader), Set.of(), events -> progress.show("%,d events validated", events));
             progress.clear();
-            report = TraceReport.of(trace.toString(), verdict, (System.nanoTime() - began) / 1e9);
-            report = strict ? report.requiringSafety() : report;
-            picture = new Picture(trace, verdict, report);
+            report = TraceReport.of(trace.toString(), judgement, false, (System.nanoTime() - began) / 1e9);
+            picture = new Picture(trace, judgement.verdict());
         } catch (IOException | IllegalArgumentException e) {
             progress.clear();
             System.err.println(PrintableText.lines(ErrorText.ofTrace(e)));

@@ -1,5 +1,6 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
@@ -14,6 +15,7 @@ import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.report.tlaexport.TraceModule;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
@@ -229,7 +231,7 @@ final class ValidateCommand implements Callable<Integer> {
         if (isLive) {
             return validateLive(traces);
         }
-        CompleteTraces complete = new CompleteTraces(options(), goOn ? known : null, without, failsOnlyIfUnsafe());
+        CompleteTraces complete = new CompleteTraces(new Judge(options(), acceptance(), goOn), without);
         if (!merge && traces.size() > 1) {
             return finish(complete.each(traces), false);
         }
@@ -240,6 +242,17 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--html draws a trace, not a log of messages");
         }
         return finish(List.of(report), false);
+    }
+
+    private Acceptance acceptance() {
+        for (String name : known) {
+            if (!Judge.isName(name)) {
+                throw new IllegalArgumentException(
+                        "no divergence is named \"" + name
+                                + "\": expected a name that --go-on lists, such as \"HandleAppendEntriesResponse: matchIndex\"");
+            }
+        }
+        return new Acceptance(known, failsOnlyIfUnsafe() ? Grade.UNSAFE : Grade.DEVIATES);
     }
 
     /** No trace shows that a server dies or stalls, so these grades accept deviations alone, like "unsafe". */
@@ -337,7 +350,7 @@ final class ValidateCommand implements Callable<Integer> {
         Path page = html;
         Verdict verdict = singleVerdict;
         if (page != null && verdict != null) {
-            new Picture(Path.of(reports.get(0).name()), verdict, reports.get(0)).write(page);
+            new Picture(Path.of(reports.get(0).name()), verdict).write(page);
         }
         if (coverage != null) {
             CoverageFile.add(coverage, evidence(reports));
@@ -355,7 +368,7 @@ final class ValidateCommand implements Callable<Integer> {
             System.err.println(PrintableText.lines(report.line()));
         }
         if (format == Format.JSON) {
-            System.out.println(report.json().get());
+            System.out.println(report.json());
         } else if (report.kind() != TraceReport.Kind.UNREADABLE) {
             System.out.println(PrintableText.lines(text));
         }

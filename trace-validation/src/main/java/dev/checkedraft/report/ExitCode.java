@@ -1,5 +1,6 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.safety.rules.Acceptance;
 import java.util.Comparator;
 import java.util.List;
 
@@ -24,6 +25,14 @@ public final class ExitCode {
     static final Comparator<Integer> BY_WEIGHT = Comparator.comparing(List.of(OK, UNDECIDED, FAILED, USAGE)::indexOf);
 
     private ExitCode() {}
+
+    public static int of(Acceptance.Outcome outcome) {
+        return switch (outcome) {
+            case PASSED -> OK;
+            case UNDECIDED -> UNDECIDED;
+            case FAILED -> FAILED;
+        };
+    }
 
     /** The exit code for two results together. */
     public static int worse(int a, int b) {

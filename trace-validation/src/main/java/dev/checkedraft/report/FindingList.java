@@ -1,7 +1,6 @@
 package dev.checkedraft.report;
 
 import dev.checkedraft.explain.Finding;
-import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -11,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Formats the divergences of traces, grouped by name or by cause, as text and as JSON. */
 public final class FindingList {
@@ -49,7 +47,12 @@ public final class FindingList {
                 (grading.verdict().isKept() ? deviating : incomplete).add(grading.label() + ": " + report.name());
             }
         }
-        return Stream.of(unsafe.stream().map(Grading::line).toList(), incomplete, deviating)
+        return Stream.of(
+                        unsafe.stream()
+                                .map(grading -> grading.line() + grading.condition())
+                                .toList(),
+                        incomplete,
+                        deviating)
                 .flatMap(List::stream)
                 .map(line -> "\n  grade: " + line)
                 .collect(Collectors.joining());
@@ -83,11 +86,9 @@ public final class FindingList {
                 .collect(Collectors.joining());
     }
 
-    /** Adds the key {@code found} to a JSON object and, if validation ended before the trace did, {@code stopped}. */
-    static String addTo(String object, List<Finding> found, @Nullable String stopped) {
-        return object.substring(0, object.lastIndexOf('}')) + ",\"found\":"
-                + JsonWriter.text(found.stream().map(FindingList::fields).toList())
-                + (stopped == null ? "" : ",\"stopped\":" + JsonWriter.text(stopped)) + "}";
+    /** The value of the key {@code found} in JSON. */
+    static List<Map<String, Object>> fields(List<Finding> found) {
+        return found.stream().map(FindingList::fields).toList();
     }
 
     private static Map<String, Object> fields(Finding finding) {

@@ -2,21 +2,23 @@ package dev.checkedraft.report;
 
 import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Words what the five rules say about a run, as text and as JSON.
  *
- * @param known the names of the rules whose violations are accepted; null to show only the first violation
+ * @param acceptance says which violations are known
+ * @param listsAll false to show only the first violation
+ * @param unless the condition of a violation that needs the whole record
  */
-public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
+public record Grading(RuleVerdict verdict, Acceptance acceptance, boolean listsAll, String unless) {
     /** The label of a trace that diverges, and is too incomplete for the rules to say more. */
     public static final String INCOMPLETE = "incomplete";
 
@@ -29,7 +31,7 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
     }
 
     private boolean isKnown(Violation violation) {
-        return known != null && known.contains(violation.rule().label());
+        return !acceptance.fails(violation);
     }
 
     /** The first violation that is not known; null if there is none. */
@@ -51,16 +53,8 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
     private List<Violation> others() {
         Violation failing = failing();
         return verdict.violations().stream()
-                .filter(other -> known != null && !Objects.equals(other, failing))
+                .filter(other -> listsAll && !Objects.equals(other, failing))
                 .toList();
-    }
-
-    /** @param needsAll whether a run fails to pass if anything was not checked */
-    int exit(boolean needsAll) {
-        if (failing() != null) {
-            return ExitCode.FAILED;
-        }
-        return verdict.isUndecided() || (needsAll && !verdict.unchecked().isEmpty()) ? ExitCode.UNDECIDED : ExitCode.OK;
     }
 
     /** The grade of a diverged trace on one line. */
@@ -75,6 +69,16 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
                         : ": no rule is certainly broken, but the trace does not show that all are kept");
     }
 
+    /** The condition of the violation in {@link #line}, for where its details are not shown; empty if it has none. */
+    String condition() {
+        Violation shown = shown();
+        return shown == null ? "" : condition(shown);
+    }
+
+    private String condition(Violation violation) {
+        return violation.needsWholeRecord() ? ", " + unless : "";
+    }
+
     /** The evidence for a violation, and what was checked, as indented lines that each follow a line break. */
     String details(String indent) {
         List<String> lines = new ArrayList<>();
@@ -82,12 +86,13 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
         if (failing != null) {
             failing.shownBy().stream().limit(MAX_LINES).forEach(line -> lines.add("shown by " + line));
             lines.add("breaks " + failing.rule().label() + ": " + failing.rule().statement());
-            if (!failing.condition().isEmpty()) {
-                lines.add("unless " + failing.condition());
+            if (failing.needsWholeRecord()) {
+                lines.add(unless);
             }
         }
         for (Violation other : others()) {
-            lines.add("breaks " + other.rule().label() + ": " + other.at() + (isKnown(other) ? " (known)" : ""));
+            lines.add("breaks " + other.rule().label() + ": " + other.at() + condition(other)
+                    + (isKnown(other) ? " (known)" : ""));
         }
         lines.addAll(verdict.checked().lines());
         unchecked().forEach(what -> lines.add("not checked: " + what));
@@ -120,6 +125,7 @@ public record Grading(RuleVerdict verdict, @Nullable Set<String> known) {
     private static Map<String, Object> fields(Violation violation) {
         Map<String, Object> fields = fields(violation.at());
         fields.put("rule", violation.rule().label());
+        fields.put("needsWholeRecord", violation.needsWholeRecord());
         fields.put("shownBy", violation.shownBy().stream().map(Grading::fields).toList());
         return fields;
     }

@@ -1,12 +1,14 @@
 package dev.checkedraft.report;
 
+import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.messages.MemoryEstimates;
 import dev.checkedraft.safety.recorded.MessageLogRules;
-import dev.checkedraft.safety.recorded.RuleVerdict;
-import dev.checkedraft.safety.recorded.StatedFacts;
 import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.MessageLogReader;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceEvent;
@@ -23,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
@@ -111,7 +114,7 @@ public final class LiveValidation {
         return validation;
     }
 
-    /** Reads standard input to its end despite a divergence, which then fails only if one of the five rules is broken. */
+    /** Reads standard input to its end despite a divergence, which then fails only if a rule is broken. */
     public void failOnlyIfUnsafe() {
         failsOnlyIfUnsafe = true;
     }
@@ -145,7 +148,11 @@ public final class LiveValidation {
     /** Stops validating, and reports the verdicts so far on all runs that are not over. */
     public void stop() {
         stopped = true;
-        runs.forEach(run -> run.end(run.verdict()));
+        runs.forEach(Run::stop);
+    }
+
+    private Judge judge() {
+        return new Judge(options, new Acceptance(Set.of(), failsOnlyIfUnsafe ? Grade.UNSAFE : Grade.DEVIATES), false);
     }
 
     private void read(Run run, int trace) {
@@ -205,7 +212,6 @@ public final class LiveValidation {
         /** The rules, which standard input must pass while it arrives, since it cannot be read again. */
         private @Nullable TraceRules rules;
 
-        private @Nullable StatedFacts facts;
         private boolean hasVerdict;
         private boolean isOver;
         private long events;
@@ -245,8 +251,7 @@ public final class LiveValidation {
             header = its;
             validator = made;
             merger = names.size() == 1 ? null : new Merger(made, names.size());
-            rules = isStandardInput() ? new TraceRules(its, false) : null;
-            facts = StatedFacts.ofConforming(its, name);
+            rules = isStandardInput() ? new TraceRules(its, false, false) : null;
         }
 
         /** Validates the next event of a trace; returns false once the run is over. */
@@ -257,23 +262,12 @@ public final class LiveValidation {
                 return false;
             }
             events++;
-            if (facts != null) {
-                facts.addConforming(event, where);
-            }
+
             boolean goesOn;
             if (all == null) {
-                rules = events > MAX_GRADED && !failsOnlyIfUnsafe ? null : rules;
-                TraceRules checked = rules;
-                if (checked != null) {
-                    checked.add(event, where);
-                }
-                if (!hasVerdict && !only.feed(event, where)) {
-                    hasVerdict = true;
-                    if (checked != null) {
-                        checked.divergesAt(where);
-                    }
-                }
-                goesOn = !hasVerdict || (failsOnlyIfUnsafe && only.verdict() instanceof Verdict.Diverged);
+                grade(event, where);
+                hasVerdict = hasVerdict || !only.feed(event, where);
+                goesOn = !hasVerdict || (failsOnlyIfUnsafe && !(only.verdict() instanceof Verdict.Undecided));
             } else {
                 largest[source] = Math.max(largest[source], MemoryEstimates.of(event));
                 while (all.waiting(source) * largest[source] > maxBytesAhead && !isOver) {
@@ -287,6 +281,16 @@ public final class LiveValidation {
                 end(verdict());
             }
             return goesOn;
+        }
+
+        private void grade(TraceEvent event, TraceLocation where) {
+            TraceRules checked = rules;
+            TraceHeader its = header;
+            if (checked != null && (events <= MAX_GRADED || failsOnlyIfUnsafe)) {
+                checked.add(event, where);
+            } else if (checked != null && its != null && events == MAX_GRADED + 1) {
+                rules = new TraceRules(its, false, false);
+            }
         }
 
         synchronized void traceEnded(int source) {
@@ -307,27 +311,29 @@ public final class LiveValidation {
             String name = name();
             MessageLogRules log = messages;
             if (log != null) {
-                return TraceReport.ofMessages(
-                        name, log.messages(), new Grading(log.verdict(endedTraces > 0), null), seconds());
+                Judgement judgement = judge().ofMessages(log.verdict(endedTraces > 0));
+                return TraceReport.ofMessages(name, log.messages(), judgement, false, seconds());
             }
-            if (validator == null) {
+            TraceHeader its = header;
+            TraceValidator only = validator;
+            if (its == null || only == null) {
                 return TraceReport.unreadable(name, name + ": no complete header so far", seconds());
             }
-            Merger all = merger;
-            Verdict verdict = all == null ? validator.verdict() : all.verdict();
-            TraceReport report = TraceReport.of(name, verdict, seconds());
             TraceRules checked = rules;
-            if (checked != null && (verdict instanceof Verdict.Diverged || verdict instanceof Verdict.Unsafe)) {
-                RuleVerdict soFar = checked.verdict();
-                String rest = "the rest of the input"
-                        + (failsOnlyIfUnsafe ? "" : ", which is read only with --fail-on unsafe, or from a file");
-                return report.graded(
-                        new Grading(endedTraces > 0 ? soFar : soFar.without(rest), null),
-                        checked.hasGap(),
-                        failsOnlyIfUnsafe);
+            if (checked != null && (endedTraces == 0 || (events > MAX_GRADED && !failsOnlyIfUnsafe))) {
+                checked.leaveOut("the rest of the input"
+                        + (failsOnlyIfUnsafe ? "" : ", which is read only with --fail-on unsafe, or from a file"));
             }
-            report = options.strict() && all == null ? report.requiringSafety() : report;
-            return report.comparedWith(facts, null);
+            Merger all = merger;
+            Verdict verdict = all == null ? only.verdict() : all.verdict();
+            List<String> files = isStandardInput() ? List.of(name) : names;
+            return TraceReport.of(name, judge().ofReplay(its, files, verdict, checked), false, seconds());
+        }
+
+        synchronized void stop() {
+            if (!isOver) {
+                end(verdict());
+            }
         }
 
         synchronized void end(TraceReport report) {

@@ -21,12 +21,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GoOnTest {
     /** A leader updates the matchIndex of the wrong follower (line 7), and a server votes twice in a term (line 9). */
     private static final String TWO_BUGS = """
-        {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['votedFor','matchIndex']}
+        {'format':'checked-raft-trace','version':2,'servers':['a','b','c'],'observes':['currentTerm','votedFor','matchIndex']}
         {'event':'StartElection','node':'a','state':{'currentTerm':1,'votedFor':'a','role':'Candidate'}}
-        {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':1},'sent':{'voteGranted':true},'state':{'votedFor':'a'}}
+        {'event':'HandleRequestVote','node':'b','msg':{'from':'a','term':1},'sent':{'voteGranted':true},'state':{'currentTerm':1,'votedFor':'a'}}
         {'event':'HandleRequestVoteResponse','node':'a','msg':{'from':'b'},'state':{'role':'Leader','log':{'length':1}}}
         {'event':'SendAppendEntries','node':'a','msg':{'to':'b','prevLogIndex':0,'entries':{'length':1}}}
-        {'event':'HandleAppendEntries','node':'b','msg':{'from':'a'},'sent':{'success':true,'matchIndex':1}}
+        {'event':'HandleAppendEntries','node':'b','msg':{'from':'a','prevLogIndex':0,'entries':{'length':1}},'sent':{'success':true,'matchIndex':1}}
         {'event':'HandleAppendEntriesResponse','node':'a','msg':{'from':'b'},'state':{'matchIndex':{'b':0,'c':1}}}
         {'event':'StartElection','node':'c','state':{'currentTerm':1,'votedFor':'c','role':'Candidate'}}
         {'event':'HandleRequestVote','node':'b','msg':{'from':'c','term':1},'sent':{'voteGranted':true},'state':{'votedFor':'c'}}
@@ -34,6 +34,8 @@ class GoOnTest {
 
     private static final String MATCH = "HandleAppendEntriesResponse: matchIndex";
     private static final String VOTE = "HandleRequestVote: votedFor, sent.voteGranted";
+
+    private static final String RULE = "VoteRule";
 
     @TempDir
     Path dir;
@@ -127,10 +129,24 @@ class GoOnTest {
                 "  found: " + MATCH + ": 1 time, at " + trace + ":7 (known)",
                 found(one).get(0));
 
-        CommandRun both = validate("--known", MATCH, "--known", VOTE, trace);
-        assertEquals(0, both.exit());
+        CommandRun unsafe = validate("--known", MATCH, "--known", VOTE, trace);
+        assertEquals(1, unsafe.exit());
+        assertTrue(unsafe.out().startsWith(trace + ":7: ") && unsafe.out().contains("breaks VoteRule"), unsafe.out());
+
+        CommandRun both = validate("--known", MATCH, "--known", VOTE, "--known", RULE, trace);
+        assertEquals(0, both.exit(), both.out());
         assertTrue(both.out().startsWith(trace + ": accepted, 6 events"), both.out());
         assertEquals(2, found(both).size(), both.out());
+    }
+
+    /** Without terms, no quorum can be counted. */
+    @Test
+    void knownDivergenceDoesNotAcceptWhatWasNotChecked() throws IOException {
+        String vague = TWO_BUGS.replace("[\"currentTerm\",", "[");
+        String file = Files.writeString(dir.resolve("vague"), vague).toString();
+        CommandRun run = validate("--known", MATCH, "--known", VOTE, "--known", RULE, file);
+        assertEquals(3, run.exit(), run.out());
+        assertTrue(run.out().contains("not checked: quorums") && !run.out().contains("accepted,"), run.out());
     }
 
     /** Uses a separate file for each server. */
@@ -153,7 +169,7 @@ class GoOnTest {
                         "  found: " + VOTE + ": 1 time, at " + dir.resolve("b") + ":4"),
                 found(run));
 
-        files.addAll(List.of("--known", MATCH, "--known", VOTE));
+        files.addAll(List.of("--known", MATCH, "--known", VOTE, "--known", RULE));
         CommandRun known = validate(files.toArray(String[]::new));
         assertEquals(0, known.exit(), known.out());
         assertTrue(known.out().contains(": accepted, 6 events"), known.out());
@@ -225,7 +241,7 @@ class GoOnTest {
         assertEquals(trace + ":7", found.get(0).get("first").asText());
         assertEquals(before.get("headline"), found.get(0).get("headline"));
         assertEquals(false, found.get(0).get("known").asBoolean());
-        ObjectNode known = json(validate("--format=json", "--known", MATCH, "--known", VOTE, trace));
+        ObjectNode known = json(validate("--format=json", "--known", MATCH, "--known", VOTE, "--known", RULE, trace));
         assertEquals("accepted", known.get("verdict").asText());
         assertTrue(known.get("found").get(1).get("known").asBoolean(), known::toString);
     }
@@ -245,6 +261,8 @@ class GoOnTest {
                         "  found: " + VOTE + ": 2 times, first at " + copy + ":9"),
                 found(run));
         assertEquals(
-                0, validate("--known", MATCH, "--known", VOTE, dir.toString()).exit());
+                0,
+                validate("--known", MATCH, "--known", VOTE, "--known", RULE, dir.toString())
+                        .exit());
     }
 }

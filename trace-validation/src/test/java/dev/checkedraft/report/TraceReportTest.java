@@ -7,8 +7,11 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.core.Action;
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
@@ -32,34 +35,41 @@ class TraceReportTest {
             "ElectionSafety",
             "n2 leads term 1, which n1 led",
             new Evidence(6, 5, Map.of(), Map.of(), Map.of()));
-    private final TraceReport report = TraceReport.of("t.ndjson", unsafe, 0.5);
+    private final TraceReport report = report(unsafe, false);
+
+    private static TraceReport report(Verdict verdict, boolean strict) {
+        ValidatorOptions options = strict ? ValidatorOptions.DEFAULT : ValidatorOptions.DEFAULT.anyRaft();
+        TraceHeader header = new TraceHeader(List.of("n1", "n2"), Set.of(), Map.of());
+        Judge judge = new Judge(options, Acceptance.NOTHING, false);
+        return TraceReport.of("t.ndjson", judge.ofReplay(header, List.of("t.ndjson"), verdict, null), false, 0.5);
+    }
 
     @Test
     void unsafeTraceIsFailure() {
         assertEquals(ExitCode.FAILED, report.exit());
         assertEquals(
                 "t.ndjson:7: n2 Restart: a step of Raft.tla after which ElectionSafety does not hold: n2 leads term 1, which"
-                        + " n1 led",
+                        + " n1 led (unless lines are missing or repeated)",
                 report.line());
-        assertEquals(report.line(), report.explained(true));
     }
 
     @Test
     void acceptedTraceSaysIfSafetyWasNotAlwaysChecked() {
         Evidence partly = new Evidence(6, 5, Map.of(), Map.of(), Map.of());
-        TraceReport accepted = TraceReport.of("t.ndjson", new Verdict.Accepted(partly), 0.5);
+        TraceReport accepted = report(new Verdict.Accepted(partly), false);
         assertEquals("t.ndjson: accepted, 6 events in 0.5 s; safety was checked after only 5 of them", accepted.line());
         assertEquals(ExitCode.OK, accepted.exit());
-        assertEquals(ExitCode.UNDECIDED, accepted.requiringSafety().exit());
+        assertEquals(
+                ExitCode.UNDECIDED, report(new Verdict.Accepted(partly), true).exit());
         Evidence fully = new Evidence(6, 6, Map.of(), Map.of(), Map.of());
-        TraceReport checked = TraceReport.of("t.ndjson", new Verdict.Accepted(fully), 0.5);
+        TraceReport checked = report(new Verdict.Accepted(fully), true);
         assertEquals("t.ndjson: accepted, 6 events in 0.5 s", checked.line());
-        assertEquals(ExitCode.OK, checked.requiringSafety().exit());
+        assertEquals(ExitCode.OK, checked.exit());
     }
 
     @Test
     void jsonHasPropertyAndLocation() {
-        String json = report.json().get();
+        String json = report.json();
         assertTrue(
                 json.startsWith(
                         "{\"verdict\":\"unsafe\",\"file\":\"t.ndjson\",\"line\":7,\"event\":\"Restart\",\"node\":\"n2\","
@@ -74,10 +84,8 @@ class TraceReportTest {
                 TraceValidator.open(new TraceHeader(List.of("n1", "n2"), Set.of("currentTerm"), Map.of("seed", "1")));
         validator.feed(new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of("currentTerm", 1L)));
         validator.feed(new TraceEvent(Action.START_ELECTION, "n1", null, null, null, Map.of("currentTerm", 7L)));
-        JsonNode json = new JsonMapper()
-                .readTree(TraceReport.of("t.ndjson", validator.verdict(), 0.5)
-                        .json()
-                        .get());
+        JsonNode json =
+                new JsonMapper().readTree(report(validator.verdict(), true).json());
         assertEquals("diverged", json.path("verdict").asText());
         assertEquals(0.5, json.path("seconds").asDouble());
         assertEquals(1, json.path("evidence").path("events").asInt());

@@ -4,10 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.explain.Finding;
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -17,6 +20,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The smallest inputs in which one fact shows harm, although other fields are missing. {@link TruthTest} varies them. */
 class StatedHarmTest {
+    private static CompleteTraces files(Acceptance acceptance, boolean isStrictAndGoesOn) {
+        ValidatorOptions options = isStrictAndGoesOn ? ValidatorOptions.DEFAULT : ValidatorOptions.DEFAULT.anyRaft();
+        return new CompleteTraces(new Judge(options, acceptance, isStrictAndGoesOn), Set.of());
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
         role-read-late                     | 1 | LeaderRule
@@ -49,7 +57,7 @@ class StatedHarmTest {
         stale-read-at-an-initial-candidate | 1 | ReadsAreCurrent
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
-        TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT.anyRaft(), null, Set.of(), true)
+        TraceReport report = files(new Acceptance(Set.of(), Grade.UNSAFE), false)
                 .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
         assertEquals(exit, report.exit(), report.explanation());
         assertTrue(report.explanation().contains(reason), report.explanation());
@@ -63,7 +71,7 @@ class StatedHarmTest {
         """)
     void knownDivergenceDoesNotAcceptASecondVoteAfterARestart(String name, String divergence) {
         Set<String> known = Set.of(divergence, "Restart: votedFor");
-        TraceReport report = new CompleteTraces(ValidatorOptions.DEFAULT, known, Set.of(), false)
+        TraceReport report = files(new Acceptance(known, Grade.DEVIATES), true)
                 .run(List.of("src/test/resources/stated/" + name + ".ndjson"));
         assertEquals(2, report.found().stream().filter(Finding::isKnown).count(), report.explanation());
         assertEquals(2, report.found().size(), report.explanation());
@@ -76,7 +84,7 @@ class StatedHarmTest {
         List<String> files = List.of("src/test/resources/stated/sender-beside-the-initial-leader.ndjson");
         LiveValidation.of(files, false, false, ValidatorOptions.DEFAULT, reports::add)
                 .run();
-        reports.add(new CompleteTraces(ValidatorOptions.DEFAULT, null, Set.of(), false).run(files));
+        reports.add(files(Acceptance.NOTHING, false).run(files));
         assertEquals(
                 List.of("unsafe", "unsafe"),
                 reports.stream().map(TraceReport::grade).toList());

@@ -9,10 +9,12 @@ import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.explain.Finding;
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.truth.LabServer.Description;
@@ -259,6 +261,8 @@ class TruthTest {
     private static TraceReport validate(List<String> files, @Nullable Set<String> known, boolean failsOnlyIfUnsafe) {
         ValidatorOptions all = ValidatorOptions.DEFAULT;
         ValidatorOptions options = new ValidatorOptions(50, all.messages(), all.bytes(), false);
-        return new CompleteTraces(options, known, Set.of(), failsOnlyIfUnsafe).run(files);
+        Acceptance acceptance =
+                new Acceptance(known == null ? Set.of() : known, failsOnlyIfUnsafe ? Grade.UNSAFE : Grade.DEVIATES);
+        return new CompleteTraces(new Judge(options, acceptance, known != null), Set.of()).run(files);
     }
 }

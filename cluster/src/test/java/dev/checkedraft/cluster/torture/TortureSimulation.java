@@ -20,10 +20,9 @@ import dev.checkedraft.cluster.snapshot.SnapshotMessage.SnapshotPart;
 import dev.checkedraft.cluster.torture.Operation.Kind;
 import dev.checkedraft.cluster.torture.ProcessFaults.Violation;
 import dev.checkedraft.core.Config;
+import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.report.ExitCode;
-import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.Merger;
@@ -138,8 +137,13 @@ final class TortureSimulation {
         for (Replica node : nodes.values()) {
             node.close();
         }
-        TraceReport report = TraceReport.of("traces", verdict(), 0);
-        return report.exit() == ExitCode.OK ? "" : report.explained(false);
+        Verdict verdict = verdict();
+        if (verdict instanceof Verdict.Diverged diverged) {
+            return Explanation.of(diverged.divergence()).text(false);
+        } else if (verdict instanceof Verdict.Unsafe unsafe) {
+            return unsafe.headline();
+        }
+        return verdict instanceof Verdict.Accepted ? "" : verdict.toString();
     }
 
     /** Describes a history of clients that is not linearizable; empty if there is none. */

@@ -4,6 +4,7 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.explain.Diagnosis.MissingStep;
 import dev.checkedraft.explain.Diagnosis.TriedStep;
 import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.text.JsonWriter;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +40,14 @@ public final class Explanation {
     private static final int ALTERNATIVES = 4;
 
     private static final String NOT_ALLOWED = "the spec does not allow this event in this state";
+
+    private static final String READ_RULE = "A leader answers a read once it has committed an entry of its term, and a"
+            + " quorum has confirmed since the read arrived that it leads, or by a lease (Reads.tla).";
+
+    private static final Hint UNREPORTED_CONFIRMATIONS = new Hint(
+            "the trace has too few ConfirmRead events for this read",
+            ". If it never has any, list ConfirmRead under \"omits\" in its header",
+            false);
 
     private final Divergence divergence;
     private final Diagnosis diagnosis;
@@ -62,9 +72,23 @@ public final class Explanation {
     private Explanation(Divergence divergence, boolean isComplete) {
         this.divergence = divergence;
         this.isComplete = isComplete;
-        missing = isComplete ? List.of() : null;
         event = divergence.event();
         diagnosis = new Diagnosis(divergence);
+        String ofRead = divergence.ofRead();
+        if (ofRead != null) {
+            // A read changes no variable of Raft.tla, so there is no step to compare it with.
+            missing = List.of();
+            nearest = null;
+            best = new Reason(null, null, List.of(), Map.of(), Set.of());
+            reasons.add(best);
+            likeliest = new TriedStep(divergence.states().get(0).vars(), null, List.of(), null);
+            rule = READ_RULE;
+            neverSent = false;
+            boolean mayOmit = !isComplete && ofRead.contains(ReadSafety.NO_QUORUM);
+            hints = mayOmit ? List.of(UNREPORTED_CONFIRMATIONS) : List.of();
+            return;
+        }
+        missing = isComplete ? List.of() : null;
         List<TriedStep> attempts = diagnosis.attempts();
         nearest = diagnosis.nearest();
         Map<Reason, TriedStep> byReason = new LinkedHashMap<>();
@@ -142,7 +166,8 @@ public final class Explanation {
 
     /** If the action has no step, the hint that says why, in place of a condition of the spec; otherwise null. */
     private @Nullable Hint headlineHint() {
-        return best.differences().isEmpty() && !neverSent && !hints.isEmpty() ? hints.get(0) : null;
+        boolean hasNoStep = best.differences().isEmpty() && !neverSent && divergence.ofRead() == null;
+        return hasNoStep && !hints.isEmpty() ? hints.get(0) : null;
     }
 
     /**
@@ -150,6 +175,9 @@ public final class Explanation {
      * example, {@code HandleAppendEntriesResponse: matchIndex}.
      */
     public String name() {
+        if (divergence.ofRead() != null) {
+            return ReadSafety.property(event.action());
+        }
         String fields = best.differences().stream()
                 .map(Difference::baseField)
                 .distinct()
@@ -179,6 +207,10 @@ public final class Explanation {
     }
 
     private String reason(Reason reason) {
+        String ofRead = divergence.ofRead();
+        if (ofRead != null) {
+            return name() + " does not hold: " + ofRead;
+        }
         if (!reason.differences().isEmpty()) {
             return reason.differences().stream().map(Difference::toString).collect(Collectors.joining("; "));
         }
@@ -422,6 +454,11 @@ public final class Explanation {
 
     /** The explanation as one JSON object on one line. */
     public String json() {
+        return JsonWriter.text(fields());
+    }
+
+    /** The keys of {@link #json}, in a new map. */
+    public Map<String, Object> fields() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("verdict", "diverged");
         json.put("file", divergence.where().file());
@@ -435,7 +472,7 @@ public final class Explanation {
         if (!rule.isEmpty()) {
             json.put("rule", rule);
         }
-        return JsonWriter.text(json);
+        return json;
     }
 
     private Map<String, Object> fields(Reason reason) {

@@ -1,5 +1,7 @@
 package dev.checkedraft.explain;
 
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,6 +36,10 @@ public record Finding(
             byName.merge(key, finding, Finding::plus);
         }
         return new ArrayList<>(byName.values());
+    }
+
+    Acceptance.Graded graded() {
+        return new Judge.OfReplay(name, Grade.DEVIATES);
     }
 
     private Finding plus(Finding later) {

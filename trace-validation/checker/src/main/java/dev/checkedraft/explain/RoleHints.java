@@ -169,8 +169,12 @@ final class RoleHints extends Hints {
                 || event.action().is(Action.RESTART)) {
             return;
         } else if (handled().get("term") instanceof Long newer && newer > term()) {
-            cause(node + " leads term " + term() + " and gets a message of term " + newer
-                    + ", so it must become a follower (5.1)");
+            cause(
+                    node + " leads term " + term() + " and gets a message of term " + newer
+                            + ", so it must become a follower (5.1)",
+                    ifOnly(
+                            "role",
+                            ". If it has, and its role was read before that, list role under \"late\" in the header"));
         } else if (!spec.isFixed() && ((IntValue) after("commitIndex")).val > commitIndex()) {
             cause("this step commits the change that removes " + node + " from the voters, after which a leader steps"
                     + " down (6)");

@@ -3,16 +3,21 @@ package dev.checkedraft.explain;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
-import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Test assertions that the trace of a Raft is a behavior of the spec. They work with any test framework. */
 public final class TraceAssertions {
+    /** Like {@code raft validate --strict}. */
+    private static final Judge STRICT = new Judge(ValidatorOptions.DEFAULT, Acceptance.NOTHING, false);
+
     private TraceAssertions() {}
 
     /**
@@ -24,7 +29,7 @@ public final class TraceAssertions {
      */
     public static Evidence assertConforms(Path trace) throws IOException {
         try (TraceReader reader = TraceReader.open(trace)) {
-            return conforms(TraceValidator.validate(reader, ValidatorOptions.DEFAULT));
+            return conforms(STRICT.ofFiles(List.of(reader), Set.of(), null));
         }
     }
 
@@ -35,25 +40,17 @@ public final class TraceAssertions {
      * @throws AssertionError if they are not, or the result is undecided; the message is the explanation
      */
     public static Evidence assertConforms(TraceHeader header, List<TraceEvent> events) {
-        TraceValidator validator = TraceValidator.open(header);
-        for (TraceEvent event : events) {
-            if (!validator.feed(event)) {
-                break;
-            }
-        }
-        return conforms(validator.verdict());
+        return conforms(STRICT.ofEvents("trace", header, events));
     }
 
-    private static Evidence conforms(Verdict verdict) {
-        if (verdict instanceof Verdict.Diverged diverged) {
-            throw new AssertionError(Explanation.of(diverged.divergence()).text(false));
+    private static Evidence conforms(Judgement judgement) {
+        List<String> reasons = new ArrayList<>(judgement.reasons());
+        if (judgement.verdict() instanceof Verdict.Diverged diverged) {
+            reasons.set(0, Explanation.of(diverged.divergence()).text(false));
         }
-        if (verdict instanceof Verdict.Unsafe unsafe) {
-            throw new AssertionError(unsafe.headline());
+        if (judgement.outcome() != Acceptance.Outcome.PASSED) {
+            throw new AssertionError(String.join("\n", reasons));
         }
-        if (verdict instanceof Verdict.Undecided undecided) {
-            throw new AssertionError(undecided.where() + ": undecided: " + undecided.limit());
-        }
-        return verdict.evidence();
+        return judgement.verdict().evidence();
     }
 }

@@ -4,14 +4,12 @@ import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.MergedRun;
 import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -33,6 +31,7 @@ public final class WholeTrace {
 
     private final DivergenceLog log;
     private Evidence evidence = Evidence.NONE;
+    private @Nullable Divergence first;
 
     /**
      * The result of validating a whole trace.
@@ -42,26 +41,25 @@ public final class WholeTrace {
      * @param findings all divergences, grouped by name
      * @param stopped where and why validation ended before the end of the trace; null if it did not, or if the verdict
      *     says so
+     * @param first the first divergence of all; null if there is none
      */
     public record Result(
             Verdict verdict,
             List<Finding> findings,
-            @Nullable String stopped) {}
+            @Nullable String stopped,
+            @Nullable Divergence first) {
+        /** The result of a validation that has ended at its first divergence. */
+        static Result upTo(Verdict verdict) {
+            DivergenceLog log = new DivergenceLog(Set.of());
+            if (verdict instanceof Verdict.Diverged diverged) {
+                log.add(diverged.divergence());
+            }
+            return new Result(verdict, log.findings(), null, log.first());
+        }
+    }
 
     private WholeTrace(Set<String> known) {
         log = new DivergenceLog(known);
-    }
-
-    /**
-     * Checks that this may be the name of a divergence.
-     *
-     * @throws IllegalArgumentException if no divergence can have it
-     */
-    public static void checkName(String name) {
-        if (Arrays.stream(TraceAction.values()).noneMatch(action -> name.startsWith(action.label() + ": "))) {
-            throw new IllegalArgumentException("no divergence is named \"" + name
-                    + "\": expected a name that --go-on lists, such as \"HandleAppendEntriesResponse: matchIndex\"");
-        }
     }
 
     /** Validates a trace. Divergences whose names are in {@code known} do not count as failures. */
@@ -85,8 +83,7 @@ public final class WholeTrace {
                 && run.verdict() instanceof Verdict.Diverged diverged
                 && log.findings().size() < MAX_DIVERGENCES) {
             run.reported().forEach(log::markReported);
-            evidence = evidence.plus(diverged.evidence());
-            log.add(diverged.divergence());
+            add(diverged);
             goesOn = run.resume();
             if (goesOn) {
                 run.goOn();
@@ -100,22 +97,40 @@ public final class WholeTrace {
     }
 
     private Result run(TraceReader reader, TraceValidator validator) throws IOException {
-        for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
-            TraceLocation where = new TraceLocation(reader.name(), reader.line());
-            boolean isExplained = validator.feed(event, where);
-            while (!isExplained
-                    && validator.verdict() instanceof Verdict.Diverged diverged
-                    && log.findings().size() < MAX_DIVERGENCES) {
-                evidence = evidence.plus(diverged.evidence());
-                log.add(diverged.divergence());
-                isExplained = validator.goOn();
-            }
-            if (!isExplained) {
-                break;
-            }
-            log.markReported(event.node(), List.copyOf(event.state().keySet()));
+        TraceEvent event = reader.next();
+        while (event != null && feed(validator, event, new TraceLocation(reader.name(), reader.line()))) {
+            event = reader.next();
         }
         return result(withAllEvidence(validator.verdict()));
+    }
+
+    /** Validates events that are in memory, as if they were the lines after the header. */
+    static Result validate(TraceValidator validator, String name, List<TraceEvent> events, Set<String> known) {
+        WholeTrace trace = new WholeTrace(known);
+        int next = 0;
+        while (next < events.size() && trace.feed(validator, events.get(next), new TraceLocation(name, next + 2L))) {
+            next++;
+        }
+        return trace.result(trace.withAllEvidence(validator.verdict()));
+    }
+
+    /** Returns whether the validation can go on. */
+    private boolean feed(TraceValidator validator, TraceEvent event, TraceLocation where) {
+        boolean isExplained = validator.feed(event, where);
+        while (!isExplained
+                && validator.verdict() instanceof Verdict.Diverged diverged
+                && log.findings().size() < MAX_DIVERGENCES) {
+            add(diverged);
+            isExplained = validator.goOn();
+        }
+        log.markReported(event.node(), List.copyOf(event.state().keySet()));
+        return isExplained;
+    }
+
+    private void add(Verdict.Diverged diverged) {
+        evidence = evidence.plus(diverged.evidence());
+        log.add(diverged.divergence());
+        first = first == null ? diverged.divergence() : first;
     }
 
     /** @param end the verdict on what comes after the last divergence */
@@ -124,7 +139,7 @@ public final class WholeTrace {
         String stopped =
                 decisive != null && end instanceof Verdict.Undecided open ? open.where() + ": " + open.limit() : null;
         Verdict verdict = decisive == null ? end : new Verdict.Diverged(decisive, evidence);
-        return new Result(verdict, Finding.grouped(log.findings()), stopped);
+        return new Result(verdict, Finding.grouped(log.findings()), stopped, first);
     }
 
     /** Adds the evidence for the events after the last divergence, and returns their verdict with the total. */

@@ -6,6 +6,7 @@ import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.List;
 import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The first event that no step of the spec explains, with everything known at that point. {@code
@@ -19,6 +20,7 @@ import java.util.Set;
  * @param sent the messages sent on the way to all of these states, most recent first
  * @param any whether AnyRaft.tla was tried too
  * @param silent the servers without an event so far
+ * @param ofRead why Reads.tla does not allow the event, if that is of a read; otherwise null
  */
 public record Divergence(
         TraceLocation where,
@@ -28,7 +30,8 @@ public record Divergence(
         List<SpecState> states,
         List<PackedMessage> sent,
         boolean any,
-        Set<String> silent) {
+        Set<String> silent,
+        @Nullable String ofRead) {
     @Override
     public String toString() {
         return where + ": " + event;

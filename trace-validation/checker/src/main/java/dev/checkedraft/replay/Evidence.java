@@ -4,10 +4,12 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.text.JsonWriter;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceLocation;
 import java.io.IOException;
@@ -178,6 +180,11 @@ public record Evidence(
 
     /** This evidence as one JSON object on one line. The evidence of several runs can be summed number by number. */
     public String json() {
+        return JsonWriter.text(fields());
+    }
+
+    /** The keys of {@link #json}. */
+    public Map<String, Object> fields() {
         Map<String, Long> actions = new LinkedHashMap<>();
         byAction.forEach((action, count) -> actions.put(action.label(), count));
         Map<String, ChoiceForm> chosen = new LinkedHashMap<>();
@@ -186,10 +193,8 @@ public record Evidence(
         List<BranchForm> taken = new ArrayList<>();
         branches.forEach((branch, count) ->
                 taken.add(new BranchForm(branch.operator(), branch.location(), branch.end(), branch.text(), count)));
-        try {
-            return Form.JSON.writeValueAsString(new Form(events, safe, actions, checked, chosen, shares, taken));
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException(e);
-        }
+        return Form.JSON.convertValue(
+                new Form(events, safe, actions, checked, chosen, shares, taken),
+                new TypeReference<LinkedHashMap<String, Object>>() {});
     }
 }

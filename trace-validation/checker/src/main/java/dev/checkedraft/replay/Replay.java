@@ -160,7 +160,9 @@ public final class Replay {
         messages.undo(messagesAtDivergence);
         messages.keepUndo();
         Replay next = new Replay(header, newOptions, spec, newLikely, this);
-        next.frontier = new ResumedStates(divergence, next.unloggedSends, next.evidence.visits()).states();
+        next.frontier = divergence.ofRead() != null
+                ? divergence.states()
+                : new ResumedStates(divergence, next.unloggedSends, next.evidence.visits()).states();
         next.isResumed = true;
         next.earlier = earlier.afterStep(
                 spec.cluster().name(divergence.event().node()),
@@ -212,8 +214,10 @@ public final class Replay {
         ambiguity.beforeEvent(values);
         evidence.clearVisits();
         if (values.event.action().isRead()) {
-            evidence.count(values);
-            evidence.safeRead(values.event.action(), safety.checkRead(values, frontier));
+            String deviation = safety.checkRead(values, frontier, where, evidence);
+            if (deviation != null) {
+                finalVerdict = divergence(values, where, deviation);
+            }
             isUnsafe(values, where);
             return true;
         }
@@ -311,6 +315,10 @@ public final class Replay {
 
     /** The verdict if no state explains an event. */
     public Verdict.Diverged divergence(EventValues values, TraceLocation where) {
+        return divergence(values, where, null);
+    }
+
+    private Verdict.Diverged divergence(EventValues values, TraceLocation where, @Nullable String ofRead) {
         EvidenceCount counts = evidence.copy();
         if (values == lastCompared) {
             counts.compared(values);
@@ -325,7 +333,8 @@ public final class Replay {
                 frontier,
                 sentBefore(values, where),
                 !options.strict(),
-                startingRoles.silent());
+                startingRoles.silent(),
+                ofRead);
         return new Verdict.Diverged(divergence, counts.soFar());
     }
 
@@ -390,7 +399,7 @@ public final class Replay {
      * before the first event.
      */
     public Replay forMerging() {
-        safety.ignoreOrder(header, frontier.get(0).vars());
+        safety.ignoreOrder(header);
         return this;
     }
 
@@ -585,6 +594,6 @@ public final class Replay {
                     open.limit() + "; to decide, the trace must report " + (fields == null ? MORE_FIELDS : fields),
                     open.evidence());
         }
-        return finalVerdict == null ? new Verdict.Accepted(evidence.soFar()) : finalVerdict;
+        return finalVerdict == null ? safety.withoutViolation(evidence.soFar()) : finalVerdict;
     }
 }

@@ -29,6 +29,9 @@ final class SafetyChecks {
 
     private @Nullable Violation violation;
 
+    /** The first answer to a read that may be stale. */
+    private @Nullable TraceLocation doubtfulRead;
+
     private record Violation(String property, String what) {}
 
     /** Creates checks that are off until {@link #begin}. */
@@ -39,15 +42,15 @@ final class SafetyChecks {
 
     /** Begins the checks at the start of a trace. */
     void begin(TraceHeader header, TLCState initial) {
-        reads = new ReadSafety(spec, header, initial, false);
+        reads = new ReadSafety(spec, header, false);
         if (isSafe(InitialStateCheck.contradiction(header))) {
             checkStepsFrom(initial);
         }
     }
 
     /** Checks reads without relying on the order of events at different servers. */
-    void ignoreOrder(TraceHeader header, TLCState initial) {
-        reads = new ReadSafety(spec, header, initial, true);
+    void ignoreOrder(TraceHeader header) {
+        reads = new ReadSafety(spec, header, true);
     }
 
     void end() {
@@ -100,14 +103,34 @@ final class SafetyChecks {
         return true;
     }
 
-    /** Checks an event of a read. Returns whether it was possible to decide that it is correct. */
-    boolean checkRead(EventValues values, List<SpecState> states) {
+    /** Checks an event of a read. Returns why it is no step of Reads.tla; null if it is one, or is stale. */
+    @Nullable
+    String checkRead(EventValues values, List<SpecState> states, TraceLocation where, EvidenceCount evidence) {
         ReadSafety checks = reads;
-        String wrong = checks == null ? null : checks.check(values, vars(states));
-        if (wrong != null) {
-            violation = new Violation(ReadSafety.property(values.event.action()), wrong);
+        ReadSafety.Wrong wrong = checks == null ? null : checks.check(values, vars(states));
+        if (wrong != null && !wrong.isStale()) {
+            return wrong.what();
+        } else if (wrong != null) {
+            violation = new Violation(ReadSafety.property(values.event.action()), wrong.what());
+        } else if (doubtfulRead == null && checks != null && checks.mayBeStale(values, vars(states))) {
+            doubtfulRead = where;
         }
-        return wrong == null && steps != null && checks != null && checks.isDecided(values.event);
+        evidence.count(values);
+        evidence.safeRead(
+                values.event.action(),
+                wrong == null && steps != null && checks != null && checks.isDecided(values.event));
+        return null;
+    }
+
+    /** The verdict if every event is a step, and no check has failed. */
+    Verdict withoutViolation(Evidence evidence) {
+        TraceLocation read = doubtfulRead;
+        return read == null
+                ? new Verdict.Accepted(evidence)
+                : new Verdict.Undecided(
+                        read,
+                        "this answer to a read may be stale: report its \"index\", or the commitIndex of each event on time",
+                        evidence);
     }
 
     /** Whether the events that this event of a read depends on have been replayed. */

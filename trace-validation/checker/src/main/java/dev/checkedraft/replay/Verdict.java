@@ -15,13 +15,11 @@ public sealed interface Verdict {
     record Diverged(Divergence divergence, Evidence evidence) implements Verdict {}
 
     /**
-     * Every event is a step of the spec, but a safety property does not hold after the last one. Unless that event is a
-     * read, this is a counterexample to the spec itself, and to every implementation of it; the spec leaves reads to
-     * the implementation. If there are no events, the property does not hold in the initial state that the header
-     * gives.
+     * Every event is a step of the spec, but the last one is a stale answer to a read, or a safety property does not hold.
+     * The spec is proved safe from empty logs on, so the cause of the latter is in the initial states of the header.
      *
      * @param where the event after which the property does not hold
-     * @param property the property's name in RaftProperties.tla
+     * @param property the name of the property in RaftProperties.tla or Reads.tla, or of a rule
      * @param what a one-line description of the violation
      */
     record Unsafe(TraceLocation where, TraceEvent event, String property, String what, Evidence evidence)
@@ -44,7 +42,8 @@ public sealed interface Verdict {
     }
 
     /**
-     * A limit was reached before the trace was accepted or found to diverge.
+     * A limit was reached before the trace was accepted or found to diverge, or the trace reports too little to exclude a
+     * loss.
      *
      * @param where the event at which it was reached
      * @param limit a one-line description of the limit

@@ -1,12 +1,21 @@
 package dev.checkedraft.threads;
 
 import dev.checkedraft.explain.Finding;
+import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.WholeTrace;
+import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The result of a {@link ThreadedRun}.
@@ -33,24 +42,31 @@ public record ThreadedReport(
         List<TraceEvent> events) {
 
     /**
-     * Lists all failures, except for known divergences and the divergences that may follow from them. What clients
-     * and state machines observed always counts.
+     * Lists all failures, except for known divergences and the divergences that may follow from them. As in {@code raft
+     * validate --known}, a trace with a divergence also fails if it breaks a rule, or does not show that it keeps all. What
+     * clients and state machines observed always counts.
      *
-     * @param isKnown whether a divergence with this name is known, such as {@code HandleAppendEntriesResponse:
+     * @param isKnown whether a divergence or a rule with this name is known, such as {@code HandleAppendEntriesResponse:
      *     matchIndex}
      */
     public List<String> failures(Predicate<String> isKnown) {
-        List<String> failures = new ArrayList<>();
-        for (Finding finding : findings) {
-            if (!isKnown.test(finding.name()) && finding.after() == null) {
-                failures.add(finding.headline());
-            }
-        }
-        if (findings.isEmpty() && !(verdict instanceof Verdict.Accepted)) {
-            failures.add(verdict.toString());
-        }
+        Set<String> known = Stream.concat(
+                        findings.stream().map(Finding::name),
+                        Stream.of(Rule.values()).map(Rule::label).filter(Judge::isName))
+                .filter(isKnown)
+                .collect(Collectors.toSet());
+        Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), true);
+        WholeTrace.Result steps = new WholeTrace.Result(verdict, findings, null, null);
+        List<String> failures = new ArrayList<>(
+                judge.ofEvents(nameOf(header), header, events, steps).reasons());
         failures.addAll(wrong);
         return failures;
+    }
+
+    /** The name of a run's trace in locations. */
+    static String nameOf(TraceHeader header) {
+        return header.about().getOrDefault("faults", "trace") + "-"
+                + header.about().getOrDefault("seed", "0");
     }
 
     /** The full report, line by line. */

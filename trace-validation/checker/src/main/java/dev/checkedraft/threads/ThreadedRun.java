@@ -1,16 +1,13 @@
 package dev.checkedraft.threads;
 
 import dev.checkedraft.emit.Emitter;
-import dev.checkedraft.explain.WholeTrace;
+import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
-import dev.checkedraft.trace.TraceLimits;
-import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.trace.TraceSink;
-import dev.checkedraft.trace.TraceWriter;
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -108,7 +105,8 @@ public final class ThreadedRun {
         synchronized (sink) {
             recorded = List.copyOf(events);
         }
-        WholeTrace.Result trace = validate(recorded);
+        Judgement trace = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, true)
+                .ofEvents(ThreadedReport.nameOf(header), header, recorded);
         return new ThreadedReport(
                 List.copyOf(decisions),
                 history.acknowledged(),
@@ -116,7 +114,7 @@ public final class ThreadedRun {
                 behind,
                 history.wrong(),
                 trace.verdict(),
-                trace.findings(),
+                trace.divergences(),
                 header,
                 recorded);
     }
@@ -140,18 +138,6 @@ public final class ThreadedRun {
             }
         }
         return behind;
-    }
-
-    private WholeTrace.Result validate(List<TraceEvent> recorded) throws IOException {
-        ByteArrayOutputStream trace = new ByteArrayOutputStream();
-        try (TraceWriter writer = new TraceWriter(trace, header)) {
-            recorded.forEach(writer::accept);
-        }
-        String name = faults + "-" + seed;
-        try (TraceReader reader =
-                TraceReader.open(new ByteArrayInputStream(trace.toByteArray()), name, TraceLimits.DEFAULT)) {
-            return WholeTrace.validate(reader, ValidatorOptions.DEFAULT.anyRaft(), Set.of());
-        }
     }
 
     // Actions on the cluster ------------------------------------------------------------------------------------------

@@ -314,6 +314,12 @@ final class MergeSearch {
             backtrack();
             return;
         }
+        if (replay.finalVerdict() instanceof Verdict.Diverged read) {
+            // Reads are only checked while there is no other order to try.
+            finalVerdict = read;
+            furthestCount = replayedCount();
+            return;
+        }
         waiting.get(trace).removeFirst();
         recent.addLast(new ReplayedEvent(trace, next, replay.triedSteps() - tried));
         recentBytes += MemoryEstimates.of(next.values().event);

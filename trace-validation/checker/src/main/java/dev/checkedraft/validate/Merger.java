@@ -19,6 +19,7 @@ import java.util.Set;
  * explains why this finds an order if there is one.
  */
 public final class Merger {
+    private final TraceValidator validator;
     private final MergeSearch search;
     private final boolean[] ended;
 
@@ -29,6 +30,7 @@ public final class Merger {
 
     /** Creates a merger for this many traces, all of the validator's cluster. */
     public Merger(TraceValidator validator, int traces) {
+        this.validator = validator;
         search = new MergeSearch(validator, traces);
         ended = new boolean[traces];
     }
@@ -41,6 +43,7 @@ public final class Merger {
     public void add(int source, TraceEvent event, TraceLocation where) {
         claim(source, event, where);
         search.add(source, event, where);
+        validator.addFacts(event, where);
     }
 
     private void claim(int source, TraceEvent event, TraceLocation where) {
@@ -85,7 +88,7 @@ public final class Merger {
 
     /** The verdict on the events replayed so far. */
     public Verdict verdict() {
-        return search.verdict();
+        return validator.withFacts(search.verdict());
     }
 
     /**
@@ -104,6 +107,7 @@ public final class Merger {
 
     /** See {@link MergeSearch#resume}. */
     boolean resume() {
+        validator.forgetFacts();
         return search.resume();
     }
 

@@ -7,6 +7,7 @@ import dev.checkedraft.replay.anyraft.UnknownValues;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
+import dev.checkedraft.safety.recorded.StatedFacts;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -76,6 +77,9 @@ public final class TraceValidator {
 
     private boolean isDecided;
 
+    /** Null if no conflict can arise from the initial states, and after a divergence. */
+    private @Nullable StatedFacts facts;
+
     private TraceValidator(TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec, int likely) {
         this.name = name;
         this.header = header;
@@ -84,6 +88,7 @@ public final class TraceValidator {
         cluster = spec.cluster();
         unknownValues = new UnknownValues(header);
         this.likely = likely;
+        facts = StatedFacts.ofConforming(header, name);
         replay = new Replay(header, options, spec, likely);
         boolean reportsDisks = header.observes().contains(TraceEvent.STORED);
         triesRaftFirst = !options.strict() && spec.hasMajorities() && !reportsDisks;
@@ -161,6 +166,7 @@ public final class TraceValidator {
         }
         eventsBefore += ended;
         divergedReplay = replay;
+        forgetFacts();
         retry = new ReplayRetry(options, triesRaftFirst, header.late().contains("commitIndex"));
         replay = replay(false);
         isDecided = false;
@@ -266,6 +272,7 @@ public final class TraceValidator {
         if (membership != null && given.event.action() == TraceAction.CHANGE_VOTERS && !options.strict()) {
             repeatedVoters.note(given.event, membership, server(given.event.node()));
         }
+        addFacts(given.event, where);
         EventValues values =
                 repeatedVoters.exist() ? new EventValues(repeatedVoters.asNoOps(given.event), cluster) : given;
         if (!retry.add(values, where)) {
@@ -307,6 +314,21 @@ public final class TraceValidator {
 
     /** The verdict on the events so far. */
     public Verdict verdict() {
-        return replay.verdict();
+        return withFacts(replay.verdict());
+    }
+
+    void addFacts(TraceEvent event, TraceLocation where) {
+        if (facts != null) {
+            facts.addConforming(event, where);
+        }
+    }
+
+    void forgetFacts() {
+        facts = null;
+    }
+
+    /** The verdict of a replay, unless that accepts events which conflict with the initial states. */
+    Verdict withFacts(Verdict replayed) {
+        return facts == null ? replayed : facts.qualify(replayed);
     }
 }

@@ -12,6 +12,7 @@ import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,10 @@ class AdviceTest {
                     Set.of(m.group(1)));
             return new SampleTrace(trace.name(), header, trace.events(), false);
         });
+        REPAIRS.put(
+                "list role under \"late\"",
+                (trace, m) -> declare(trace, trace.header().omits(), "role"));
+        REPAIRS.put("list ConfirmRead under \"omits\"", (trace, m) -> declare(trace, Set.of("ConfirmRead")));
         REPAIRS.put("The header may list servers that do not vote", (trace, m) -> {
             List<String> active =
                     trace.events().stream().map(TraceEvent::node).distinct().toList();
@@ -102,6 +107,27 @@ class AdviceTest {
                     .toList();
             return withHeader(trace.with(among), active, trace.header().initial());
         });
+    }
+
+    /** The trace with other omissions, and with more fields that are read late. */
+    private static SampleTrace declare(SampleTrace trace, Set<String> omits, String... fields) {
+        TraceHeader old = trace.header();
+        Set<String> observes = new HashSet<>(old.observes());
+        Set<String> late = new HashSet<>(old.late());
+        List.of(fields).forEach(observes::remove);
+        late.addAll(List.of(fields));
+        TraceHeader header = new TraceHeader(
+                Math.max(old.version(), TraceHeader.ANY_RAFT),
+                old.servers(),
+                observes,
+                old.about(),
+                omits,
+                old.quorums(),
+                old.initial(),
+                old.membership(),
+                late,
+                old.witnesses());
+        return new SampleTrace(trace.name(), header, trace.events(), false);
     }
 
     /** How often each piece of advice was followed, and the cases in which that did not help. */

@@ -3,7 +3,6 @@ package dev.checkedraft.explain;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
-import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Entry;
@@ -13,6 +12,7 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.safety.recorded.MessageLogs;
 import dev.checkedraft.safety.recorded.RuleVerdict;
 import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
@@ -49,7 +49,7 @@ class ReportedTracesTest {
                     } else {
                         check(trace, verdict, row);
                     }
-                    assertFalse(trace.name().endsWith(".ok") && grade(trace, 2).equals("unsafe"));
+                    assertFalse(trace.name().endsWith(".ok") && grade(trace).equals("unsafe"));
                 }));
     }
 
@@ -64,7 +64,7 @@ class ReportedTracesTest {
             Divergence divergence =
                     assertInstanceOf(Verdict.Diverged.class, verdict).divergence();
             line = divergence.where().line();
-            grade = grade(trace, line);
+            grade = grade(trace);
             text = ExplainedTracesTest.reasonAndHints(Explanation.of(divergence));
         }
         assertEquals(row.subList(1, 3), List.of(String.valueOf(line), grade), text);
@@ -73,16 +73,20 @@ class ReportedTracesTest {
         assertFalse(trace.name().endsWith(".ok") && grade.equals("unsafe"), text);
     }
 
-    private static String grade(SampleTrace trace, long divergence) {
-        TraceRules rules = new TraceRules(trace.header(), false);
-        rules.divergesAt(new TraceLocation("t", divergence));
-        for (int k = 0; k < trace.events().size(); k++) {
-            rules.add(trace.events().get(k), new TraceLocation("t", k + 2L));
-        }
-        RuleVerdict verdict = rules.verdict();
+    private static String grade(SampleTrace trace) {
+        RuleVerdict verdict = rules(trace);
         return verdict.isBroken() ? "unsafe" : verdict.isKept() ? "deviates" : "incomplete";
     }
 
+    private static RuleVerdict rules(SampleTrace trace) {
+        TraceRules rules = new TraceRules(trace.header(), false, false);
+        for (int k = 0; k < trace.events().size(); k++) {
+            rules.add(trace.events().get(k), new TraceLocation("t", k + 2L));
+        }
+        return rules.verdict(false);
+    }
+
+    /** A read looks stale if the line is lost in which its server commits, and the verdict says so. */
     @Test
     void noPartOfGoodTraceIsUnsafe() throws IOException {
         for (SampleTrace trace : SampleTrace.reported()) {
@@ -94,8 +98,10 @@ class ReportedTracesTest {
                         .filter(event -> !event.node().equals(node))
                         .toList();
                 for (List<TraceEvent> part : List.of(events.subList(k, events.size()), without, others)) {
-                    assertNotEquals(
-                            "unsafe", grade(trace.with(part), 2), trace.name() + ", event " + k + ": " + part.size());
+                    List<RuleVerdict.Violation> found = rules(trace.with(part)).violations().stream()
+                            .filter(violation -> violation.rule() != Rule.READ || !violation.needsWholeRecord())
+                            .toList();
+                    assertEquals(List.of(), found, trace.name() + ", event " + k + ": " + part.size());
                 }
             }
         }
@@ -109,7 +115,7 @@ class ReportedTracesTest {
             Verdict verdict = trace.validate();
             boolean isRefused = checkMessages(trace, verdict).isBroken();
             if (verdict instanceof Verdict.Accepted || trace.name().endsWith(".ok")) {
-                assertFalse(isRefused || grade(trace, 2).equals("unsafe"), trace.name());
+                assertFalse(isRefused || grade(trace).equals("unsafe"), trace.name());
                 counts.merge("good", 1, Integer::sum);
             } else {
                 String kind = isRefused ? "refused" : whyNotRefused(trace, verdict);

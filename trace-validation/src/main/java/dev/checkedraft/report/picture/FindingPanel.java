@@ -119,7 +119,9 @@ final class FindingPanel {
             if (!explanation.rule().isEmpty()) {
                 add("<p><b>Rule</b> %s</p>\n", explanation.rule());
             }
-            spec(action, reason);
+            if (divergence.ofRead() == null) {
+                spec(action, reason);
+            }
         }
         add(
                 "<details><summary>The explanation in full</summary><pre tabindex=\"0\">%s</pre></details>\n",

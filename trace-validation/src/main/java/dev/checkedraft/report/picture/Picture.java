@@ -3,7 +3,6 @@ package dev.checkedraft.report.picture;
 import dev.checkedraft.judge.Choice;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.report.AtomicFile;
-import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceFormatException;
 import dev.checkedraft.trace.TraceHeader;
@@ -50,8 +49,12 @@ public final class Picture {
      *
      * @throws IOException if it cannot be read up to the event that decided the verdict
      */
-    public Picture(Path trace, Verdict verdict, TraceReport report) throws IOException {
-        this(trace, verdict, trace.getFileName() + ": " + report.kind().name().toLowerCase(Locale.ROOT), null);
+    public Picture(Path trace, Verdict verdict) throws IOException {
+        this(
+                trace,
+                verdict,
+                trace.getFileName() + ": " + verdict.getClass().getSimpleName().toLowerCase(Locale.ROOT),
+                null);
     }
 
     /** @param found the run that the trace was written from; null for a trace file */

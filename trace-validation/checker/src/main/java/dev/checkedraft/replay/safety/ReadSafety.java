@@ -4,7 +4,6 @@ import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
-import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -26,7 +25,7 @@ import tlc2.value.impl.Value;
 /**
  * Checks that the reads in a trace are linearizable. The server that answers a read must know every entry that was
  * committed when the read arrived. It must also have the confirmations that {@code spec/Reads.tla} requires, which is
- * proved for every implementation that AnyRaft.tla allows. An answer without them is a violation even if it happens to
+ * proved for every implementation that AnyRaft.tla allows. An answer without them deviates, even if it happens to
  * be correct. A follower may answer once it has reached the index with which a leader has answered a later read.
  *
  * <p>In merged traces, the order of events at different servers is unknown, so only the confirmations are checked. They
@@ -34,7 +33,9 @@ import tlc2.value.impl.Value;
  * shows its voters.
  */
 public final class ReadSafety {
-    private static final String COMMIT_INDEX = StateField.COMMIT_INDEX.label();
+
+    /** In the words for an answer that lacks confirmations. */
+    public static final String NO_QUORUM = ", which is not a quorum";
 
     private static final String NO_OWN_COMMIT = " has not committed an entry of its term";
 
@@ -55,6 +56,13 @@ public final class ReadSafety {
     private record Read(
             String node, long number, long committed, int term, Set<ReadQuorums> quorums, int index, int ownIndex) {}
 
+    /**
+     * What is wrong with an event of a read.
+     *
+     * @param isStale whether it misses committed entries. Otherwise it only lacks what Reads.tla requires
+     */
+    public record Wrong(boolean isStale, String what) {}
+
     /** A leader had committed an entry of this term when this many reads had arrived, so these have a known index. */
     private record Indexed(int term, long reads) {}
 
@@ -65,12 +73,6 @@ public final class ReadSafety {
 
     /** Whether the order of the events shows which entries were committed when a read arrived. */
     private final boolean hasOrder;
-
-    /** Whether an event without {@code commitIndex} shows that it is unchanged. */
-    private final boolean isCommitObserved;
-
-    /** Whether a reported commit index may be an earlier one. */
-    private final boolean isCommitLate;
 
     /** Whether the trace has an event for each confirmation. */
     private final boolean hasConfirmations;
@@ -99,23 +101,16 @@ public final class ReadSafety {
     /** The terms that each server led while reads were pending. */
     private final Map<String, Set<Integer>> led = new HashMap<>();
 
-    /** The commit index of each server; none if the trace does not show it. */
-    private final Map<String, Long> commits = new HashMap<>();
-
-    private long committed = 0;
+    private final ReportedCommits commits;
     private long started = 0;
 
     /** @param isMerged whether the events of different servers may be in another order than they happened */
-    public ReadSafety(SpecEvaluator spec, TraceHeader header, TLCState initial, boolean isMerged) {
+    public ReadSafety(SpecEvaluator spec, TraceHeader header, boolean isMerged) {
         this.spec = spec;
         hasOrder = !isMerged;
         beginsLate = header.initial().values().stream().anyMatch(state -> "Leader".equals(state.get("role")));
-        isCommitObserved = header.observes().contains(COMMIT_INDEX);
-        isCommitLate = header.late().contains(COMMIT_INDEX);
         hasConfirmations = !header.omits().contains(TraceAction.CONFIRM_READ.label());
-        for (String server : header.servers()) {
-            recordCommit(server, Variables.commitIndex(initial, spec.cluster().name(server)));
-        }
+        commits = new ReportedCommits(header);
     }
 
     /** A map that keeps the last {@value #MAX_FINISHED} keys. */
@@ -135,11 +130,6 @@ public final class ReadSafety {
         return action == TraceAction.LEASE_READ ? "LeasesAreCurrent" : "ReadsAreCurrent";
     }
 
-    private void recordCommit(String server, long commitIndex) {
-        commits.put(server, commitIndex);
-        committed = Math.max(committed, commitIndex);
-    }
-
     /** Records an event that is not of a read, and the state after it. */
     public void record(EventValues values, TLCState after) {
         TraceEvent event = values.event;
@@ -147,16 +137,7 @@ public final class ReadSafety {
             led.computeIfAbsent(event.node(), node -> new HashSet<>()).add(Variables.term(after, values.node));
             recordIndex(values, after);
         }
-        if (event.state().get(COMMIT_INDEX) instanceof Long index) {
-            recordCommit(event.node(), index);
-        }
-        boolean isKnown = event.state().containsKey(COMMIT_INDEX)
-                ? !isCommitLate
-                : (isCommitObserved && !event.unknown().contains(COMMIT_INDEX))
-                        || event.action().isSend();
-        if (!isKnown) {
-            commits.remove(event.node());
-        }
+        commits.add(event);
         if (event.action() == TraceAction.RESTART && !pending.isEmpty()) {
             new TreeSet<>(pending.keySet()).forEach(id -> finish(id, event.node()));
         }
@@ -188,13 +169,13 @@ public final class ReadSafety {
      * Checks an event of a read.
      *
      * @param states the states that explain the trace so far
-     * @return a one-line description of the violation; null if there is none
+     * @return null if nothing is wrong
      */
-    public @Nullable String check(EventValues values, List<TLCState> states) {
+    public @Nullable Wrong check(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
         isOfEarlierRead = false;
         return switch (values.event.action()) {
-            case START_READ -> start(id, values, states);
+            case START_READ -> deviation(start(id, values, states));
             case CONFIRM_READ -> {
                 confirm(id, values, states);
                 yield null;
@@ -203,6 +184,10 @@ public final class ReadSafety {
             case LEASE_READ -> answerByLease(values, states);
             default -> throw new IllegalArgumentException(values.event.action() + " is not of a read");
         };
+    }
+
+    private static @Nullable Wrong deviation(@Nullable String what) {
+        return what == null ? null : new Wrong(false, what);
     }
 
     private @Nullable String start(String id, EventValues values, List<TLCState> states) {
@@ -218,8 +203,7 @@ public final class ReadSafety {
                 quorums.addAll(ReadQuorums.of(spec, state, values.node));
                 int earlier = lastOfEarlierTerms(state, values.node);
                 int firstOwn = Math.min(earlier + 1, LogValue.length(Variables.log(state, values.node)));
-                index = Math.min(
-                        index, Math.max(earlier, commits.getOrDefault(node, 0L).intValue()));
+                index = Math.min(index, Math.max(earlier, (int) commits.of(node)));
                 ownIndex = Math.min(ownIndex, Math.max(firstOwn, Variables.commitIndex(state, values.node)));
                 recordIndex(values, state);
             }
@@ -227,7 +211,7 @@ public final class ReadSafety {
         for (Confirmer early : confirmersByRead.getOrDefault(id, Set.of())) {
             confirmed.merge(new Confirmer(node, early.server, early.term), number, Math::max);
         }
-        Read read = new Read(node, number, committed, term, quorums, index, ownIndex);
+        Read read = new Read(node, number, commits.committed(), term, quorums, index, ownIndex);
         return pending.computeIfAbsent(id, first -> new LinkedHashMap<>(2)).put(node, read) == null
                 ? null
                 : "the read " + id + " was started twice without an answer in between";
@@ -272,22 +256,21 @@ public final class ReadSafety {
         }
     }
 
-    private @Nullable String answer(String id, EventValues values, List<TLCState> states) {
+    private @Nullable Wrong answer(String id, EventValues values, List<TLCState> states) {
         Read read = answeredBy(values.event);
         isOfEarlierRead = read == null && beginsLate && finished.add(id);
         if (isOfEarlierRead) {
             return null;
         } else if (read == null) {
-            return "the read " + id + " has not started, or was answered before";
+            return deviation("the read " + id + " has not started, or was answered before");
         }
         finish(id, read.node);
         boolean isByLeader = isByLeader(read, values, states.get(0));
-        String violation = staleness(values.event, isByLeader, read.committed);
-        if (violation == null) {
-            violation = whyNotAnswerable(read, values, states);
-        } else if (mayNameIndex(read, values, states.get(0))) {
-            violation += ". If this answer only names an index to wait for, report that as \"index\"";
+        String stale = hasOrder ? commits.staleness(values.event, isByLeader, read.committed) : null;
+        if (stale != null && mayNameIndex(read, values, states.get(0))) {
+            stale += ". If this answer only names an index to wait for, report that as \"index\"";
         }
+        Wrong violation = stale == null ? deviation(whyNotAnswerable(read, values, states)) : new Wrong(true, stale);
         if (isByLeader) {
             Long told = values.event.index();
             long least = read.term > 0 ? read.index : lastOfEarlierTerms(states.get(0), values.node);
@@ -304,11 +287,11 @@ public final class ReadSafety {
                 && lastOfEarlierTerms(state, values.node) >= read.committed;
     }
 
-    private @Nullable String answerByLease(EventValues values, List<TLCState> states) {
+    private @Nullable Wrong answerByLease(EventValues values, List<TLCState> states) {
         Long told = values.event.index();
-        indexes.add(started++, told == null ? commits.getOrDefault(values.event.node(), 0L) : told);
-        String violation = staleness(values.event, true, committed);
-        return violation == null ? whyNotAnswerable(null, values, states) : violation;
+        indexes.add(started++, told == null ? commits.of(values.event.node()) : told);
+        String stale = hasOrder ? commits.staleness(values.event, true, commits.committed()) : null;
+        return stale == null ? deviation(whyNotAnswerable(null, values, states)) : new Wrong(true, stale);
     }
 
     /** Whether a leader answers, which may name an index beyond its commit index. A follower must have reached it. */
@@ -318,21 +301,27 @@ public final class ReadSafety {
 
     /** Whether it was possible to decide if this event of a read is correct. */
     public boolean isDecided(TraceEvent event) {
-        return !event.action().answersRead()
-                || (hasOrder && !isOfEarlierRead && (event.index() != null || commits.containsKey(event.node())));
+        return !event.action().answersRead() || (hasOrder && !isOfEarlierRead && commits.shows(event));
     }
 
-    /** @param then the number of committed entries when the read arrived */
-    private @Nullable String staleness(TraceEvent answer, boolean isByLeader, long then) {
-        Long told = answer.index();
-        Long commitIndex = told != null && isByLeader ? null : commits.get(answer.node());
-        String has = told != null && told < then
-                ? "it has the index " + told
-                : commitIndex != null && commitIndex < then ? answer.node() + " has commitIndex " + commitIndex : null;
-        return !hasOrder || has == null
-                ? null
-                : "the answer to the read " + answer.value() + " is out of date: " + has + ", but " + then
-                        + " entries were committed when the read arrived";
+    /**
+     * Whether the last event may be a stale answer, although nothing is wrong with it: the trace shows neither what it
+     * includes, nor its confirmations, and there may be a later leader.
+     */
+    public boolean mayBeStale(EventValues values, List<TLCState> states) {
+        boolean isConfirmed = hasConfirmations && values.event.action() == TraceAction.ANSWER_READ;
+        return hasOrder
+                && !isOfEarlierRead
+                && !isConfirmed
+                && !isDecided(values.event)
+                && !states.stream().allMatch(state -> leadsLastTerm(state, values.node));
+    }
+
+    private boolean leadsLastTerm(TLCState state, Value node) {
+        int term = Variables.term(state, node);
+        return knowsCommitted(state, node)
+                && spec.cluster().servers().stream()
+                        .allMatch(server -> Variables.term(state, spec.cluster().name(server)) <= term);
     }
 
     /**
@@ -408,7 +397,7 @@ public final class ReadSafety {
         Set<String> confirming = confirming(read, node, term);
         return ReadQuorums.of(spec, state, values.node).stream().anyMatch(quorums -> quorums.include(confirming))
                 ? null
-                : "only " + String.join(", ", confirming) + " confirmed it in term " + term + ", which is not a quorum"
+                : "only " + String.join(", ", confirming) + " confirmed it in term " + term + NO_QUORUM
                         + inOtherTerms(read, node, confirming);
     }
 

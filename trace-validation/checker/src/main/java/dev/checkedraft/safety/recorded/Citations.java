@@ -5,6 +5,7 @@ import dev.checkedraft.safety.recorded.TermPromises.Commit;
 import dev.checkedraft.safety.recorded.TermPromises.Mark;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Promise;
+import dev.checkedraft.safety.rules.RuleViolation;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -34,6 +35,20 @@ final class Citations {
         given.put(source, text);
         check.run();
         given.clear();
+    }
+
+    /** The line of a violation: that of the promise being checked, unless a candidate's own requests conflict. */
+    Source lineOf(RuleViolation violation, Source current) {
+        Promise first = violation.evidence().stream().findFirst().orElse(null);
+        TermPromises term = first == null ? null : promises.terms.get(first.term());
+        if (first == null || term == null || first.kind() != Promise.Kind.REQUEST) {
+            return current;
+        }
+        return term.requests.entrySet().stream()
+                .filter(request -> request.getKey().candidate().equals(first.server()))
+                .map(Map.Entry::getValue)
+                .max(Comparator.comparingLong(Source::order))
+                .orElse(current);
     }
 
     /** The lines with these promises, except for the line of the violation itself. */

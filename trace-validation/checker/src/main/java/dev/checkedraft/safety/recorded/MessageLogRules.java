@@ -118,7 +118,7 @@ public final class MessageLogRules {
                 complete,
                 changesVoters
                         ? "the voters change"
-                        : hasEnded ? "the header does not say that the log is \"complete\"" : "the log has not ended");
+                        : hasEnded ? "the header does not say that the log is \"complete\"" : "the log was not read to its end");
         PromiseReplay replay = replay(coverage, false);
         List<Violation> violations = replay.violations();
         List<String> doubts = new ArrayList<>(replay.contradictions());
@@ -132,10 +132,7 @@ public final class MessageLogRules {
                     doubts.add("the messages that the log lacks, although it is \"complete\": " + gap);
                     violations = List.of();
                 } else if (certain.isEmpty()) {
-                    violations = violations.stream()
-                            .map(violation ->
-                                    violation.unless("the log lacks messages, although its header says \"complete\""))
-                            .toList();
+                    violations = violations.stream().map(Violation::ifWhole).toList();
                 } else if (gap != null) {
                     violations = certain;
                 }

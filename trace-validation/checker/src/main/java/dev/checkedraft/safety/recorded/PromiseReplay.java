@@ -123,8 +123,9 @@ final class PromiseReplay {
         Kind kind = new Kind(violation.rule(), currentTerm);
         boolean isNewRule = violations.keySet().stream().noneMatch(other -> other.rule == kind.rule);
         if (!violations.containsKey(kind) && (isNewRule || violations.size() < MOST_VIOLATIONS)) {
-            List<Line> shownBy = citations.of(violation.evidence(), current);
-            violations.put(kind, new Violation(violation.rule(), current.says(violation.text()), shownBy));
+            Source at = citations.lineOf(violation, current);
+            List<Line> shownBy = citations.of(violation.evidence(), at);
+            violations.put(kind, new Violation(violation.rule(), at.says(violation.text()), shownBy));
         }
     }
 
@@ -464,6 +465,14 @@ final class PromiseReplay {
             monitor.announce(term.term, position);
         }
         term.commits.values().forEach(this::commit);
+        // Whoever says that an entry is committed, later leaders must have it.
+        Stream.concat(Stream.ofNullable(term.committedAtStart), term.commits.values().stream())
+                .filter(Commit::isCertain)
+                .forEach(commit -> {
+                    Position position = monitor.positionAt(commit.logTerm(), commit.index());
+                    citations.commit(position, commit);
+                    check(commit.source(), () -> monitor.announce(term.term, position));
+                });
         term.losses.forEach((server, loss) -> {
             Position told = loss.acknowledged().position();
             long index = Math.min(told.index(), monitor.acknowledged(server, told.term()));

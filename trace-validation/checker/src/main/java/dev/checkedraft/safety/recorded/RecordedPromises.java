@@ -235,6 +235,12 @@ final class RecordedPromises implements Promises {
         if (last != null && last.term() > 0 && last.index() == state.commitIndex()) {
             committed.add(server, last, source);
         }
+        if (last != null && last.term() > 0 && state.commitIndex() > 0) {
+            TermPromises term = in(Math.max(state.currentTerm(), last.term()));
+            Commit commit = new Commit(server, last.term(), Math.min(state.commitIndex(), last.index()), true, source);
+            Commit other = term.committedAtStart;
+            term.committedAtStart = other == null ? commit : other.higher(commit);
+        }
         standsWith(server, state.currentTerm(), last);
         highestCommit = Math.max(highestCommit, state.commitIndex());
         if (state.leads()) {

@@ -1,32 +1,50 @@
 package dev.checkedraft.safety.recorded;
 
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.List;
 import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * What the five rules say about a recorded run.
  *
  * @param violations the rules that are broken, in the order of their terms
  * @param unchecked what the recording is too incomplete to show
- * @param isUndecided whether the recording promises more than it lets the rules check
+ * @param isUndecided false if nothing is unchecked but what the header itself declares to be missing
  */
 public record RuleVerdict(List<Violation> violations, List<String> unchecked, boolean isUndecided, Checked checked) {
+    /** The condition of a violation in a trace that needs the whole record. */
+    public static final String UNLESS_GAP = "unless lines are missing or repeated";
+
     /**
      * A line that breaks a rule.
      *
      * @param shownBy the other lines that show it, in their order
-     * @param condition what would make it no violation; empty if nothing would
+     * @param needsWholeRecord whether it holds only if no line is missing or repeated
      */
-    public record Violation(Rule rule, Line at, List<Line> shownBy, String condition) {
+    public record Violation(Rule rule, Line at, List<Line> shownBy, boolean needsWholeRecord)
+            implements Acceptance.Graded {
         Violation(Rule rule, Line at, List<Line> shownBy) {
-            this(rule, at, shownBy, "");
+            this(rule, at, shownBy, false);
         }
 
-        Violation unless(String what) {
-            return new Violation(rule, at, shownBy, what);
+        Violation ifWhole() {
+            return new Violation(rule, at, shownBy, true);
+        }
+
+        @Override
+        public String name() {
+            return rule.label();
+        }
+
+        @Override
+        public Grade grade() {
+            return Grade.UNSAFE;
         }
     }
 
@@ -34,8 +52,13 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
      * A line of the recording, and what it says.
      *
      * @param time empty if the line has none
+     * @param event null in a log of messages, and where it is not remembered
      */
-    public record Line(TraceLocation where, String time, String text) {
+    public record Line(
+            TraceLocation where,
+            String time,
+            String text,
+            @Nullable TraceEvent event) {
         /** The text, with the time. */
         public String timed() {
             return time.isEmpty() ? text : text + " (time " + time + ")";
@@ -45,11 +68,6 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
         public String toString() {
             return where + ": " + timed();
         }
-    }
-
-    /** The verdict on a recording that could not be read. */
-    public static RuleVerdict notChecked(String why) {
-        return new RuleVerdict(List.of(), List.of(why), true, new Checked());
     }
 
     public boolean isBroken() {
@@ -62,7 +80,7 @@ public record RuleVerdict(List<Violation> violations, List<String> unchecked, bo
     }
 
     /** This verdict on a recording of which a part was not checked. */
-    public RuleVerdict without(String part) {
+    RuleVerdict without(String part) {
         return new RuleVerdict(
                 violations, Stream.concat(Stream.of(part), unchecked.stream()).toList(), true, checked);
     }

@@ -4,9 +4,9 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
-import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.ReportedMessage;
@@ -119,14 +119,47 @@ public final class StatedFacts {
 
     public void addConforming(TraceEvent event, TraceLocation where) {
         if (!event.action().isRead()) {
-            Source line = new Source(where, source.order() + 1, "");
+            Source line = new Source(where, source.order() + 1, "", event);
             add(withoutOutdated(TraceStep.of(event), line), false, line);
         }
     }
 
-    public RuleVerdict verdictOnConforming(Evidence evidence) {
+    /** The verdict on the events so far, given that of their replay. */
+    public Verdict qualify(Verdict replayed) {
+        if (!(replayed instanceof Verdict.Accepted)) {
+            return replayed;
+        }
+        for (Violation conflict : conflicts(Basis.CONFORMING)) {
+            Line at = conflict.at();
+            TraceEvent event = at.event();
+            event = event != null ? event : stateOf(header.servers().get(0), Map.of());
+            return new Verdict.Unsafe(at.where(), event, conflict.name(), at.text(), replayed.evidence());
+        }
         List<String> doubts = values.doubts();
-        return new RuleVerdict(conflicts(Basis.CONFORMING), doubts, !doubts.isEmpty(), Checked.of(evidence));
+        return doubts.isEmpty()
+                ? replayed
+                : new Verdict.Undecided(source.where(), "not checked: " + doubts.get(0), replayed.evidence());
+    }
+
+    private static TraceEvent stateOf(String server, Map<String, Object> state) {
+        return new TraceEvent(TraceAction.IGNORE, server, null, null, null, state);
+    }
+
+    /**
+     * A deposed leader may report its new term before its new role, so that role is in doubt. If it goes on to lead, its
+     * next event shows that.
+     */
+    private TraceStep withoutFormerRole(TraceStep step, Source line) {
+        Server server = server(step.event().node());
+        ReportedMessage in = step.arrived();
+        long term = step.state().currentTerm();
+        boolean isDeposed = server.role.equals("Leader") && in != null && in.term() == term && term > server.term;
+        if (!isDeposed || !step.state().leads()) {
+            return step;
+        }
+        source = line;
+        claim(new Seat(term, ""), step.event().node(), Basis.LAST_REPORTED);
+        return step.without(Set.of("role"));
     }
 
     /**
@@ -135,7 +168,7 @@ public final class StatedFacts {
      */
     TraceStep withoutOutdated(TraceStep step, Source line) {
         if (header.late().isEmpty()) {
-            return step;
+            return withoutFormerRole(step, line);
         }
         String name = step.event().node();
         long term = step.state().currentTerm();
@@ -156,13 +189,13 @@ public final class StatedFacts {
         if (step.state().leads() && (isTermLate || outdated.contains("role"))) {
             ledOneOf(name, before == null ? term : before, term, line);
         }
-        return step.without(outdated);
+        return withoutFormerRole(step.without(outdated), line);
     }
 
     /** Adds the initial states of the header. */
     void start(Source line) {
         header.initial().forEach((name, state) -> {
-            add(TraceStep.of(new TraceEvent(TraceAction.IGNORE, name, null, null, null, state)), false, line);
+            add(TraceStep.of(stateOf(name, state)), false, line);
             server(name).termBasis = Basis.CONFORMING;
             server(name).reportedFrom = Long.MAX_VALUE;
         });

@@ -119,6 +119,10 @@ final class TermPromises {
 
     final Map<String, Loss> losses = new TreeMap<>();
 
+    /** The highest commit index in the initial states of this term. */
+    @Nullable
+    Commit committedAtStart;
+
     /** The furthest commit of the leader. */
     @Nullable
     Commit announced;

@@ -3,9 +3,9 @@ package dev.checkedraft.safety.recorded;
 import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
 import dev.checkedraft.safety.recorded.RuleVerdict.Line;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.recorded.StatedFacts.Basis;
 import dev.checkedraft.safety.rules.Checked;
-import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedMessage;
@@ -21,6 +21,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -29,6 +31,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * <p>A trace that has diverged may lack anything, so it is checked twice. If a rule is broken although every doubt counts
  * in favor of the servers, the trace is unsafe. If none is broken although no doubt does, it keeps the rules. Otherwise it
  * is too incomplete to say. If it shows a gap, it is only unsafe by lines that each say enough alone.
+ * Any other violation {@linkplain Violation#needsWholeRecord needs the whole record}, since a gap may leave no sign.
  */
 public final class TraceRules {
     private final TraceHeader header;
@@ -37,6 +40,11 @@ public final class TraceRules {
     private final TraceReading lineByLine;
     private final TraceGaps gaps;
     private final StatedFacts facts;
+    private final CommittedLogs logs;
+    private final AnsweredReads reads;
+    private final boolean hasSeveralFiles;
+    /** Null if they cannot be counted. */
+    private final @Nullable Quorums quorums;
     /** The fields that are read late, and that only the line before shows to be of the current term. */
     private final Set<String> lateInTerm;
 
@@ -50,18 +58,22 @@ public final class TraceRules {
     /** The first promise that is not clear; null if there is none. */
     private @Nullable String unclear;
 
-    private @Nullable String firstFile;
-    private boolean hasSeveralFiles;
     private long lines;
 
-    private @Nullable TraceLocation divergence;
-    private @Nullable TraceLocation uncheckedRead;
-    private final Checked reads = new Checked();
+    /** Why the trace has more events than were added; null if it has not. */
+    private @Nullable String rest;
 
     /** @param lacksServers whether servers were removed from the trace and its header */
-    public TraceRules(TraceHeader header, boolean lacksServers) {
+    public TraceRules(TraceHeader header, boolean hasSeveralFiles, boolean lacksServers) {
         this.header = header;
+        this.hasSeveralFiles = hasSeveralFiles;
         this.lacksServers = lacksServers;
+        Quorums given = header.quorums();
+        quorums = header.membership() != null || lacksServers
+                ? null
+                : given == null ? Quorums.majorities(header.servers().size()) : given;
+        logs = new CommittedLogs(header, quorums);
+        reads = new AnsweredReads(header);
         whole = new TraceReading(header, true);
         lineByLine = new TraceReading(header, false);
         gaps = new TraceGaps(header);
@@ -70,29 +82,23 @@ public final class TraceRules {
         lateInTerm.remove("commitIndex");
     }
 
-    /** Sets the line up to which the replay checks the reads, for which there is no rule. Call this before later lines. */
-    public void divergesAt(TraceLocation where) {
-        divergence = where;
+    /** Notes that further events will not be added; {@code what} names them, and gives the reason. */
+    public void leaveOut(String what) {
+        rest = what;
     }
 
     /** Adds the next event. The files of one run may be added one after the other. */
     public void add(TraceEvent event, TraceLocation where) {
-        if (firstFile == null) {
-            firstFile = where.file();
+        if (lines == 0) {
             Source start = new Source(new TraceLocation(where.file(), 1), ++lines, "");
             whole.start(start);
             lineByLine.start(start);
             facts.start(start);
-        }
-        hasSeveralFiles |= !where.file().equals(firstFile);
-        if (event.action().answersRead()) {
-            TraceLocation end = divergence;
-            boolean isChecked = end == null || (where.file().equals(end.file()) && where.line() <= end.line());
-            reads.count(Subject.READS, 1, isChecked ? Checked.FULLY : "they follow the divergence");
-            uncheckedRead = isChecked ? uncheckedRead : where;
+            logs.start(start);
         }
         TraceStep step = TraceStep.of(event);
         Source source = new Source(where, ++lines, "");
+        reads.add(event, whole.server(event.node()).mayLead(), !hasSeveralFiles, source);
         if (event.action().isRead()) {
             gaps.add(step, whole.server(event.node()), source);
         } else {
@@ -106,6 +112,7 @@ public final class TraceRules {
         boolean wasSent = received != null && gaps.wasSent(received);
         gaps.add(step, server, source);
         facts.add(step, wasSent, source);
+        logs.add(step, !hasSeveralFiles, source);
         lineByLine.add(step.without(lateInTerm), wasSent, source);
         if (!whole.add(step, wasSent, source)) {
             cannotCheck("the commit at " + source.where() + ", which lacks the term, the role or the entry");
@@ -158,68 +165,95 @@ public final class TraceRules {
     }
 
     /** Whether the events so far show that lines are missing or repeated. */
-    public boolean hasGap() {
+    private boolean hasGap() {
         return gaps.first(firstTerms) != null;
     }
 
-    /** Whether they show that the trace does not begin in its initial states. The rules do not assume that it does. */
-    public boolean lacksBeginning() {
-        return gaps.beginning.isMissing();
+    /** Whether they show neither that, nor that the trace begins in other states than its initial ones. */
+    public boolean seemsWhole() {
+        return !hasGap() && !gaps.beginning.isMissing();
     }
 
-    /** The verdict on the events so far. */
-    public RuleVerdict verdict() {
-        Source unknownTerm = whole.promises.unknownTerm;
+    /**
+     * The verdict on the events so far.
+     *
+     * @param conforms whether no event is known to be other than a step of the spec
+     */
+    public RuleVerdict verdict(boolean conforms) {
         Line gap = gaps.first(firstTerms);
-        Quorums given = header.quorums();
-        Quorums quorums = header.membership() != null || lacksServers
-                ? null
-                : given == null ? Quorums.majorities(header.servers().size()) : given;
         String why = quorums == null
                 ? lacksServers ? "servers are left out" : "the voters may change"
                 : "the trace has no quorum for them, but lacks events or fields";
         Coverage.Kind kind = hasSeveralFiles ? Coverage.Kind.TRACES : Coverage.Kind.TRACE;
         Coverage coverage = new Coverage(
                 header.servers(), quorums, why, lacksServers ? Map.of() : firstTerms, kind, committedAtStart());
-        PromiseReplay certain = gap != null
-                ? PromiseReplay.of(lineByLine.promises, coverage.withGaps("the trace has a gap"), false)
-                : PromiseReplay.of(
-                        whole.promises,
-                        unknownTerm == null ? coverage : coverage.withGaps("events have no term"),
-                        hasAllRequests());
+        PromiseReplay byLines = PromiseReplay.of(lineByLine.promises, coverage.withGaps("the trace has a gap"), false);
+        facts.conflicts(Basis.LINE).forEach(byLines::addUnlessFound);
+        Set<List<Object>> shownByLines =
+                byLines.violations().stream().map(TraceRules::place).collect(Collectors.toSet());
+        PromiseReplay certain = gap != null ? byLines : takenAsWhole(coverage);
+        if (conforms) {
+            facts.conflicts(Basis.CONFORMING).forEach(certain::addUnlessFound);
+        }
+        if (seemsWhole()) {
+            certain.addUnlessFound(reads.stale());
+        }
+        List<Violation> violations = certain.violations().stream()
+                .map(violation -> shownByLines.contains(place(violation)) ? violation : violation.ifWhole())
+                .toList();
+        List<String> unchecked = unchecked(gap, why, certain);
+        Checked checked = certain.checked();
+        checked.add(reads.checked);
+        return new RuleVerdict(violations, unchecked, !unchecked.isEmpty(), checked);
+    }
 
-        facts.conflicts(gap != null ? Basis.LINE : Basis.UNCHANGED).forEach(certain::addUnlessFound);
+    private static List<Object> place(Violation violation) {
+        return List.of(violation.rule(), violation.at().where());
+    }
 
+    private PromiseReplay takenAsWhole(Coverage coverage) {
+        PromiseReplay replay = PromiseReplay.of(
+                whole.promises,
+                whole.promises.unknownTerm == null ? coverage : coverage.withGaps("events have no term"),
+                hasAllRequests());
+        facts.conflicts(Basis.UNCHANGED).forEach(replay::addUnlessFound);
+        replay.addUnlessFound(logs.violation());
+        return replay;
+    }
+
+    /** @param why the reason why quorums may be missing */
+    private List<String> unchecked(@Nullable Line gap, String why, PromiseReplay certain) {
         List<String> unchecked = new ArrayList<>();
+        Stream.ofNullable(rest).forEach(unchecked::add);
         if (gap != null) {
             unchecked.add("whatever rests on lines that are missing or repeated, as at " + gap);
         }
-        // Even a trace whose divergences are all known must not pass if its own lines conflict.
         List<String> conflicts = new ArrayList<>(doubts(null, why, certain));
         conflicts.addAll(facts.values.doubts());
         unchecked.addAll(conflicts);
+        Violation stale = reads.stale();
+        if (stale != null && !seemsWhole()) {
+            unchecked.add(PromiseReplay.doubt(stale, "the trace lacks events"));
+        }
         unchecked.addAll(certain.contradictions());
         unchecked.addAll(certain.unchecked());
         unchecked.addAll(missingFields());
         if (quorums == null) {
             unchecked.add("quorums, because " + why);
         }
-        if (uncheckedRead != null) {
-            unchecked.add("the answers to reads after the divergence, such as at " + uncheckedRead);
-        }
+        Stream.ofNullable(reads.unchecked()).forEach(unchecked::add);
         if (quorums != null && conflicts.isEmpty() && (unchecked.isEmpty() || gap != null)) {
             unchecked.addAll(doubts(quorums, why, certain));
         }
+        Stream.ofNullable(logs.doubt()).forEach(unchecked::add);
         unchecked.addAll(facts.values.unchecked());
-        Checked checked = certain.checked();
-        checked.add(reads);
-        return new RuleVerdict(certain.violations(), unchecked, !conflicts.isEmpty(), checked);
+        return unchecked;
     }
 
     /** The first further rule that is broken if the trace is taken at its word. */
-    private List<String> doubts(@Nullable Quorums quorums, String why, PromiseReplay certain) {
+    private List<String> doubts(@Nullable Quorums sizes, String why, PromiseReplay certain) {
         Coverage complete = new Coverage(
-                header.servers(), quorums, why, Map.of(), Coverage.Kind.ASSUMED_COMPLETE, committedAtStart());
+                header.servers(), sizes, why, Map.of(), Coverage.Kind.ASSUMED_COMPLETE, committedAtStart());
         PromiseReplay suspected = PromiseReplay.of(whole.promises, complete, hasAllRequests());
         facts.conflicts(hasGap() ? Basis.LOST_VOTE : Basis.LAST_REPORTED).forEach(suspected::addUnlessFound);
         return suspected.violations().stream()

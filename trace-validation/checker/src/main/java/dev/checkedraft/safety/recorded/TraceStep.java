@@ -8,6 +8,7 @@ import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -17,12 +18,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param received null if the action handles no message
  * @param sent null if it sends none
- * @param state the fields that are reported
+ * @param fields the fields of the state that count
+ * @param state the same, typed
  */
 record TraceStep(
         TraceEvent event,
         @Nullable ReportedMessage received,
         @Nullable ReportedMessage sent,
+        Map<String, Object> fields,
         ReportedState state) {
     static TraceStep of(TraceEvent event) {
         TraceAction action = event.action();
@@ -33,23 +36,25 @@ record TraceStep(
                 sends == null ? null : ReportedMessage.of(sends, action.isSend() ? event.msg() : event.sent());
         sent = sent == null ? null : sent.between(event.node(), received == null ? "" : received.from());
         received = received == null ? null : received.between(sent == null ? "" : sent.to(), event.node());
-        return new TraceStep(event, received, sent, ReportedState.of(event.state()));
+        return new TraceStep(event, received, sent, event.state(), ReportedState.of(event.state()));
     }
 
     /** This step without some fields of its state. */
-    TraceStep without(Set<String> fields) {
-        if (fields.isEmpty()) {
+    TraceStep without(Set<String> names) {
+        if (names.isEmpty()) {
             return this;
         }
-        var rest = new HashMap<>(event.state());
-        return rest.keySet().removeAll(fields) ? new TraceStep(event, received, sent, ReportedState.of(rest)) : this;
+        Map<String, Object> rest = new HashMap<>(fields);
+        return rest.keySet().removeAll(names)
+                ? new TraceStep(event, received, sent, rest, ReportedState.of(rest))
+                : this;
     }
 
     /** The message that has arrived, also if the server has ignored it; null if there is none. */
     @Nullable
     ReportedMessage arrived() {
-        var fields = action() == TraceAction.IGNORE ? event.msg() : null;
-        ReportedMessage ignored = fields == null ? null : ReportedMessage.of(fields);
+        var msg = action() == TraceAction.IGNORE ? event.msg() : null;
+        ReportedMessage ignored = msg == null ? null : ReportedMessage.of(msg);
         return ignored == null ? received : ignored.between("", event.node());
     }
 

@@ -174,6 +174,10 @@ final class TracedServer implements ServerFacts {
         return role.equals("Leader");
     }
 
+    boolean mayLead() {
+        return role.isEmpty() || leads();
+    }
+
     boolean isCandidate() {
         return role.equals("Candidate");
     }

@@ -1,6 +1,6 @@
 package dev.checkedraft.safety.rules;
 
-/** The five rules of RaftMessages.tla. */
+/** The five rules of RaftMessages.tla, and the one for reads. */
 public enum Rule {
     VOTE("VoteRule", "A server votes for one candidate in a term, also across restarts (5.2)."),
     LEADER("LeaderRule", "A server sends entries in a term only if a quorum has voted for it in that term (5.2)."),
@@ -14,7 +14,8 @@ public enum Rule {
     COMMIT(
             "CommitRule",
             "An entry is committed only once a quorum has acknowledged it, or a later entry, in that entry's own"
-                    + " term. Every later leader then has it (5.4.2).");
+                    + " term. Every later leader then has it (5.4.2)."),
+    READ("StaleRead", "The answer to a read includes every entry that was committed when the read arrived (8).");
 
     private final String label;
     private final String statement;

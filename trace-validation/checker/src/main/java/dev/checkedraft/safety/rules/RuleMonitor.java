@@ -45,6 +45,8 @@ public final class RuleMonitor {
 
     /** The end of the most up-to-date log with which each candidate asked for votes; of a leader, its real one. */
     private final Map<Candidate, Position> asked = new HashMap<>();
+    /** The same, whatever the log of a leader has turned out to be. */
+    private final Map<Candidate, Position> bestAsked = new HashMap<>();
     /** The candidates that have asked with several logs. */
     private final Set<Candidate> ambiguous = new HashSet<>();
     /** The servers that may have voted for each candidate. */
@@ -150,6 +152,7 @@ public final class RuleMonitor {
             return false;
         }
         Candidate candidate = new Candidate(term, server);
+        bestAsked.merge(candidate, last, (old, now) -> old.isAtLeast(now) ? old : now);
         Position before = asked.putIfAbsent(candidate, last);
         if (before != null && !before.equals(last) && !leads(server, term)) {
             ambiguous.add(candidate);
@@ -369,7 +372,11 @@ public final class RuleMonitor {
 
     /** Whether a server that acknowledges a position may vote for a candidate in a later term. */
     private boolean isUpToDate(Position acknowledged, long term, String candidate) {
-        Position last = asked.get(new Candidate(term, candidate));
+        return covers(asked.get(new Candidate(term, candidate)), acknowledged, term);
+    }
+
+    /** @param last the end of the log of a candidate for the term; null if it is unknown */
+    private boolean covers(@Nullable Position last, Position acknowledged, long term) {
         return !knowsLogs
                 || last == null
                 || last.isAtLeast(acknowledged)
@@ -377,8 +384,21 @@ public final class RuleMonitor {
     }
 
     private void checkUpToDate(String server, Position acknowledged, long term, String candidate) {
-        if (!isUpToDate(acknowledged, term, candidate)) {
-            Position last = asked.getOrDefault(new Candidate(term, candidate), Position.EMPTY);
+        if (isUpToDate(acknowledged, term, candidate)) {
+            return;
+        }
+        Position last = asked.getOrDefault(new Candidate(term, candidate), Position.EMPTY);
+        Position best = bestAsked.get(new Candidate(term, candidate));
+        if (best != null && covers(best, acknowledged, term)) {
+            // The voter may have answered that request, so only the candidate is certainly at fault.
+            broken(
+                    Rule.LOG,
+                    candidate + " asks for votes in term " + term + " with " + best.asLog() + ", but is elected with "
+                            + last.asLog() + ", for which " + server + " must not vote",
+                    Promise.of(Kind.REQUEST, candidate, term),
+                    Promise.of(Kind.ACKNOWLEDGEMENT, server, acknowledged.term()),
+                    Promise.of(Kind.VOTE, server, term));
+        } else {
             broken(
                     Rule.UP_TO_DATE,
                     server + " acknowledges " + acknowledged + ", and votes in term " + term + " for " + candidate
@@ -461,7 +481,7 @@ public final class RuleMonitor {
         return sizes == null ? whyNoQuorums : Checked.FULLY;
     }
 
-    /** The leader of a term has told others that a position is committed, so all later leaders must have it. */
+    /** A server in a term has said that a position is committed, so all later leaders must have it. */
     public void announce(long term, Position position) {
         Map.Entry<Long, Position> before = announced.floorEntry(term);
         if (position.index() > (before == null ? 0 : before.getValue().index())) {
@@ -479,8 +499,8 @@ public final class RuleMonitor {
         if (knowsLogs && leaders.containsKey(term) && lacks) {
             broken(
                     Rule.COMMIT,
-                    leaders.getOrDefault(committedIn, "a leader") + " commits " + position + " in term " + committedIn
-                            + ", but " + leaders.get(term) + " leads term " + term + " without that entry",
+                    position + " is committed by term " + committedIn + ", but " + leaders.get(term) + " leads term "
+                            + term + " without that entry",
                     Promise.commit(position),
                     Promise.base(term));
         }

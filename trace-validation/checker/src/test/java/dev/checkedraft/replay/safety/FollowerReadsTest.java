@@ -155,7 +155,7 @@ class FollowerReadsTest {
     void mergedTracesShowWhetherAFollowerWaited() throws IOException {
         TraceText told = getsIndex(asked(), "r", 1);
         assertInstanceOf(Verdict.Accepted.class, merged(followerAnswers(followerCommits(told))));
-        assertInstanceOf(Verdict.Unsafe.class, merged(followerAnswers(told)));
+        assertInstanceOf(Verdict.Diverged.class, merged(followerAnswers(told)));
     }
 
     @Test

@@ -8,10 +8,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.explain.Explanation;
+import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.replay.safety.ReadRuns.Variant;
+import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.RunPart;
 import dev.checkedraft.trace.Quorums;
@@ -120,19 +126,34 @@ class ReadSafetyTest {
             ReadRuns run = new ReadRuns(variant, seed);
             if (run.stale >= 0) {
                 stale++;
-                Verdict.Unsafe found = assertInstanceOf(Verdict.Unsafe.class, verdict(run), "seed " + seed);
-                assertEquals(variant.hasLeases() ? "LeasesAreCurrent" : "ReadsAreCurrent", found.property());
-                assertEquals(
-                        variant.hasLeases() ? TraceAction.LEASE_READ : TraceAction.ANSWER_READ,
-                        found.event().action());
-                assertTrue(found.where().line() <= run.stale + 2, () -> found.headline());
+                TraceAction answer = variant.hasLeases() ? TraceAction.LEASE_READ : TraceAction.ANSWER_READ;
+                // An earlier answer may only deviate, and must not hide the stale one.
+                Judgement found = new Judge(ValidatorOptions.DEFAULT, Acceptance.NOTHING, false)
+                        .ofEvents("t", TestRuns.header(3), run.events);
+                RuleVerdict.Violation violation = found.violations().get(0);
+                assertEquals(Rule.READ, violation.rule(), "seed " + seed);
+                assertTrue(violation.at().where().line() <= run.stale + 2, violation::toString);
+                assertEquals(answer, refused(verdict(run)), "seed " + seed);
                 if (!variant.hasLeases()) {
                     // Merged traces lack the order of events, but show the missing confirmations.
-                    Verdict.Unsafe merged = assertInstanceOf(Verdict.Unsafe.class, merged(run), "seed " + seed);
-                    assertEquals(found.event().action(), merged.event().action());
+                    assertEquals(answer, refused(merged(run)), "seed " + seed);
                 }
             }
         }
+    }
+
+    private static TraceAction refused(Verdict verdict) {
+        return verdict instanceof Verdict.Unsafe stale
+                ? stale.event().action()
+                : assertInstanceOf(Verdict.Diverged.class, verdict)
+                        .divergence()
+                        .event()
+                        .action();
+    }
+
+    private static String deviation(Verdict verdict) {
+        return Explanation.of(assertInstanceOf(Verdict.Diverged.class, verdict).divergence())
+                .headline();
     }
 
     /** Traces of the simulator contain reads. Without their confirmations, an answer is rejected. */
@@ -150,7 +171,7 @@ class ReadSafetyTest {
             long answered = accepted.evidence().byAction().getOrDefault(TraceAction.ANSWER_READ, 0L);
             answers += (int) answered;
             events.removeIf(event -> event.action() == TraceAction.CONFIRM_READ);
-            refused += verdict(header, events) instanceof Verdict.Unsafe ? 1 : 0;
+            refused += verdict(header, events) instanceof Verdict.Diverged ? 1 : 0;
         }
         assertTrue(answers > 12 && refused > 6, answers + " answers, " + refused + " runs refused");
     }
@@ -189,7 +210,7 @@ class ReadSafetyTest {
         events.add(new TraceEvent(TraceAction.ANSWER_READ, "a", null, null, "r", Map.of()));
         assertEquals(isAccepted, verdict(header, events) instanceof Verdict.Accepted);
         events.remove(1);
-        assertInstanceOf(Verdict.Unsafe.class, verdict(header, events));
+        assertInstanceOf(Verdict.Diverged.class, verdict(header, events));
     }
 
     private static final String FIRST_TERM = """
@@ -220,7 +241,7 @@ class ReadSafetyTest {
     }
 
     private static void assertTooEarly(String why, String trace) throws IOException {
-        String headline = assertInstanceOf(Verdict.Unsafe.class, verdict(trace)).headline();
+        String headline = deviation(verdict(trace));
         assertTrue(headline.contains("answered too early: " + why), headline);
     }
 
@@ -300,8 +321,7 @@ class ReadSafetyTest {
         TraceValidator validator = TraceValidator.open(TestRuns.header(3));
         assertFalse(validator.feed(new TraceEvent(TraceAction.ANSWER_READ, "n1", null, null, "r1", Map.of())));
         assertEquals(
-                "trace:2: n1 AnswerRead: ReadsAreCurrent does not hold: the read r1 has not started, or was answered"
-                        + " before",
-                assertInstanceOf(Verdict.Unsafe.class, validator.verdict()).headline());
+                "trace:2: n1 AnswerRead: ReadsAreCurrent does not hold: the read r1 has not started, or was answered before",
+                deviation(validator.verdict()));
     }
 }

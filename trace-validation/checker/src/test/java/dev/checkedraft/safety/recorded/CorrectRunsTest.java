@@ -187,10 +187,10 @@ class CorrectRunsTest {
     }
 
     static RuleVerdict check(TraceHeader header, List<TraceEvent> events, boolean isSplit) {
-        TraceRules rules = new TraceRules(header, false);
+        TraceRules rules = new TraceRules(header, isSplit, false);
         for (int k = 0; k < events.size(); k++) {
             rules.add(events.get(k), new TraceLocation(isSplit ? events.get(k).node() : "t", k + 2L));
         }
-        return rules.verdict();
+        return rules.verdict(false);
     }
 }

@@ -1,0 +1,217 @@
+package dev.checkedraft.explain;
+
+import dev.checkedraft.replay.Divergence;
+import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.safety.ReadSafety;
+import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.TraceRules;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Acceptance.Graded;
+import dev.checkedraft.safety.rules.Acceptance.Outcome;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.validate.Merger;
+import dev.checkedraft.validate.TraceValidator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Decides about a recorded run, whichever way it comes in. The public methods only differ in how they read it: each ends in
+ * {@link #decide}.
+ *
+ * <p>The replay comes first. If it accepts a trace, the proofs of the spec apply. If it finds anything, the whole trace is
+ * checked against the rules, which hold whatever steps the servers take.
+ *
+ * @param goesOn whether to list all divergences, and not only the first
+ */
+public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goesOn) {
+    /** A divergence, or a safety property that does not hold in a replay. */
+    record OfReplay(String name, Grade grade) implements Graded {}
+
+    /** Whether {@code --known} may name a finding so. Nothing accepts a stale read. */
+    public static boolean isName(String name) {
+        return Stream.of(Rule.values())
+                        .anyMatch(rule -> rule != Rule.READ && rule.label().equals(name))
+                || Stream.of(TraceAction.values())
+                        .anyMatch(action -> action.isRead()
+                                ? name.equals(ReadSafety.property(action))
+                                : name.startsWith(action.label() + ": "));
+    }
+
+    /**
+     * Judges one run from its complete files, whose readers are at the first event.
+     *
+     * @param ignored the servers that the readers leave out
+     * @param progress receives the number of events so far; null to read in the calling thread alone
+     */
+    public Judgement ofFiles(List<TraceReader> files, Set<String> ignored, @Nullable LongConsumer progress)
+            throws IOException {
+        TraceReader first = files.get(0);
+        WholeTrace.Result steps;
+        if (files.size() > 1) {
+            steps = goesOn
+                    ? WholeTrace.merge(files, options, acceptance.known())
+                    : WholeTrace.Result.upTo(Merger.validate(files, options));
+        } else if (goesOn) {
+            steps = WholeTrace.validate(first, options, acceptance.known());
+        } else {
+            steps = WholeTrace.Result.upTo(
+                    progress == null
+                            ? TraceValidator.validate(first, options)
+                            : TraceValidator.validateReadingAhead(first, options, progress));
+        }
+        List<String> names = files.stream().map(TraceReader::name).toList();
+        return decide(first.header(), names, steps, () -> readAgain(first.header(), names, ignored));
+    }
+
+    /** Judges events that are in memory, as if they were the lines of a file with this name. */
+    public Judgement ofEvents(String name, TraceHeader header, List<TraceEvent> events) {
+        TraceValidator validator = TraceValidator.open(header, options, name);
+        if (goesOn) {
+            return ofEvents(name, header, events, WholeTrace.validate(validator, name, events, acceptance.known()));
+        }
+        int next = 0;
+        while (next < events.size() && validator.feed(events.get(next))) {
+            next++;
+        }
+        return ofEvents(name, header, events, WholeTrace.Result.upTo(validator.verdict()));
+    }
+
+    /** The same for events that were replayed before. */
+    public Judgement ofEvents(String name, TraceHeader header, List<TraceEvent> events, WholeTrace.Result steps) {
+        return decide(header, List.of(name), steps, () -> {
+            TraceRules rules = new TraceRules(header, false, false);
+            for (int k = 0; k < events.size(); k++) {
+                rules.add(events.get(k), new TraceLocation(name, k + 2L));
+            }
+            return rules;
+        });
+    }
+
+    /**
+     * Judges a run that the caller has replayed while it arrived.
+     *
+     * @param rules have got the same events; null to read these again from the files
+     */
+    public Judgement ofReplay(TraceHeader header, List<String> files, Verdict replayed, @Nullable TraceRules rules) {
+        return decide(
+                header,
+                files,
+                WholeTrace.Result.upTo(replayed),
+                () -> rules != null ? rules : readAgain(header, files, Set.of()));
+    }
+
+    /** Judges a log of messages, which has no steps to replay. */
+    public Judgement ofMessages(RuleVerdict rules) {
+        Verdict none = new Verdict.Accepted(Evidence.NONE);
+        return new Judgement(
+                none, List.of(), null, rules, acceptance, acceptance.outcome(rules.violations(), isInDoubt(rules)));
+    }
+
+    private static TraceRules readAgain(TraceHeader header, List<String> files, Set<String> ignored) {
+        TraceRules rules = new TraceRules(header, files.size() > 1, !ignored.isEmpty());
+        for (String file : files) {
+            if (!Files.isRegularFile(Path.of(file))) {
+                rules.leaveOut("the rules, because " + file + " can be read only once: use a file");
+                return rules;
+            }
+        }
+        for (String file : files) {
+            try (TraceReader reader = TraceReader.open(Path.of(file))) {
+                reader.leaveOut(ignored);
+                for (TraceEvent event = reader.next(); event != null; event = reader.next()) {
+                    rules.add(event, new TraceLocation(reader.name(), reader.line()));
+                }
+            } catch (IOException e) {
+                // The other files would seem to lack the causes of their events.
+                TraceRules readable = files.size() == 1 ? rules : new TraceRules(header, true, !ignored.isEmpty());
+                readable.leaveOut("the rest, which cannot be read: " + e.getMessage());
+                return readable;
+            }
+        }
+        return rules;
+    }
+
+    /** @param trace gives all events to the rules, which is only done if the replay has found something */
+    private Judgement decide(
+            TraceHeader header, List<String> files, WholeTrace.Result steps, Supplier<TraceRules> trace) {
+        Verdict verdict = steps.verdict();
+        Evidence evidence = verdict.evidence();
+        boolean conforms = steps.findings().isEmpty();
+        if (conforms && !(verdict instanceof Verdict.Unsafe)) {
+            String doubt = verdict instanceof Verdict.Accepted ? uncheckedByReplay(header, files, evidence) : null;
+            verdict = doubt == null
+                    ? verdict
+                    : new Verdict.Undecided(new TraceLocation(files.get(0), 1), doubt, evidence);
+            Outcome outcome = acceptance.outcome(List.of(), verdict instanceof Verdict.Undecided);
+            return new Judgement(verdict, List.of(), null, null, acceptance, outcome);
+        }
+        TraceRules all = trace.get();
+        RuleVerdict rules = all.verdict(conforms);
+        List<Graded> findings = new ArrayList<>(rules.violations());
+        steps.findings().stream()
+                .filter(finding -> finding.after() == null)
+                .map(Finding::graded)
+                .forEach(findings::add);
+        if (verdict instanceof Verdict.Unsafe unsafe && !rules.isBroken() && !all.seemsWhole()) {
+            // The replay takes a trace at its word, so a missing or repeated line can make a read look stale.
+            verdict = new Verdict.Undecided(unsafe.where(), unsafe.text() + "; but the trace has a gap", evidence);
+        } else if (verdict instanceof Verdict.Unsafe unsafe) {
+            String name = unsafe.event().action().isRead() ? Rule.READ.label() : unsafe.property();
+            findings.add(new OfReplay(name, Grade.UNSAFE));
+        }
+        Outcome outcome = acceptance.outcome(findings, verdict instanceof Verdict.Undecided || isInDoubt(rules));
+        Divergence first = steps.first();
+        if (outcome != Outcome.PASSED && verdict instanceof Verdict.Accepted && first != null) {
+            verdict = new Verdict.Diverged(first, evidence);
+        } else if (outcome != Outcome.FAILED && verdict instanceof Verdict.Unsafe unsafe) {
+            verdict = outcome == Outcome.PASSED
+                    ? new Verdict.Accepted(evidence)
+                    : new Verdict.Undecided(
+                            unsafe.where(), unsafe.property() + " is known, but not all was checked", evidence);
+        }
+        return new Judgement(verdict, steps.findings(), steps.stopped(), rules, acceptance, outcome);
+    }
+
+    /** Whether the question is if the run is safe, and not only if anything is wrong with what its record has. */
+    private boolean asksForSafety() {
+        return acceptance.failOn() != Grade.DEVIATES;
+    }
+
+    private boolean isInDoubt(RuleVerdict rules) {
+        return rules.isUndecided() || (asksForSafety() && !rules.unchecked().isEmpty());
+    }
+
+    /** What an accepted trace does not show, although the options ask for it; null if there is nothing. */
+    private @Nullable String uncheckedByReplay(TraceHeader header, List<String> files, Evidence evidence) {
+        if (files.size() == 1) {
+            return options.strict() && evidence.safe() < evidence.events()
+                    ? "each event is a step of Raft.tla, but safety was checked after only " + evidence.safe() + " of "
+                            + Plurals.of(evidence.events(), "events") + ": report more fields, or omit --strict"
+                    : null;
+        }
+        long byLease = evidence.byAction().getOrDefault(TraceAction.LEASE_READ, 0L);
+        long answers = evidence.byAction().getOrDefault(TraceAction.ANSWER_READ, 0L);
+        boolean areConfirmed = !header.omits().contains(TraceAction.CONFIRM_READ.label())
+                && evidence.safe() + answers == evidence.events();
+        return asksForSafety() && (byLease > 0 || (answers > 0 && !areConfirmed))
+                ? "merged traces do not show whether a read without confirmations is stale: write one trace for all servers"
+                : null;
+    }
+}

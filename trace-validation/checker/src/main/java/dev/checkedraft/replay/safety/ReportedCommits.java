@@ -1,0 +1,106 @@
+package dev.checkedraft.replay.safety;
+
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** What the lines of a trace say is committed, and how much of that the answer of each server can include. */
+public final class ReportedCommits {
+    private static final String COMMIT_INDEX = StateField.COMMIT_INDEX.label();
+    private static final String LOG = StateField.LOG.label();
+
+    private final Set<String> observed;
+    /** Whether a reported commit index may be an earlier one. */
+    private final boolean isCommitLate;
+
+    /** The commit index of each server, and the length of its log; none if the trace does not show it. */
+    private final Map<String, Long> commits = new HashMap<>();
+
+    private final Map<String, Long> lengths = new HashMap<>();
+    private long committed = 0;
+
+    public ReportedCommits(TraceHeader header) {
+        observed = header.observes();
+        isCommitLate = header.late().contains(COMMIT_INDEX);
+        for (String server : header.servers()) {
+            ReportedState state = ReportedState.of(header.initial().getOrDefault(server, Map.of()));
+            LogSize log = state.logSize();
+            commits.put(server, Math.max(0, state.commitIndex()));
+            lengths.put(server, log == null ? 0 : log.length());
+            committed = Math.max(committed, state.commitIndex());
+        }
+    }
+
+    /** Adds an event that is not of a read. */
+    public void add(TraceEvent event) {
+        String server = event.node();
+        if (event.state().get(COMMIT_INDEX) instanceof Long index) {
+            commits.put(server, index);
+            committed = Math.max(committed, index);
+        }
+        if (event.state().containsKey(COMMIT_INDEX) ? isCommitLate : !keeps(event, COMMIT_INDEX)) {
+            commits.remove(server);
+        }
+        Object log = event.state().get(LOG);
+        if (log instanceof LogChange change) {
+            lengths.put(server, change.from() - 1 + change.entries().size());
+        } else if (log instanceof LogSize size) {
+            lengths.put(server, size.length());
+        } else if (!keeps(event, LOG)) {
+            lengths.remove(server);
+        }
+    }
+
+    private boolean keeps(TraceEvent event, String field) {
+        return (observed.contains(field) && !event.unknown().contains(field))
+                || event.action().isSend();
+    }
+
+    /** The highest commit index that any server has reported. */
+    public long committed() {
+        return committed;
+    }
+
+    /** The commit index of a server; 0 if the trace does not show it. */
+    long of(String server) {
+        return commits.getOrDefault(server, 0L);
+    }
+
+    /** Whether the trace shows what an answer includes. */
+    public boolean shows(TraceEvent answer) {
+        return answer.index() != null || commits.containsKey(answer.node());
+    }
+
+    /**
+     * Why the answer to a read is stale; null if the trace does not show that.
+     *
+     * @param isByLeader a leader may name an index beyond its commit index. A follower must have reached it
+     * @param then the number of committed entries when the read arrived
+     */
+    public @Nullable String staleness(TraceEvent answer, boolean isByLeader, long then) {
+        Long told = answer.index();
+        Long commitIndex = commits.get(answer.node());
+        Long length = lengths.get(answer.node());
+        String has;
+        if (told != null && told < then) {
+            has = "it has the index " + told;
+        } else if (told != null && isByLeader) {
+            return null;
+        } else if (commitIndex != null && commitIndex < then) {
+            has = answer.node() + " has commitIndex " + commitIndex;
+        } else if (length != null && length < then) {
+            has = "the log of " + answer.node() + " ends at index " + length;
+        } else {
+            return null;
+        }
+        return "the answer to the read " + answer.value() + " is out of date: " + has + ", but " + then
+                + " entries were committed when the read arrived";
+    }
+}

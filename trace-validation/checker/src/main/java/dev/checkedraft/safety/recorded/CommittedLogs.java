@@ -1,0 +1,168 @@
+package dev.checkedraft.safety.recorded;
+
+import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
+
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.Quorums;
+import dev.checkedraft.trace.ReportedState;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceHeader;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Compares the lengths of logs with the commit indexes that a trace states, in its header or in its events.
+ *
+ * <p>One server may lose committed entries in a crash, if no commit depended on its copy. But no server drops them while it
+ * runs, and those that lack one never form a quorum, which could elect a leader without it.
+ */
+final class CommittedLogs {
+    /** A server's log had only so many entries, although more were committed by then. */
+    private record Shortfall(long length, long committed, Source source) {}
+
+    private static final class Server {
+        long length = UNKNOWN;
+        /** The most entries that it has held and treated as committed since it started, and the line that shows it. */
+        long own;
+
+        Source ownSource = Source.NONE;
+        /** The committed entries that it held when the trace began. It may have acknowledged them before. */
+        long heldAtStart;
+
+        @Nullable
+        Shortfall shortfall;
+    }
+
+    private final TraceHeader header;
+    private final @Nullable Quorums quorums;
+    private final Map<String, Server> servers = new LinkedHashMap<>();
+    private long committedAtStart;
+    private long committed;
+
+    private @Nullable Violation violation;
+    private @Nullable String doubt;
+
+    /** @param quorums null if they cannot be counted */
+    CommittedLogs(TraceHeader header, @Nullable Quorums quorums) {
+        this.header = header;
+        this.quorums = quorums;
+    }
+
+    /** Adds the initial states of the header. */
+    void start(Source source) {
+        header.initial()
+                .values()
+                .forEach(state -> committedAtStart =
+                        Math.max(committedAtStart, ReportedState.of(state).commitIndex()));
+        committed = committedAtStart;
+        header.initial().forEach((name, state) -> {
+            Server server = server(name);
+            update(server, ReportedState.of(state), committed, source);
+            server.heldAtStart = Math.min(server.length, committed);
+        });
+    }
+
+    private Server server(String name) {
+        return servers.computeIfAbsent(name, first -> new Server());
+    }
+
+    /** @param isOrdered whether all lines so far happened before this one, which those of several files need not */
+    void add(TraceStep step, boolean isOrdered, Source source) {
+        String name = step.event().node();
+        Server server = server(name);
+        ReportedState state = step.state();
+        LogSize log = state.logSize();
+        long before = server.length;
+        boolean keepsLog =
+                header.observes().contains("log") && !step.event().unknown().contains("log");
+        if (log == null && !keepsLog) {
+            server.length = UNKNOWN;
+        }
+        if (step.action() == TraceAction.RESTART) {
+            server.own = 0;
+        }
+        committed = Math.max(committed, state.commitIndex());
+        update(server, state, isOrdered ? committed : committedAtStart, source);
+        // With a lower commit index, or none, the line may follow a restart that the trace lacks.
+        if (log != null && log.length() < Math.min(server.own, state.commitIndex())) {
+            broken(
+                    source.says(name + " has committed " + Plurals.of(server.own, "entries")
+                            + ", but its log ends at index " + log.length()),
+                    List.of(server.ownSource.says(name + " has commitIndex " + server.own)));
+        } else if (log != null && (before == UNKNOWN || log.length() < before)) {
+            checkQuorum(name, source);
+        }
+        if (doubt == null && log != null && log.length() < server.heldAtStart) {
+            doubt = "the loss of committed entries at " + source.where() + ", which " + name
+                    + " may have acknowledged before the trace begins";
+        } else if (doubt == null && log != null && log.length() < server.own) {
+            doubt = "the loss of committed entries at " + source.where() + ", before which " + name + " may have restarted";
+        } else if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
+            doubt = "the commit at " + source.where() + ", because the log of " + name + " ends before that index";
+        }
+    }
+
+    private static void update(Server server, ReportedState state, long committed, Source source) {
+        LogSize log = state.logSize();
+        server.length = log == null ? server.length : log.length();
+        if (Math.min(state.commitIndex(), server.length) > server.own) {
+            server.own = Math.min(state.commitIndex(), server.length);
+            server.ownSource = source;
+        }
+        if (server.length != UNKNOWN && server.length < committed) {
+            server.shortfall = new Shortfall(server.length, committed, source);
+        }
+    }
+
+    /** Each quorum includes a server on whose copy the commit depended, and that has to keep it for ever. */
+    private void checkQuorum(String name, Source source) {
+        Quorums sizes = quorums;
+        Shortfall own = server(name).shortfall;
+        if (sizes == null || own == null || !own.source.equals(source)) {
+            return;
+        }
+        for (Server some : servers.values()) {
+            Shortfall its = some.shortfall;
+            long index = its == null ? 0 : its.length + 1;
+            Map<String, Shortfall> lacking = new LinkedHashMap<>();
+            servers.forEach((other, server) -> {
+                Shortfall shortfall = server.shortfall;
+                if (shortfall != null && shortfall.length < index && index <= shortfall.committed) {
+                    lacking.put(other, shortfall);
+                }
+            });
+            if (lacking.size() >= sizes.election() && lacking.remove(name) != null) {
+                broken(
+                        source.says(
+                                name + " loses the committed entry at index " + index + ", so that a quorum lacks it"),
+                        lacking.entrySet().stream()
+                                .map(other -> other.getValue()
+                                        .source
+                                        .says("the log of " + other.getKey() + " ends at index "
+                                                + other.getValue().length))
+                                .toList());
+            }
+        }
+    }
+
+    private void broken(RuleVerdict.Line at, List<RuleVerdict.Line> shownBy) {
+        violation = violation == null ? new Violation(Rule.COMMIT, at, shownBy) : violation;
+    }
+
+    /** The first loss of a committed entry; null if there is none. */
+    @Nullable
+    Violation violation() {
+        return violation;
+    }
+
+    /** The first line that may be such a loss; null if there is none. */
+    @Nullable
+    String doubt() {
+        return doubt;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.checkedraft.safety.rules;
+
+import java.util.Collection;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Decides whether findings pass: applies {@code --known} and {@code --fail-on}, for traces, logs of messages and tests.
+ *
+ * @param known the names of the findings that the user accepts
+ * @param failOn findings with a milder grade are accepted, too
+ */
+public record Acceptance(Set<String> known, Grade failOn) {
+    /** Accepts no finding. */
+    public static final Acceptance NOTHING = new Acceptance(Set.of(), Grade.DEVIATES);
+
+    /** A finding of any check. */
+    public interface Graded {
+        String name();
+
+        /** Null if the Raft could not be judged, which no grade accepts. */
+        @Nullable
+        Grade grade();
+
+        /** Whether one of these names stands for it. */
+        default boolean isAmong(Set<String> names) {
+            return names.contains(name());
+        }
+    }
+
+    public enum Outcome {
+        PASSED,
+        UNDECIDED,
+        FAILED
+    }
+
+    public Acceptance {
+        known = Set.copyOf(known);
+    }
+
+    public boolean fails(Graded finding) {
+        Grade grade = finding.grade();
+        return !finding.isAmong(known) && (grade == null || grade.isAtLeast(failOn));
+    }
+
+    /** @param isInDoubt whether something that could hide a loss was not checked. No name and no grade accepts that */
+    public Outcome outcome(Collection<? extends Graded> findings, boolean isInDoubt) {
+        if (findings.stream().anyMatch(this::fails)) {
+            return Outcome.FAILED;
+        }
+        return isInDoubt ? Outcome.UNDECIDED : Outcome.PASSED;
+    }
+}

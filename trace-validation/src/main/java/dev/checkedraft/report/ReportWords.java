@@ -1,0 +1,200 @@
+package dev.checkedraft.report;
+
+import dev.checkedraft.explain.Explanation;
+import dev.checkedraft.explain.Finding;
+import dev.checkedraft.explain.Judgement;
+import dev.checkedraft.judge.Choice;
+import dev.checkedraft.replay.Evidence;
+import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.report.TraceReport.Kind;
+import dev.checkedraft.safety.recorded.RuleVerdict;
+import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
+import dev.checkedraft.safety.rules.Acceptance;
+import dev.checkedraft.safety.rules.Checked;
+import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.text.Plurals;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Puts one {@link Judgement} into words and into the keys of JSON. It decides nothing. */
+final class ReportWords {
+    private static final String UNLESS_INCOMPLETE =
+            "unless the log lacks messages, although its header says \"complete\"";
+
+    private final String name;
+    private final Judgement judgement;
+    private final boolean listsAll;
+    private final double seconds;
+
+    private final Map<String, Object> fields = new LinkedHashMap<>();
+    private Kind kind = Kind.ACCEPTED;
+    private String line = "";
+    /** Null unless an explanation takes the place of the line. */
+    private @Nullable Explanation explanation;
+    /** The lines after that. */
+    private String details = "";
+
+    ReportWords(String name, Judgement judgement, boolean listsAll, double seconds) {
+        this.name = name;
+        this.judgement = judgement;
+        this.listsAll = listsAll;
+        this.seconds = seconds;
+    }
+
+    private @Nullable Grading grading(String unless) {
+        RuleVerdict rules = judgement.rules();
+        return rules == null ? null : new Grading(rules, judgement.acceptance(), listsAll, unless);
+    }
+
+    TraceReport ofTrace() {
+        Verdict verdict = judgement.verdict();
+        Grading grading = grading(RuleVerdict.UNLESS_GAP);
+        if (verdict instanceof Verdict.Unsafe unsafe) {
+            unsafe(unsafe, grading);
+            return report(null);
+        } else if (verdict instanceof Verdict.Diverged diverged) {
+            Explanation why = Explanation.of(diverged.divergence());
+            explanation = why;
+            headline(Kind.DIVERGED, why.headline());
+            fields.putAll(why.fields());
+        } else if (verdict instanceof Verdict.Undecided open) {
+            String events = Plurals.of(open.evidence().events(), "events");
+            headline(Kind.UNDECIDED, open.where() + ": undecided after " + events + ": " + open.limit());
+            fields.put("line", open.where().line());
+            fields.put("limit", open.limit());
+        } else {
+            accepted(verdict.evidence());
+        }
+        if (grading == null) {
+            countReplay();
+        } else {
+            fields.put("grade", grading.label());
+            fields.putAll(grading.fields());
+            details += "\n  grade: " + grading.line() + grading.details("    ");
+        }
+        if (kind == Kind.DIVERGED && judgement.outcome() == Acceptance.Outcome.UNDECIDED) {
+            details += "\n  undecided: you accept what was found, but what was not checked could hide a loss";
+        }
+        return report(grading);
+    }
+
+    private void headline(Kind its, String text) {
+        kind = its;
+        line = text;
+    }
+
+    private void accepted(Evidence evidence) {
+        acceptedAfter(Plurals.of(evidence.events(), "events"));
+        long choices =
+                evidence.choices().values().stream().mapToLong(Choice::count).sum();
+        if (evidence.events() == 0) {
+            line += ": nothing was checked";
+        }
+        if (choices > 0) {
+            line += String.format(Locale.ROOT, ", %,d of them steps of AnyRaft.tla, but not of Raft.tla", choices);
+        }
+        if (evidence.safe() != evidence.events()) {
+            line += String.format(Locale.ROOT, "; safety was checked after only %,d of them", evidence.safe());
+        }
+    }
+
+    private void acceptedAfter(String amount) {
+        headline(Kind.ACCEPTED, String.format(Locale.ROOT, "%s: accepted, %s in %.1f s", name, amount, seconds));
+    }
+
+    private void unsafe(Verdict.Unsafe unsafe, @Nullable Grading grading) {
+        Violation failing = grading == null ? null : grading.failing();
+        boolean isOfRule =
+                Stream.of(Rule.values()).anyMatch(rule -> rule.label().equals(unsafe.property()));
+        if (grading != null && failing != null && isOfRule) {
+            broken(failing, grading);
+            return;
+        }
+        // Only the initial states conflict whatever lines are missing.
+        boolean needsWholeRecord = unsafe.evidence().events() > 0;
+        headline(Kind.UNSAFE, unsafe.headline() + (needsWholeRecord ? " (" + RuleVerdict.UNLESS_GAP + ")" : ""));
+        fields.put("line", unsafe.where().line());
+        fields.put("event", unsafe.event().action().label());
+        fields.put("node", unsafe.event().node());
+        fields.put("property", unsafe.property());
+        fields.put("what", unsafe.what());
+        fields.put("grade", Grade.UNSAFE.label());
+        fields.put("needsWholeRecord", needsWholeRecord);
+        countReplay();
+    }
+
+    private void broken(Violation failing, Grading grading) {
+        headline(Kind.UNSAFE, failing.at().where() + ": unsafe: " + failing.at().timed());
+        fields.put("line", failing.at().where().line());
+        fields.put("property", failing.name());
+        fields.put("what", failing.at().text());
+        fields.put("grade", Grade.UNSAFE.label());
+        addRules(grading);
+    }
+
+    private void addRules(Grading grading) {
+        fields.putAll(grading.fields());
+        details += grading.details("  ");
+    }
+
+    private void countReplay() {
+        Checked checked = Checked.of(judgement.verdict().evidence());
+        fields.put("checked", checked.fields());
+        details += "\n  " + String.join("\n  ", checked.lines());
+    }
+
+    TraceReport ofMessages(long messages) {
+        Grading grading = grading(UNLESS_INCOMPLETE);
+        if (grading == null) {
+            throw new IllegalArgumentException("not the judgement on a log of messages");
+        }
+        Violation failing = grading.failing();
+        String amount = Plurals.of(messages, "messages");
+        fields.put("messages", messages);
+        if (failing != null) {
+            broken(failing, grading);
+            return report(null);
+        } else if (judgement.outcome() == Acceptance.Outcome.UNDECIDED) {
+            String limit = messages == 0
+                    ? "nothing was checked"
+                    : "no rule is certainly broken, but the log does not show that all are kept";
+            headline(Kind.UNDECIDED, name + ": undecided after " + amount + ": " + limit);
+            fields.put("limit", limit);
+        } else {
+            acceptedAfter(amount);
+        }
+        addRules(grading);
+        return report(null);
+    }
+
+    private TraceReport report(@Nullable Grading grading) {
+        List<Finding> found = listsAll ? judgement.divergences() : List.of();
+        String stopped = judgement.stopped();
+        details += FindingList.text(found);
+        if (listsAll && !fields.containsKey("messages")) {
+            fields.put("found", FindingList.fields(found));
+        }
+        if (stopped != null) {
+            fields.put("stopped", stopped);
+            details += "\n  not validated to its end: " + stopped;
+        }
+        Explanation why = explanation;
+        return new TraceReport(
+                name,
+                kind,
+                judgement.verdict().evidence(),
+                stopped == null ? line : line + "; not validated to its end: " + stopped,
+                (why == null ? line : why.text(false).stripTrailing()) + details,
+                (why == null ? line : why.text(true).stripTrailing()) + details,
+                fields,
+                seconds,
+                found,
+                grading,
+                ExitCode.of(judgement.outcome()));
+    }
+}
