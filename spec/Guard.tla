@@ -1,7 +1,7 @@
 -------------------------------- MODULE Guard --------------------------------
 (***************************************************************************)
-(* The decisions of the Java class core.Guard: an operator for each of its *)
-(* methods, with the same name, and a variable for each field. RaftCode    *)
+(* The decisions of the Java class core.Guard: a variable for each field,  *)
+(* and an operator for each method, mostly with the same name. RaftCode    *)
 (* proves that the methods do what these operators say. GuardedReads calls *)
 (* the same operators in a cluster with clocks and a network.              *)
 (*                                                                         *)

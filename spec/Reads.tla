@@ -16,6 +16,8 @@
 (* A read may also arrive at a follower. That asks a leader, which treats  *)
 (* the request as a read and responds with its index. Whichever server the *)
 (* read arrived at answers it once it has committed up to that index.      *)
+(*                                                                         *)
+(* GuardedReads.tla has the clocks and messages that this module omits.    *)
 (***************************************************************************)
 EXTENDS AnyRaftProperties
 
@@ -118,9 +120,9 @@ Promise(i, j) ==
     /\ lease' = [lease EXCEPT ![i] = @ \cup {j}]
     /\ UNCHANGED <<reads, forwarded>>
 
-\* The lease expires by the leader's clock.
-EndLease(i) ==
-    /\ lease' = [lease EXCEPT ![i] = {}]
+\* By the leader's clock, the promises of some servers expire.
+EndLease(i, servers) ==
+    /\ lease' = [lease EXCEPT ![i] = @ \ servers]
     /\ UNCHANGED <<reads, forwarded, promised>>
 
 \* The assumption on clocks: a promise ends after the lease that relies on it.
@@ -164,7 +166,7 @@ ReadStep ==
     \/ \E j \in Server : \E read \in reads : ConfirmRead(j, read)
     \/ \E read \in reads : KeepRead(read)
     \/ \E i, j \in Server : Promise(i, j)
-    \/ \E i \in Server : EndLease(i)
+    \/ \E i \in Server, servers \in SUBSET Server : EndLease(i, servers)
     \/ \E j \in Server : EndPromise(j)
     \/ \E i \in Server : Transfer(i)
 =============================================================================

@@ -46,11 +46,12 @@ FollowerNext ==
 
 FollowerSpec == MCReadsInit /\ [][FollowerNext]_<<mcVars, readVars>>
 
+\* A lease ends as a whole, which keeps the model small.
 LeaseNext ==
     \/ MCNext /\ Reads!KeepsPromises
     \/ /\ \E i \in Server :
              \/ \E j \in Server : Reads!Promise(i, j) /\ Event("Promise", j, <<>>)
-             \/ Reads!EndLease(i) /\ Event("EndLease", i, <<>>)
+             \/ Reads!EndLease(i, Server) /\ Event("EndLease", i, <<>>)
              \/ Reads!EndPromise(i) /\ Event("EndPromise", i, <<>>)
              \/ Reads!Transfer(i) /\ Event("Transfer", i, <<>>)
        /\ UNCHANGED raftVars
