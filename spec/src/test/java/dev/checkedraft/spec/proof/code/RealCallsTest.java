@@ -36,7 +36,9 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.type.TypeKind;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -118,6 +120,8 @@ class RealCallsTest {
         Bridge bridge = new Bridge(proof.source, machine, spec);
         executor.shortcut = new Contracts(executor, bridge, proof.plan.contracts());
         ExecutableElement method = proof.coverage.method(call.method());
+        boolean isVoid = method.getKind() == ElementKind.METHOD
+                && method.getReturnType().getKind() == TypeKind.VOID;
         CallProof calls = new CallProof(executor, bridge, proof.plan, proof.coverage);
         Value node = calls.node();
         List<Value> arguments = calls.arguments(call, node);
@@ -140,7 +144,7 @@ class RealCallsTest {
                 String exception =
                         result instanceof Throwable ? result.getClass().getName() : Execution.RETURNS;
                 Function<Ending, Term> outcome = end -> Term.and(
-                        agreement.of(end.result(), end.store(), result),
+                        isVoid ? Term.TRUE : agreement.of(end.result(), end.store(), result),
                         agreement.of(symbols.get(0), end.store(), real.get(0)));
                 Predicate<List<Check>> isProved = claims -> {
                     Query query = new Query(machine.values.symbols, proof.spec.theory(SERVERS.size()));
