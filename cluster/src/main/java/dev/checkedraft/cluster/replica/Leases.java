@@ -14,8 +14,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * before the first such time.
  */
 final class Leases {
-    /** By how many ticks a leader's lease is shorter than its followers' promises. Rounding takes one of them. */
-    private static final int DRIFT = 2;
+    /** By how many ticks a leader's lease is shorter than its followers' promises, besides one for rounding. */
+    private static final int DRIFT = 1;
 
     /** The lease value of a vote request if the leader itself asked the sender to stand for election. */
     private static final long RELEASED = 1;

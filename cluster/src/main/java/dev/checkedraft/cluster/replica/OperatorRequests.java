@@ -67,10 +67,11 @@ final class OperatorRequests {
     private @Nullable CommandResult refusal(Input.ChangeVoters request) {
         List<String> servers = core.config().servers();
         for (String server : request.remove()) {
-            if (!servers.contains(server) || request.add().contains(server)) {
+            boolean isKnown = servers.contains(server) || core.voters().include(server);
+            if (!isKnown || request.add().contains(server)) {
                 return CommandResult.error(
                         400,
-                        servers.contains(server)
+                        isKnown
                                 ? server + " cannot be both added and removed"
                                 : "expected only nodes of " + servers + ", found " + server);
             }

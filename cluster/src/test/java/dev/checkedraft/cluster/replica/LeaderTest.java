@@ -172,6 +172,20 @@ class LeaderTest {
         return request(reply -> new Input.ChangeVoters(add, remove, reply), ids);
     }
 
+    /** n1 has removed n5, and is cut off. It cannot know whether the next leader has added n5 again. */
+    @Test
+    void leaderWithoutQuorumConfirmsNoRemoval() throws StoreException {
+        String[] all = {"n1", "n2", "n3", "n4", "n5"};
+        elect("n1", all);
+        String removed = "{\"voters\":[\"n1\",\"n2\",\"n3\",\"n4\"]}";
+        assertEquals(removed, changeVoters(List.of(), List.of("n5"), all).json());
+        assertEquals(removed, changeVoters(List.of(), List.of("n5"), all).json());
+
+        assertEquals(
+                "{\"error\":\"too few of the voters {n1,n2,n3,n4} respond: no voter was changed, try again\"}",
+                changeVoters(List.of(), List.of("n5"), "n1").json());
+    }
+
     @Test
     void refusesImpossibleOperatorRequests() throws StoreException {
         elect("n1", "n1", "n2", "n3", "n4", "n5");

@@ -33,14 +33,20 @@ public final class Compaction {
      * The snapshot that a follower needs because entries that it lacks were compacted; null if it needs none. Like
      * any message, send it only once the Readys so far are durable.
      *
-     * @param applied the index of the last entry that the state machine has applied
+     * <p>No {@link Ready} asks for a snapshot. Once you compact, call this at a leader for each peer, at least with each
+     * heartbeat: otherwise a follower that is behind never catches up, and the leader may need it to commit.
+     *
+     * @param applied the index of the data that you send with it. That of the saved snapshot, {@code
+     *     node.snapshot().index()}, is always valid. That of the state machine is valid if this node has handed the entry
+     *     out, which it may not have done yet after a restart
      */
     public static @Nullable InstallSnapshot snapshotFor(RaftNode node, String peer, long applied) {
         Raft raft = node.raft;
         long first = node.snapshot().index();
         if (applied < first || applied > node.handedOut) {
             throw new InvalidInputException(node.id() + " cannot have applied the entries up to " + applied
-                    + ": expected an index from " + first + " to " + node.handedOut);
+                    + ": expected an index from " + first + " to " + node.handedOut
+                    + ". After a restart, send the saved snapshot, of index " + first);
         }
         return raft.role() instanceof Leader leader && leader.of(peer).nextIndex() <= first
                 ? new InstallSnapshot(

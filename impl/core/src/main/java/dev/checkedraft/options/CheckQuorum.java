@@ -1,5 +1,6 @@
 package dev.checkedraft.options;
 
+import dev.checkedraft.core.Compaction;
 import dev.checkedraft.core.RaftNode;
 import java.util.HashMap;
 import java.util.Map;
@@ -13,7 +14,14 @@ import java.util.TreeSet;
  *
  * <p>Call {@link #heard} with the sender of each response and {@link #tick} after each tick. The leader steps down by a
  * restart from its own durable state, {@code RaftNode.restart(node.config(), node.durableState())}, because the spec
- * has no other step that ends leadership within a term.
+ * has no other step that ends leadership within a term. That has three consequences:
+ *
+ * <ul>
+ *   <li>Create all options anew, for the new node.
+ *   <li>The new node hands out the entries after its snapshot again. Skip those that the state machine has applied.
+ *   <li>Until then, the state machine is ahead of the node. Send a follower the saved snapshot instead of the state
+ *       machine's data: see {@link Compaction#snapshotFor}.
+ * </ul>
  */
 public final class CheckQuorum {
     private final RaftNode node;

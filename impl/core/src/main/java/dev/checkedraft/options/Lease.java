@@ -1,6 +1,8 @@
 package dev.checkedraft.options;
 
 import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
+import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.RaftNode;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,13 +14,24 @@ import java.util.TreeSet;
  * thesis; {@code spec/Reads.tla}). A server that responds to an AppendEntries promises to vote for no other candidate
  * for the shortest election timeout. While a quorum has promised this, no newer leader can have committed anything.
  *
- * <p>Safety depends on clocks: during that time, the clocks of two servers may differ by {@code drift} ticks at most.
- * Elections take longer, because a new leader must wait for the old promises to expire. Use leases on all servers of a
- * cluster or on none.
- *
  * <p>Send {@link #stamp} with each AppendEntries, and copy it to the response if that has the request's term. Pass the
- * node only messages that {@link #allows} accepts. Call {@link #heard} after a response, {@link #followed} after an
- * AppendEntries, and {@link #tick} after each tick.
+ * node only messages that {@link #allows} accepts. Call {@link #heard} after a response with a stamp, {@link #followed}
+ * after an AppendEntries, and {@link #tick} after each tick. Elections take longer, because a new leader must wait for
+ * the old promises to expire.
+ *
+ * <p>A lease sees only its own server. So these rules are the caller's, and breaking one can give a stale read:
+ *
+ * <ol>
+ *   <li>All servers use leases, <b>with the same promise</b>, also across restarts. By default that is the shortest
+ *       election timeout. If the servers' timeouts differ, use {@link #Lease(RaftNode, int, int)}.
+ *   <li>During a promise, the clocks of two servers differ by {@code drift} ticks at most. So take the ticks from a
+ *       clock that runs while the process is paused, and catch up with it before {@link #isHeld} and {@link #followed}.
+ *   <li>Do not call {@link RaftNode#startElection} yourself: the node's vote for itself would break its promise.
+ *   <li>Give the lease to {@link Transfer}, which ends it before the successor stands.
+ * </ol>
+ *
+ * <p>A successor also needs the votes of servers that are bound by a promise. For that, send {@link #isReleased} with
+ * each RequestVote, and pass it to {@link #allows(Message, boolean)}.
  */
 public final class Lease {
     private final RaftNode node;
@@ -37,20 +50,35 @@ public final class Lease {
     /** The last term in which the lease was given up. */
     private long givenUp = 0;
 
-    /**
-     * Creates the lease of a new or restarted node.
-     *
-     * @param drift the maximum difference between two clocks after the shortest election timeout, in ticks; less than
-     *     that timeout
-     */
+    /** The last term in which this server stood because its leader asked it to. */
+    private long releasedTerm = 0;
+
+    /** Creates the lease of a new or restarted node, in a cluster whose servers have the same shortest timeout. */
     public Lease(RaftNode node, int drift) {
-        this.node = node;
-        length = node.config().minElectionTimeout() - drift;
-        promised = node.config().minElectionTimeout();
-        if (drift < 0 || length < 1) {
-            throw new IllegalArgumentException("expected a drift from 0 to less than the shortest election timeout, "
-                    + node.config().minElectionTimeout() + ", found " + drift);
+        this(node, drift, node.config().minElectionTimeout());
+    }
+
+    /**
+     * Creates the lease of a new or restarted node. It lasts for {@code promise - drift - 1} ticks from a stamp: a
+     * promise may begin just before a tick, so it is up to one tick shorter than it counts.
+     *
+     * @param drift the maximum difference between two clocks after a promise, in ticks; less than the promise
+     * @param promise the ticks for which the leader relies on a promise: the same on all servers, and at most the
+     *     shortest election timeout of each
+     */
+    public Lease(RaftNode node, int drift, int promise) {
+        int timeout = node.config().minElectionTimeout();
+        if (promise > timeout) {
+            throw new IllegalArgumentException(node.id() + " may stand for election after " + timeout
+                    + " ticks, so it cannot keep a promise of " + promise);
         }
+        if (drift < 0 || drift >= promise) {
+            throw new IllegalArgumentException(
+                    "expected a drift from 0 to less than the promise, " + promise + " ticks, found " + drift);
+        }
+        this.node = node;
+        length = promise - drift - 1;
+        promised = timeout;
     }
 
     public void tick() {
@@ -62,8 +90,21 @@ public final class Lease {
         return tick;
     }
 
-    /** Records that a server has answered an AppendEntries with this stamp, in this leader's term. */
+    /** Records a response that repeats this stamp. It counts only if it has this leader's term. */
+    public void heard(AppendEntriesResponse response, long stamp) {
+        if (response.term() == node.currentTerm()) {
+            heard(response.from(), stamp);
+        }
+    }
+
+    /**
+     * Records that a server has answered an AppendEntries with this stamp. Call it only for a response of this leader's
+     * term. A stamp from the future is ignored: it is that of another clock.
+     */
     public void heard(String server, long stamp) {
+        if (!node.isLeader() || stamp > tick) {
+            return;
+        }
         if (term != node.currentTerm()) {
             term = node.currentTerm();
             answered.clear();
@@ -83,7 +124,25 @@ public final class Lease {
      * still valid.
      */
     public boolean allows(Message message) {
-        return !(message instanceof Message.RequestVote) || tick >= promised;
+        return allows(message, false);
+    }
+
+    /** Like {@link #allows(Message)}, with what the sender's {@link #isReleased} said of the message. */
+    public boolean allows(Message message, boolean isReleased) {
+        return !(message instanceof RequestVote) || isReleased || tick >= promised;
+    }
+
+    /**
+     * Whether a message of this node is a RequestVote to which promises do not apply: the leader has given up its lease,
+     * and asked this node to stand.
+     */
+    public boolean isReleased(Message message) {
+        return message instanceof RequestVote && message.term() == releasedTerm;
+    }
+
+    /** Records that the node has just stood for election because of a {@link Transfer.TimeoutNow}. */
+    void release() {
+        releasedTerm = node.currentTerm();
     }
 
     /** Whether this node is a leader that may answer reads from its committed state. */
@@ -103,7 +162,10 @@ public final class Lease {
         return node.voters().isQuorum(promising);
     }
 
-    /** Gives up the lease for the rest of the term. Call it before sending a {@link Transfer.TimeoutNow}. */
+    /**
+     * Gives up the lease for the rest of the term. Call it before sending a {@link Transfer.TimeoutNow}, unless the
+     * {@link Transfer} has this lease.
+     */
     public void giveUp() {
         givenUp = node.currentTerm();
     }

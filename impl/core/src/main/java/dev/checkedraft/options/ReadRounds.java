@@ -1,5 +1,6 @@
 package dev.checkedraft.options;
 
+import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Voters;
 import java.util.ArrayDeque;
@@ -10,10 +11,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongConsumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Linearizable reads without log entries (ReadIndex, section 6.4 of Ongaro's thesis; {@code spec/Reads.tla}). A read
- * returns the state at the leader's commit index when the read arrived. Once the leader has committed an entry of its
+ * returns the state at the leader's commit index when its round begins. Once the leader has committed an entry of its
  * term, this includes every write acknowledged before. A round of heartbeats then confirms leadership: a quorum that
  * answers in the leader's term had seen no newer term when the read arrived, so no newer leader had committed anything
  * by then.
@@ -22,6 +24,10 @@ import java.util.function.LongConsumer;
  * AppendEntries, and copy it to the response if that has the request's term. A number is unique within a term, because
  * a server that restarts never leads the same term again.
  *
+ * <p>A round fails when its leader leaves office, and no later term confirms it. Refuse the reads that {@link
+ * #takeFailed} returns, or wait for {@link #takeOlderThan} to return them. Create a new object when the node restarts,
+ * also for {@link CheckQuorum}: the old node does not know that it was replaced.
+ *
  * @param <R> the caller's representation of a read
  */
 public class ReadRounds<R> {
@@ -29,10 +35,15 @@ public class ReadRounds<R> {
     private final Deque<Round<R>> rounds = new ArrayDeque<>();
     private long number = 0;
 
+    /** The last node that {@link #begin(RaftNode)} got. */
+    private @Nullable RaftNode current;
+
     /** A read, and the tick at which it arrived. */
     private record PendingRead<R>(R read, long arrival) {}
 
-    private record Round<R>(long number, List<PendingRead<R>> reads, Set<String> heard) {}
+    /** @param leader the node that began the round, in that term; null if the caller named none */
+    private record Round<R>(
+            long number, @Nullable RaftNode leader, long term, List<PendingRead<R>> reads, Set<String> heard) {}
 
     /** Adds a read that arrived at the leader at this tick. */
     public void add(R read, long tick) {
@@ -56,7 +67,7 @@ public class ReadRounds<R> {
 
     /** Like {@link #number}, but 0 if no round waits for responses. */
     public long openNumber() {
-        return rounds.isEmpty() ? 0 : number;
+        return rounds.isEmpty() || hasFailed(rounds.getLast()) ? 0 : number;
     }
 
     /**
@@ -67,26 +78,44 @@ public class ReadRounds<R> {
     }
 
     /**
-     * Begins a round for all new reads. Send heartbeats after this call. The leader must have committed an entry of its
-     * term.
+     * Like {@link #begin(RaftNode)}, for a Raft other than a {@link RaftNode}. Such a round knows no term, so the caller
+     * has two more duties. The leader must have committed an entry of its term. And as soon as it leaves office, drop
+     * all reads with {@code takeOlderThan(Long.MAX_VALUE)}: a later term would confirm them, and they would be stale.
      */
     public void begin(String self) {
+        begin(self, null, 0);
+    }
+
+    private void begin(String self, @Nullable RaftNode leader, long term) {
         number++;
-        rounds.addLast(new Round<>(number, List.copyOf(newReads), new TreeSet<>(Set.of(self))));
+        rounds.addLast(new Round<>(number, leader, term, List.copyOf(newReads), new TreeSet<>(Set.of(self))));
         newReads.clear();
     }
 
-    /** Begins a round if there are new reads and the node is a leader that may begin one. Returns whether it did. */
+    /**
+     * Begins a round for all new reads, if there are any and the node is a leader that has committed an entry of its
+     * term. Returns whether it did; then send heartbeats.
+     */
     public boolean begin(RaftNode node) {
+        current = node;
         boolean mayRead = node.isLeader() && node.termAt(node.commitIndex()) == node.currentTerm();
         if (!mayRead || newReads.isEmpty()) {
             return false;
         }
-        begin(node.id());
+        begin(node.id(), node, node.currentTerm());
         return true;
     }
 
-    /** Records that a peer has answered a message of that round, in the leader's term. */
+    /** Records a response that repeats the number of a round. It counts only for rounds of its own term. */
+    public void heard(AppendEntriesResponse response, long round) {
+        for (Round<R> open : rounds) {
+            if (open.term == response.term() && open.number <= round) {
+                open.heard.add(response.from());
+            }
+        }
+    }
+
+    /** Records that a peer has answered a message of that round. Call it only for a response of the leader's term. */
     public void heard(String peer, long round) {
         for (Round<R> open : rounds) {
             if (open.number <= round) {
@@ -96,8 +125,8 @@ public class ReadRounds<R> {
     }
 
     /**
-     * Removes and returns the reads that a quorum has confirmed. Apply all entries committed when they arrived before
-     * answering them.
+     * Removes and returns the reads that a quorum has confirmed. Before answering them, apply all entries that the
+     * leader has committed by now.
      */
     public List<R> takeDone(Voters voters) {
         return takeDone(voters, round -> {});
@@ -108,13 +137,31 @@ public class ReadRounds<R> {
         List<R> done = new ArrayList<>();
         for (Iterator<Round<R>> it = rounds.iterator(); it.hasNext(); ) {
             Round<R> round = it.next();
-            if (isEnough(round.heard, voters)) {
+            if (!hasFailed(round) && isEnough(round.heard, voters)) {
                 round.reads.forEach(pending -> done.add(pending.read));
                 confirmed.accept(round.number);
                 it.remove();
             }
         }
         return done;
+    }
+
+    /** Removes and returns the reads whose round has failed. They may be added again, at any leader. */
+    public List<R> takeFailed() {
+        List<R> failed = new ArrayList<>();
+        for (Iterator<Round<R>> it = rounds.iterator(); it.hasNext(); ) {
+            Round<R> round = it.next();
+            if (hasFailed(round)) {
+                round.reads.forEach(pending -> failed.add(pending.read));
+                it.remove();
+            }
+        }
+        return failed;
+    }
+
+    private boolean hasFailed(Round<R> round) {
+        RaftNode leader = round.leader;
+        return leader != null && !(leader.equals(current) && leader.isLeader() && leader.currentTerm() == round.term);
     }
 
     /** Whether these servers are enough to rule out that a newer leader had committed anything. */

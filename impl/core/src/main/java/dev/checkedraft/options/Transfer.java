@@ -8,11 +8,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Leadership transfer, for example before a server is shut down (section 3.10 of Ongaro's thesis). The leader waits
  * until the successor's log is up to date, then asks it to start an election immediately.
  *
- * <p>Propose nothing while {@link #successor} is not null, because each new entry delays the transfer.
+ * <p>Propose nothing while {@link #successor} is not null, because each new entry delays the transfer. With
+ * leases, use {@link #Transfer(RaftNode, CheckQuorum, Lease)} on all servers.
  */
 public final class Transfer {
     private final RaftNode node;
     private final @Nullable CheckQuorum quorum;
+    private final @Nullable Lease lease;
     private @Nullable String successor;
     private long term = 0;
     private int ticksLeft = 0;
@@ -30,12 +32,21 @@ public final class Transfer {
      * successor.
      */
     public Transfer(RaftNode node, @Nullable CheckQuorum quorum) {
-        this.node = node;
-        this.quorum = quorum;
+        this(node, quorum, null);
     }
 
     /**
-     * Starts a transfer. It is cancelled if the successor does not lead within an election timeout.
+     * Like {@link #Transfer(RaftNode, CheckQuorum)}, for a node with a lease. The leader gives it up, and the successor's
+     * requests for votes are {@linkplain Lease#isReleased released} from the promises.
+     */
+    public Transfer(RaftNode node, @Nullable CheckQuorum quorum, @Nullable Lease lease) {
+        this.node = node;
+        this.quorum = quorum;
+        this.lease = lease;
+    }
+
+    /**
+     * Starts a transfer. It is cancelled if the successor loses its vote, or does not lead within an election timeout.
      *
      * @throws IllegalStateException if this node does not lead, or has not heard from the successor for an election
      *     timeout, because proposals would be blocked in vain
@@ -49,7 +60,8 @@ public final class Transfer {
             throw new IllegalArgumentException(
                     "expected another voter of " + node.voters() + " as the successor, found " + to);
         }
-        if (quorum != null && quorum.silence(to) > node.config().minElectionTimeout()) {
+        boolean isSilent = quorum != null && quorum.silence(to) > node.config().minElectionTimeout();
+        if (isSilent || !node.config().servers().contains(to)) {
             throw new IllegalStateException(to + " does not respond and cannot lead");
         }
         successor = to;
@@ -59,7 +71,8 @@ public final class Transfer {
 
     /** The next leader; null if there is no transfer. */
     public @Nullable String successor() {
-        if (!node.isLeader() || term != node.currentTerm() || ticksLeft <= 0) {
+        boolean hasVote = successor != null && node.voters().include(successor);
+        if (!hasVote || !node.isLeader() || term != node.currentTerm() || ticksLeft <= 0) {
             successor = null;
         }
         return successor;
@@ -72,16 +85,28 @@ public final class Transfer {
     public @Nullable TimeoutNow tick() {
         ticksLeft--;
         String to = successor();
-        return to == null || node.matchIndex(to) < node.lastIndex() ? null : new TimeoutNow(term, node.id(), to);
+        if (to == null || node.matchIndex(to) < node.lastIndex()) {
+            return null;
+        }
+        if (lease != null) {
+            lease.giveUp();
+        }
+        return new TimeoutNow(term, node.id(), to);
     }
 
     /**
      * Handles the leader's message by starting an election. Returns null if the message is late or not from the current
-     * leader.
+     * leader, or if this node has lost its vote since: it would depose the leader, and step down itself.
      */
     public @Nullable Ready step(TimeoutNow m) {
-        return m.term() != node.currentTerm() || node.isLeader() || !m.from().equals(node.leader())
-                ? null
-                : node.startElection();
+        boolean isCurrent = m.term() == node.currentTerm() && m.from().equals(node.leader());
+        if (!isCurrent || node.isLeader() || !node.voters().include(node.id())) {
+            return null;
+        }
+        Ready election = node.startElection();
+        if (lease != null) {
+            lease.release();
+        }
+        return election;
     }
 }

@@ -1,5 +1,6 @@
 package dev.checkedraft.options;
 
+import dev.checkedraft.core.Config;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
 import dev.checkedraft.core.Reconfiguration;
@@ -11,9 +12,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Changes the voters to a requested set in one or more {@link Reconfiguration} steps. A server gets its vote only when
- * it lacks no more entries than one message carries, because a voter that is far behind delays commits (section 4.2.1
- * of Ongaro's thesis). With a {@link CheckQuorum}, a server that does not respond gets no vote, and no step is taken
- * after which the responding servers are no quorum, because such a step could not be undone.
+ * it keeps up with the commits, because a voter that is far behind delays them (section 4.2.1 of Ongaro's thesis).
+ *
+ * <p>With a {@link CheckQuorum}, a server that has not responded lately gets no vote, and no step is taken after which
+ * the responding servers are no quorum, because such a step could not be undone. Without one, a request for servers
+ * that are down stops the cluster until they are back. A voter that {@link Config#servers} lacks always counts as down.
  *
  * <p>A request is valid only in the term in which it was made, because the next leader may receive a different one. If
  * the leader changes, repeat the request at the new leader; otherwise the cluster may remain in joint consensus.
@@ -32,6 +35,15 @@ public final class VoterChange {
     /** Whether a configuration has been proposed for this request. */
     private boolean hasProposed = false;
 
+    /** The index at which this request has appended its target; 0 before that. */
+    private long targetIndex = 0;
+
+    /** Whether that entry was seen to be committed. */
+    private boolean isCommitted = false;
+
+    /** The commit index at some time within the last shortest election timeout. */
+    private long recentCommit = 0;
+
     /** Creates the state of a new or restarted node. Any server may get a vote. */
     public VoterChange(RaftNode node) {
         this(node, null);
@@ -44,16 +56,17 @@ public final class VoterChange {
     }
 
     /**
-     * Requests these voters, in place of any earlier request.
+     * Requests these voters, in place of any earlier request. If they are the voters already, they are appended once
+     * more: only a commit shows that no newer leader has changed them.
      *
      * @throws IllegalStateException if this node does not lead
-     * @throws IllegalArgumentException if there are none, or one of them is not a server of the cluster
+     * @throws IllegalArgumentException if there are none, or a new one is not a server of the cluster
      */
     public void begin(Collection<String> voters) {
         if (!node.isLeader()) {
             throw new IllegalStateException(node.id() + " does not lead and changes no voters");
         }
-        if (!node.config().servers().containsAll(voters)) {
+        if (!voters.stream().allMatch(this::isKnown)) {
             throw new IllegalArgumentException(
                     "expected voters out of " + node.config().servers() + ", found " + voters);
         }
@@ -61,12 +74,25 @@ public final class VoterChange {
         term = node.currentTerm();
         age = 0;
         hasProposed = false;
+        targetIndex = 0;
+        isCommitted = false;
+        recentCommit = node.commitIndex();
     }
 
-    /** Whether the requested configuration is committed. Also true if this node had to step down because of it. */
+    private boolean isKnown(String server) {
+        return node.config().servers().contains(server) || node.voters().include(server);
+    }
+
+    /**
+     * Whether this request has appended the requested configuration, and that entry is committed. Also true if this node
+     * had to step down because of it. If the node leaves office before, the outcome is unknown.
+     */
     public boolean isDone() {
-        Voters to = target;
-        return to != null && node.voters().equals(to) && Reconfiguration.votersIndex(node) <= node.commitIndex();
+        // A later leader may have replaced the entry. A snapshot may hide its term, so the result is kept.
+        isCommitted |= targetIndex > 0
+                && targetIndex <= node.commitIndex()
+                && (node.currentTerm() == term || node.termAt(targetIndex) == term);
+        return isCommitted && node.voters().equals(target);
     }
 
     /** Cancels the request if no configuration has been proposed for it yet. Returns whether it was cancelled. */
@@ -78,12 +104,17 @@ public final class VoterChange {
     /** Call this once per tick. Proposes the next configuration if possible; otherwise returns null. */
     public @Nullable Ready tick() {
         age++;
+        if (age % node.config().minElectionTimeout() == 0) {
+            recentCommit = node.commitIndex();
+        }
         Voters next = next();
         if (next == null || obstacle(next) != null) {
             return null;
         }
         hasProposed = true;
-        return Reconfiguration.changeVoters(node, next);
+        Ready ready = Reconfiguration.changeVoters(node, next);
+        targetIndex = next.equals(target) ? node.lastIndex() : 0;
+        return ready;
     }
 
     /** Describes what the next step is waiting for; null if it is not waiting, or there is none. */
@@ -98,7 +129,7 @@ public final class VoterChange {
         return to == null
                         || !node.isLeader()
                         || node.currentTerm() != term
-                        || node.voters().equals(to)
+                        || targetIndex > 0
                         || Reconfiguration.votersIndex(node) > node.commitIndex()
                         || node.termAt(node.commitIndex()) != term
                 ? null
@@ -107,16 +138,19 @@ public final class VoterChange {
 
     private @Nullable String obstacle(Voters next) {
         Set<String> responding = new TreeSet<>();
-        for (String server : node.config().servers()) {
+        Set<String> all = new TreeSet<>();
+        next.sets().forEach(all::addAll);
+        for (String server : all) {
             if (responds(server)) {
                 responding.add(server);
             }
-            if (next.include(server) && !node.voters().include(server) && !server.equals(node.id())) {
-                long missing = node.lastIndex() - node.matchIndex(server);
+            if (!node.voters().include(server) && !server.equals(node.id())) {
                 if (!responding.contains(server)) {
                     return server + " does not respond";
                 }
-                if (missing > node.config().maxEntries()) {
+                // Under load, all followers are behind the leader's log, and a distant one is behind its commit index.
+                long missing = node.commitIndex() - node.matchIndex(server);
+                if (missing > node.config().maxEntries() && node.matchIndex(server) < recentCommit) {
                     return server + " still lacks " + missing + " entries";
                 }
             }
@@ -125,10 +159,12 @@ public final class VoterChange {
     }
 
     /**
-     * Whether this server has responded since the request. Earlier messages do not count, because it may have crashed
-     * since.
+     * Whether this server has responded since the request, and within the shortest election timeout. Earlier messages do
+     * not count, because it may have crashed since.
      */
     private boolean responds(String server) {
-        return quorum == null || server.equals(node.id()) || quorum.silence(server) < age - 1;
+        long lately = Math.min(age - 1, node.config().minElectionTimeout());
+        return server.equals(node.id())
+                || (node.config().servers().contains(server) && (quorum == null || quorum.silence(server) < lately));
     }
 }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  */
 class LeaseTest {
     private static final List<String> SERVERS = List.of("a", "b", "c");
-    private static final int DRIFT = 3;
+    private static final int DRIFT = 2;
     private static final int STEPS = 2_000;
     private static final int SEEDS = 20;
 

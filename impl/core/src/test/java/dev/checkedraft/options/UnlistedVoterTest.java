@@ -3,6 +3,7 @@ package dev.checkedraft.options;
 import static dev.checkedraft.options.Servers.names;
 import static dev.checkedraft.options.Servers.voters;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,6 +11,7 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.InvalidInputException;
 import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.Ready;
 import dev.checkedraft.core.Reconfiguration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -47,5 +49,32 @@ class UnlistedVoterTest {
 
         assertEquals(c.lastIndex(), c.commitIndex());
         assertThrows(InvalidInputException.class, () -> Reconfiguration.changeVoters(c, voters("abcde")));
+    }
+
+    /** The step through joint consensus names d. */
+    @Test
+    void isReplaced() {
+        VoterChange change = new VoterChange(c);
+        change.begin(names("ce"));
+        for (int tick = 0; tick < 10; tick++) {
+            Ready step = change.tick();
+            servers.send(step == null ? c.tick() : step, m -> true);
+        }
+
+        assertTrue(change.isDone());
+    }
+
+    @Test
+    void isNoPartOfTheQuorumThatAChangeNeeds() {
+        VoterChange change = new VoterChange(c);
+        change.begin(names("cd"));
+
+        assertNull(change.tick());
+        assertEquals("too few of the voters {c,d} respond", change.obstacle());
+    }
+
+    @Test
+    void isNoSuccessor() {
+        assertThrows(IllegalStateException.class, () -> new Transfer(c).begin("d"));
     }
 }

@@ -312,6 +312,7 @@ final class OptionChecks {
                 && exchange.isTick()
                 && !isTimeoutNowSent
                 && clock - transferRequested < setup.minElectionTimeout()
+                && voters(now).include(successor)
                 && now.knowsWhole(successor)) {
             throw broken("is to transfer leadership to " + successor
                     + ", which has all entries, but sends it no TimeoutNow");
@@ -328,7 +329,8 @@ final class OptionChecks {
         } else if (term == before.currentTerm()
                 && leaderTerm == term
                 && leader.equals(exchange.from())
-                && !before.leads()) {
+                && !before.leads()
+                && voters(before).include(name)) {
             throw broken("received a TimeoutNow from its leader, " + leader + ", but starts no election");
         }
     }
