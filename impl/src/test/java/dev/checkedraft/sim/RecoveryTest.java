@@ -14,6 +14,8 @@ import dev.checkedraft.schedule.Decision.Recover;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.Schedule;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The decision that ends all faults ({@link Recover}). */
 class RecoveryTest {
@@ -61,6 +63,42 @@ class RecoveryTest {
         SafetyViolation e = assertThrows(SafetyViolation.class, () -> cluster.step(new Recover(9)));
         assertEquals(Property.PROGRESS, e.property());
         assertEquals("no node leads, 9 ticks after the last fault", e.what());
+    }
+
+    /** Only n4 can win while n2 is down. It has no vote, and does not know that n1 counts on it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"", "with prevote"})
+    void bareQuorumElectsLearner(String options) {
+        Schedule schedule = Schedule.parse("""
+                nodes 4
+                voters 3
+                %s
+                timeout n1
+                deliver n1 n2 RequestVote
+                deliver n2 n1 RequestVoteResponse
+                deliver n1 n2 AppendEntries
+                deliver n1 n3 AppendEntries
+                deliver n1 n4 AppendEntries
+                deliver n2 n1 AppendEntriesResponse
+                change-voters n1 n1 n2 n3 n4
+                crash n1
+                timeout n2
+                deliver n2 n3 RequestVote
+                deliver n3 n2 RequestVoteResponse
+                deliver n2 n4 AppendEntries
+                crash n2
+                restart n1
+                recover 400
+                """.formatted(options));
+        Simulation cluster = new Simulation(schedule.setup());
+        schedule.decisions().forEach(decision -> assertTrue(cluster.step(decision), decision.toString()));
+    }
+
+    /** With all three up, the leader stays. The other two would split their votes for ever, but real clocks drift. */
+    @Test
+    void bareQuorumRecoversWithEqualTimeouts() {
+        Simulation cluster = after("election-timeout 10 10\ntimeout n1\n");
+        assertTrue(cluster.step(new Recover(200)));
     }
 
     @Test

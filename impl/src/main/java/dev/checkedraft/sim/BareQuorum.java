@@ -1,0 +1,115 @@
+package dev.checkedraft.sim;
+
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.safety.ProgressCheck;
+import dev.checkedraft.safety.Property;
+import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.Drop;
+import dev.checkedraft.schedule.Decision.Propose;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Packet;
+import dev.checkedraft.schedule.Setup;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Ends the faults for as few nodes as are a quorum by the voters of each, and checks that they commit a proposal. With
+ * all nodes up, a server that is never elected or never heard may go unnoticed.
+ */
+final class BareQuorum {
+    /** The further time, in election timeouts: a single split vote ends an election, and a learner may have to win. */
+    private static final int TIMEOUTS = 50;
+
+    private final Simulation cluster;
+    private final Setup setup;
+    private final ProgressCheck progress;
+    private final List<Integer> up;
+
+    BareQuorum(Simulation cluster) {
+        this.cluster = cluster;
+        this.setup = cluster.setup();
+        this.progress = new ProgressCheck(cluster, cluster::step);
+        this.up =
+                new ArrayList<>(IntStream.rangeClosed(1, setup.nodes()).boxed().toList());
+    }
+
+    /** The check takes a second run. With fixed voters, one seed in four is enough, including that of minimized schedules. */
+    static boolean appliesTo(Setup setup) {
+        boolean isOfCore = ServerProvider.of(setup) == null;
+        return isOfCore && (setup.voters() > 0 || (setup.nodes() > 2 && setup.seed() % 4 == 0));
+    }
+
+    /**
+     * @param ticks the time in which all nodes had to recover
+     * @param step the number of the decision to blame
+     * @throws SafetyViolation if nothing is committed, or any other property is violated
+     */
+    void check(int ticks, long step) {
+        stopAllButQuorum();
+        String only = "with only " + String.join(", ", names(up)) + " up, which are a quorum: ";
+        long most = ticks + (long) TIMEOUTS * setup.maxElectionTimeout();
+        try {
+            // A change of the voters that was under way may have made them too few.
+            if (commits(most) || !isQuorum(up)) {
+                return;
+            }
+        } catch (SafetyViolation e) {
+            throw new SafetyViolation(e.property(), step, only + e.what(), e);
+        }
+        String missing = cluster.leaders().isEmpty() ? "no node leads" : "no proposal is committed";
+        throw new SafetyViolation(
+                Property.PROGRESS, step, only + missing + ", " + most + " ticks after the last fault", null);
+    }
+
+    /** Nodes that are down stay so, if they can be spared. Leaders go next, so that an election is needed. */
+    private void stopAllButQuorum() {
+        List<Integer> order = new ArrayList<>(up);
+        order.sort(Comparator.comparing(cluster::isUp).thenComparing(node -> !cluster.leads(node)));
+        progress.endFaults();
+        for (Integer node : order) {
+            List<Integer> rest = new ArrayList<>(up);
+            rest.remove(node);
+            if (!rest.isEmpty() && isQuorum(rest)) {
+                up.remove(node);
+                cluster.step(new Crash(node));
+            }
+        }
+        for (Packet<?> packet : cluster.links().oldestFirst()) {
+            cluster.step(new Drop(packet.ref()));
+        }
+    }
+
+    private boolean isQuorum(List<Integer> nodes) {
+        return nodes.stream().allMatch(node -> new Voters(cluster.voters(node)).isQuorum(names(nodes)));
+    }
+
+    private static List<String> names(List<Integer> nodes) {
+        return nodes.stream().map(NodeIds::name).toList();
+    }
+
+    private boolean commits(long ticks) {
+        long term = 0;
+        int before = 0;
+        for (long tick = 0; tick < ticks && progress.flood() == null; tick++) {
+            int leader = progress.leader();
+            if (leader > 0 && cluster.currentTerm(leader) != term) {
+                term = cluster.currentTerm(leader);
+                before = cluster.lastIndex(leader);
+            }
+            if (leader > 0 && cluster.commitIndex(leader) > before) {
+                return true;
+            } else if (leader > 0 && cluster.lastIndex(leader) == before) {
+                cluster.step(new Propose(leader, "quorum"));
+            } else if (leader == 0 && tick % 3 == 0) {
+                // Real clocks drift, which ends split votes even if all timeouts are equal.
+                cluster.step(new Tick(up.get((int) (tick / (4L * setup.maxElectionTimeout()) % up.size()))));
+            }
+            progress.round();
+        }
+        return false;
+    }
+}
