@@ -59,9 +59,11 @@
             <configuration>
               <targetClasses>
                 <param>dev.checkedraft.core.*</param>
+                <param>dev.checkedraft.server.*</param>
               </targetClasses>
               <targetTests>
                 <param>dev.checkedraft.core.*</param>
+                <param>dev.checkedraft.embedded.*</param>
               </targetTests>
               <timestampedReports>false</timestampedReports>
               <threads>2</threads>

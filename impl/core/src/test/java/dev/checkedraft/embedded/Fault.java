@@ -22,12 +22,16 @@ public enum Fault {
     RESTART_ALL,
     /** The leader is cut off, and the others restart with new settings, so that they forget their promises. */
     RESTART_FOLLOWERS,
+    /** The leader pauses until another server stands. Its requests for votes arrive after the leader was heard again. */
+    LATE_VOTES,
     TRANSFER,
     /** The leader asks for a transfer, and soon hears nothing more. */
     TRANSFER_AND_ISOLATE,
     CHANGE_VOTERS,
     /** A leader fails shortly after it is asked for other voters. */
     CHANGE_VOTERS_AND_CRASH,
+    /** A leader is asked for a voter that never runs. */
+    CHANGE_VOTERS_TO_ABSENT,
     COMPACT,
     LOAD
 }

@@ -1,5 +1,7 @@
 package dev.checkedraft.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -10,11 +12,12 @@ import java.util.Set;
 
 /** Carries packets between hosts, and loses, repeats, delays and reorders them. Time is in steps. */
 final class Network {
-    private record Flight(Host.Parcel parcel, long arrival, boolean isLost) {}
+    private record Flight(Host.Parcel parcel, long arrival, boolean isLost, boolean isCopy) {}
 
     private final Random random;
     private final Set<List<String>> cuts = new HashSet<>();
     private List<Flight> flights = new ArrayList<>();
+    private Host held = null;
     private long now = 0;
     private double loss = 0;
     private int jitter = 0;
@@ -32,6 +35,11 @@ final class Network {
         heal();
         loss = 0;
         jitter = 0;
+    }
+
+    /** Delays all packets from and to this host until the next call; null for no host. */
+    void hold(Host host) {
+        held = host;
     }
 
     void heal() {
@@ -55,10 +63,10 @@ final class Network {
 
     void send(Host.Parcel parcel) {
         int copy = parcel.snapshot() == null ? 0 : random.nextInt(40);
-        flights.add(new Flight(parcel, now + copy + random.nextInt(jitter + 1), random.nextDouble() < loss));
+        flights.add(new Flight(parcel, now + copy + random.nextInt(jitter + 1), random.nextDouble() < loss, false));
         if (random.nextDouble() < loss / 2) {
             // A copy that comes late, perhaps terms later.
-            flights.add(new Flight(parcel, now + random.nextInt(400), false));
+            flights.add(new Flight(parcel, now + random.nextInt(400), false, true));
         }
     }
 
@@ -70,15 +78,18 @@ final class Network {
         for (Flight flight : due) {
             Host from = hosts.get(flight.parcel().packet().from());
             Host to = hosts.get(flight.parcel().packet().to());
-            if (flight.arrival() >= now || to.isPaused) {
+            if (flight.arrival() >= now || from == held || (to != null && (to.isPaused || to == held))) {
                 flights.add(flight);
                 continue;
             }
-            if (!flight.isLost() && to.runs() && !cuts.contains(List.of(from.id, to.id))) {
+            if (!flight.isLost() && to != null && to.runs() && !cuts.contains(List.of(from.id, to.id))) {
                 to.receive(flight.parcel());
             }
-            if (flight.parcel().snapshot() != null
+            String snapshot = flight.parcel().packet().snapshot();
+            if (snapshot != null
+                    && !flight.isCopy()
                     && from.server == flight.parcel().sender()) {
+                assertTrue(from.snapshots.containsKey(snapshot), "a snapshot is called unused while it is copied");
                 from.server.reportSnapshot(flight.parcel().packet());
             }
         }

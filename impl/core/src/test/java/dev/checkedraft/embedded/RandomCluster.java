@@ -1,6 +1,7 @@
 package dev.checkedraft.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.server.Answer;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A cluster of servers under faults and load, which uses only their public API. All settings, clocks and timings come
@@ -35,6 +37,9 @@ public final class RandomCluster {
 
         default void saved(String id) {}
     }
+
+    /** The name of a server that never runs. */
+    private static final String ABSENT = "z";
 
     private static final int STEPS_PER_TICK = 4;
     private static final long STEP_NANOS = 25_000_000;
@@ -66,7 +71,7 @@ public final class RandomCluster {
         hasLearners = random.nextBoolean();
         hasSmallLimits = random.nextBoolean();
         diskSpeed = random.nextBoolean() ? 1 : 0.5;
-        tracing.begin(ids, firstVoters);
+        tracing.begin(Stream.concat(ids.stream(), Stream.of(ABSENT)).toList(), firstVoters);
         for (String id : ids) {
             clockRates.put(id, 1 + clockError * (random.nextInt(3) - 1));
             Host host = new Host(id, () -> builder(id), network::send, new Observers());
@@ -170,15 +175,17 @@ public final class RandomCluster {
                 hosts.values().stream().filter(host -> host != leader).forEach(this::start);
                 hosts.values().forEach(host -> ifRuns(host, () -> host.server.campaign()));
             }
+            case LATE_VOTES -> delayVotes(leader);
             case TRANSFER -> ifRuns(leader, () -> clients.transfer(leader, any.id));
             case TRANSFER_AND_ISOLATE -> {
                 ifRuns(leader, () -> clients.transfer(leader, any.id));
                 runSteps(random.nextInt(4));
                 hosts.keySet().forEach(from -> network.cut(from, leader.id));
             }
-            case CHANGE_VOTERS -> changeVoters();
+            case CHANGE_VOTERS -> changeVoters(someIds());
+            case CHANGE_VOTERS_TO_ABSENT -> changeVoters(new TreeSet<>(List.of(any.id, leader.id, ABSENT)));
             case CHANGE_VOTERS_AND_CRASH -> {
-                changeVoters();
+                changeVoters(someIds());
                 runSteps(random.nextInt(30));
                 crash(leader);
             }
@@ -190,6 +197,25 @@ public final class RandomCluster {
     private void isolate(Set<String> side) {
         network.heal();
         network.isolate(side, hosts.keySet());
+    }
+
+    private void delayVotes(Host leader) {
+        Predicate<Host> stands = host -> host.runs() && host.server.status().role() == Status.Role.CANDIDATE;
+        // Without writes, the candidate's log stays up to date.
+        double usualLoad = load;
+        load = 0;
+        network.heal();
+        runFor(3);
+        leader.isPaused = leader.server != null;
+        for (int k = 0; k < 300 && hosts.values().stream().noneMatch(stands); k++) {
+            runSteps(1);
+        }
+        network.hold(pick(stands));
+        leader.isPaused = false;
+        runFor(5);
+        isolate(Set.of(leader.id));
+        network.hold(null);
+        load = usualLoad;
     }
 
     private void resume(Host host) {
@@ -213,8 +239,7 @@ public final class RandomCluster {
     }
 
     /** Asks each server that believes that it leads. */
-    private void changeVoters() {
-        Set<String> voters = someIds();
+    private void changeVoters(Set<String> voters) {
         hosts.values().stream()
                 .filter(host -> host.runs() && host.leads())
                 .forEach(host -> clients.change(host, voters));
@@ -299,6 +324,7 @@ public final class RandomCluster {
             assertTrue(ticks < 800, () -> "the quorum " + quorum + " makes no progress: " + statuses());
             runFor(5);
         }
+        statuses().forEach(status -> assertFalse(status.voters().contains(ABSENT), status::toString));
         clients.checkAnswered(2 * REQUEST_TIMEOUT + 20);
         checkFollowersCatchUp();
     }
@@ -328,7 +354,7 @@ public final class RandomCluster {
                 && leader.machine.index() == status.lastIndex()
                 && status.matchIndexes().keySet().stream()
                         .map(hosts::get)
-                        .allMatch(host -> host.server == null || host.machine.equals(leader.machine));
+                        .allMatch(host -> host == null || host.server == null || host.machine.equals(leader.machine));
     }
 
     /** One of the smallest sets of servers that are a quorum by the voters of each of them. */
@@ -358,7 +384,10 @@ public final class RandomCluster {
     }
 
     private static boolean isMajority(Set<String> up, Set<String> voters) {
-        return voters == null || 2 * voters.stream().filter(up::contains).count() > voters.size();
+        // A request for the absent server only waits.
+        return voters == null
+                || voters.contains(ABSENT)
+                || 2 * voters.stream().filter(up::contains).count() > voters.size();
     }
 
     private List<Status> statuses() {

@@ -16,7 +16,9 @@ public class ServerPropertyTest {
     /** The largest error of a clock that the leases of a {@link RandomCluster} allow for. */
     public static final double CLOCK_ERROR = 0.05;
 
-    @Property(tries = 600)
+    static final int RUNS = 600;
+
+    @Property(tries = RUNS)
     void answersAreLinearizableAndBareQuorumCommits(@ForAll long seed, @ForAll @Size(max = 40) List<Fault> faults) {
         RandomCluster cluster = new RandomCluster(seed, CLOCK_ERROR, RandomCluster.Tracing.NONE);
         cluster.run(faults);
@@ -30,12 +32,12 @@ public class ServerPropertyTest {
 
     @Test
     void clocksThatDriftTooMuchGiveStaleRead() {
-        AssertionError found = assertThrows(AssertionError.class, () -> run(0, 600, 0.5));
+        AssertionError found = assertThrows(AssertionError.class, () -> run(0, RUNS, 0.5));
         assertTrue(found.getMessage().contains("stale read"), found::getMessage);
     }
 
     /** Runs with fixed seeds, for the tests that must find a fault. */
-    static void run(int firstSeed, int runs, double clockError) {
+    public static void run(int firstSeed, int runs, double clockError) {
         for (int k = firstSeed; k < firstSeed + runs; k++) {
             long seed = k * 0x9E3779B97F4A7C15L;
             List<Fault> faults = new Random(~seed)

@@ -1,0 +1,210 @@
+package dev.checkedraft.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.server.Answer;
+import dev.checkedraft.server.Packet;
+import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.ServerBuilder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+
+/** Servers with one letter as their names, on one true clock, for scenarios. The first one, a, leads at the start. */
+final class Lab implements Host.Listener {
+    static final long TICK_NANOS = 100_000_000;
+
+    private record Flight(Host.Parcel parcel, long arrival) {}
+
+    private record Request(RaftServer server, long number) {}
+
+    private final Map<String, Host> hosts = new TreeMap<>();
+    private final Map<Request, Answer> answers = new HashMap<>();
+    private final List<String> firstVoters;
+    private final Consumer<ServerBuilder> settings;
+    private List<Flight> flights = new ArrayList<>();
+
+    /** All packets that were sent. */
+    final List<Packet> sent = new ArrayList<>();
+
+    /** The packets that did not pass. */
+    final List<Host.Parcel> held = new ArrayList<>();
+
+    Predicate<Packet> passes = packet -> true;
+    ToIntFunction<Packet> delay = packet -> 0;
+    boolean reportsSnapshots = true;
+    long now = 0;
+
+    Lab(String voters) {
+        this(voters, 0, builder -> {});
+    }
+
+    Lab(String voters, Consumer<ServerBuilder> settings) {
+        this(voters, 0, settings);
+    }
+
+    /** @param lease the duration of leases in ticks; 0 for none */
+    Lab(String voters, int lease, Consumer<ServerBuilder> settings) {
+        this.firstVoters = names(voters);
+        this.settings = lease == 0 ? settings : settings.andThen(builder -> leases(builder, lease));
+        firstVoters.forEach(this::add);
+        server("a").campaign();
+        run(1);
+        assertTrue(host("a").leads());
+    }
+
+    static List<String> names(String letters) {
+        return List.of(letters.split(""));
+    }
+
+    ServerBuilder leases(ServerBuilder builder, int ticks) {
+        return builder.leases(() -> now * TICK_NANOS, Duration.ofNanos(ticks * TICK_NANOS), Duration.ZERO);
+    }
+
+    ServerBuilder builder(String id) {
+        ServerBuilder builder = RaftServer.builder(id, firstVoters);
+        settings.accept(builder);
+        return builder;
+    }
+
+    Host add(String id) {
+        Host host = new Host(id, () -> builder(id), this::send, this);
+        hosts.put(id, host);
+        host.start();
+        return host;
+    }
+
+    Host host(String id) {
+        return hosts.get(id);
+    }
+
+    RaftServer server(String id) {
+        return host(id).server;
+    }
+
+    /** The running server that leads the latest term; null if none leads. */
+    Host leader() {
+        return hosts.values().stream()
+                .filter(host -> host.runs() && host.leads())
+                .reduce((one, other) ->
+                        one.server.status().term() > other.server.status().term() ? one : other)
+                .orElse(null);
+    }
+
+    void isolate(String letters) {
+        passes = packet -> letters.contains(packet.from()) == letters.contains(packet.to());
+    }
+
+    void heal() {
+        passes = packet -> true;
+    }
+
+    long propose(String id, String value) {
+        return server(id).propose(Host.bytes(value));
+    }
+
+    /** The answer to a request to the running server; null if there is none yet. */
+    Answer answer(String id, long request) {
+        return answers.get(new Request(server(id), request));
+    }
+
+    Answer await(String id, long request) {
+        settle();
+        runUntil(() -> answer(id, request) != null);
+        return answer(id, request);
+    }
+
+    @Override
+    public void answered(Host host, Answer answer) {
+        assertTrue(answers.put(new Request(host.server, answer.request()), answer) == null, "a second answer");
+    }
+
+    /** Returns the ticks that it took. */
+    long runUntil(BooleanSupplier condition) {
+        long start = now;
+        while (!condition.getAsBoolean()) {
+            assertTrue(now - start < 10_000, "it never happens");
+            run(1);
+        }
+        return now - start;
+    }
+
+    void run(int ticks) {
+        for (int k = 0; k < ticks; k++) {
+            settle();
+            now++;
+            hosts.values().stream().filter(Host::runs).forEach(Host::tick);
+            settle();
+        }
+    }
+
+    /** Takes Outputs and delivers packets until nothing more happens in this tick. */
+    void settle() {
+        for (int round = 0; deliverDue(); round++) {
+            assertTrue(round < 10_000, "the servers never stop sending");
+        }
+    }
+
+    private boolean deliverDue() {
+        for (Host host : hosts.values()) {
+            if (host.runs() && host.server.hasOutput()) {
+                host.turn();
+            }
+        }
+        List<Flight> all = flights;
+        flights = new ArrayList<>();
+        for (Flight flight : all) {
+            if (flight.arrival() > now) {
+                flights.add(flight);
+            } else {
+                deliver(flight.parcel());
+            }
+        }
+        return flights.size() < all.size();
+    }
+
+    private void deliver(Host.Parcel parcel) {
+        Host to = hosts.get(parcel.packet().to());
+        if (to != null && to.runs() && passes.test(parcel.packet())) {
+            to.receive(parcel);
+        } else {
+            held.add(parcel);
+        }
+        if (parcel.snapshot() != null && reportsSnapshots) {
+            parcel.sender().reportSnapshot(parcel.packet());
+        }
+    }
+
+    private void send(Host.Parcel parcel) {
+        sent.add(parcel.packet());
+        flights.add(new Flight(parcel, now + delay.applyAsInt(parcel.packet())));
+    }
+
+    long snapshotsSent() {
+        return sent.stream().filter(packet -> packet.snapshot() != null).count();
+    }
+
+    /** How often this text has been sent, as part of a command. */
+    long timesSent(String text) {
+        return sent.stream()
+                .map(packet -> new String(packet.encode(), StandardCharsets.ISO_8859_1))
+                .mapToLong(bytes -> bytes.split(text, -1).length - 1)
+                .sum();
+    }
+
+    static void assertAnswer(Answer.Outcome outcome, Answer.Reason reason, Answer answer) {
+        assertTrue(answer != null && answer.outcome() == outcome && answer.reason() == reason, () -> "" + answer);
+    }
+
+    static void assertDone(Answer answer) {
+        assertAnswer(Answer.Outcome.DONE, null, answer);
+    }
+}

@@ -1,0 +1,148 @@
+package dev.checkedraft.embedded;
+
+import static dev.checkedraft.embedded.Lab.assertDone;
+import static dev.checkedraft.embedded.Lab.names;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.server.Packet;
+import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.ServerBuilder;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+
+/** The server notices a caller's slips where it can, and says what to do. */
+class SlipsTest {
+    private static void assertSays(Class<? extends Exception> type, String words, Executable slip) {
+        String message = assertThrows(type, slip).getMessage();
+        assertTrue(message.contains(words), message);
+    }
+
+    private static void assertRefused(String words, Executable slip) {
+        assertSays(IllegalArgumentException.class, words, slip);
+    }
+
+    private static Lab withWrites() {
+        Lab lab = new Lab("abc");
+        for (int k = 0; k < 3; k++) {
+            assertDone(lab.await("a", lab.propose("a", "x")));
+        }
+        return lab;
+    }
+
+    @Test
+    void otherFirstVoters() {
+        Lab lab = withWrites();
+        assertRefused(
+                "began with the voters [a, b, c]",
+                () -> RaftServer.builder("a", names("abcd")).start(lab.host("a").records, 0));
+        RaftServer d = RaftServer.builder("d", names("abcd")).start(List.of(), 0);
+        d.campaign();
+        Packet request = d.takeOutput().packets().get(0);
+        assertRefused(
+                "d was not started with the first voters of a",
+                () -> lab.server("a").receive(request));
+    }
+
+    @Test
+    void recordsThatAreNotWhole() {
+        Lab lab = withWrites();
+        List<byte[]> records = lab.host("a").records;
+        int last = records.size() - 1;
+        assertRefused("saved by a", () -> lab.builder("b").start(records, 0));
+        assertRefused("lacks a record", () -> lab.builder("a").start(records.subList(1, last), 0));
+        assertRefused("lacks a record", () -> lab.builder("a").start(List.of(records.get(0), records.get(2)), 0));
+        assertRefused("each record once", () -> lab.builder("a").start(List.of(records.get(0), records.get(0)), 0));
+        assertRefused("records end at 3", () -> lab.builder("a").start(records.subList(0, last), 4));
+        assertRefused("is at index -1", () -> lab.builder("a").start(records, -1));
+        records.set(last, Arrays.copyOf(records.get(last), records.get(last).length - 1));
+        assertRefused(
+                "record " + (last + 1) + " of those given: its checksum",
+                () -> lab.builder("a").start(records, 0));
+    }
+
+    @Test
+    void replacedRecordsMayStayInPart() {
+        Lab lab = withWrites();
+        List<byte[]> records = new ArrayList<>(lab.host("a").records.subList(1, 3));
+        lab.host("a").compact();
+        lab.settle();
+        records.addAll(lab.host("a").records);
+        assertEquals(4, lab.builder("a").start(records, 0).status().snapshotIndex());
+    }
+
+    @Test
+    void followerThatHasLostItsRecords() {
+        Lab lab = withWrites();
+        lab.host("c").records.clear();
+        lab.host("c").start();
+        assertSays(IllegalStateException.class, "c has acknowledged index 4 to a", () -> lab.run(3));
+    }
+
+    @Test
+    void leaderThatHasSentBeforeItSaved() {
+        Lab lab = withWrites();
+        lab.propose("a", "not saved");
+        lab.server("b").receive(lab.server("a").takeOutput().packets().get(0));
+        lab.host("a").start();
+        assertSays(IllegalStateException.class, "has lost saved records", lab::settle);
+    }
+
+    @Test
+    void clockThatGoesBack() {
+        Lab lab = new Lab("abc", 10, builder -> {});
+        lab.run(5);
+        lab.now--;
+        assertSays(IllegalStateException.class, "gone back", lab.server("a")::readIndex);
+        lab.now += 2;
+        assertSays(IllegalStateException.class, "gone back", lab.server("a")::tick);
+    }
+
+    @Test
+    void packetsAndSnapshotsInWrongPlaces() {
+        Lab lab = new Lab("abc");
+        lab.host("c").crash();
+        lab.await("a", lab.propose("a", "x"));
+        lab.run(25);
+        RaftServer a = lab.server("a");
+        assertRefused("up to index 2, so no snapshot has index 3", () -> a.compact(3, "s"));
+        lab.host("a").compact();
+        assertRefused("a new name", () -> a.compact(1, a.status().snapshot()));
+        lab.host("c").start();
+        lab.run(3);
+        Packet snapshot = lab.sent.stream()
+                .filter(packet -> packet.snapshot() != null)
+                .findFirst()
+                .orElseThrow();
+        Packet plain = lab.sent.get(0);
+        assertRefused("call receiveSnapshot", () -> lab.server("c").receive(snapshot));
+        assertRefused("call receive", () -> lab.server("b").receiveSnapshot(plain, "s"));
+        assertRefused("for b came to c", () -> lab.server("c").receive(plain));
+        assertRefused("for c came to b", () -> lab.server("b").receiveSnapshot(snapshot, "s"));
+        assertRefused("with a snapshot from a", () -> a.reportSnapshot(plain));
+        assertRefused("with a snapshot from c", () -> lab.server("c").reportSnapshot(snapshot));
+    }
+
+    @Test
+    void namesAndSettingsOutOfRange() {
+        ServerBuilder builder = RaftServer.builder("a", names("a"));
+        Duration second = Duration.ofSeconds(1);
+        assertRefused("not empty", () -> RaftServer.builder("", names("a")));
+        assertRefused("valid Unicode", () -> RaftServer.builder("a", List.of("\uD800")));
+        assertRefused("each named once", () -> RaftServer.builder("a", names("aa")));
+        assertRefused("one voter or more", () -> builder.start(List.of(), 0).changeVoters(List.of()));
+        assertRefused("from 11 to", () -> builder.electionTimeout(10, 10));
+        assertRefused("from 1 to", () -> builder.maxPacketBytes(0));
+        assertRefused("drift < duration", () -> builder.leases(() -> 0, second, second));
+        assertRefused("drift < duration", () -> builder.leases(() -> 0, second, second.negated()));
+        assertRefused("one hour", () -> builder.leases(() -> 0, Duration.ofHours(2), second));
+        assertRefused(
+                "heartbeatInterval from 1 to 9",
+                () -> builder.heartbeatInterval(10).start(List.of(), 0));
+    }
+}
