@@ -1,5 +1,7 @@
 package dev.checkedraft.bench;
 
+import java.util.Arrays;
+
 /**
  * A node's state machine, which counts the commands and checks that they arrive in the order in which the client sent
  * them.
@@ -18,6 +20,14 @@ final class AppliedCommands {
         if (!expected.equals(command)) {
             throw new IllegalStateException(
                     node + " applies " + command + " as command " + applied + ", expected " + expected);
+        }
+        applied++;
+    }
+
+    /** Applies the next command of a Raft that takes bytes. */
+    void apply(byte[] command) {
+        if (!Arrays.equals(command, Commands.bytes(applied))) {
+            throw new IllegalStateException(node + " applies " + Arrays.toString(command) + " as command " + applied);
         }
         applied++;
     }

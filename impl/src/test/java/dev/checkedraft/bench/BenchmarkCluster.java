@@ -11,8 +11,8 @@ interface BenchmarkCluster {
     /** Whether one node leads and all follow it. */
     boolean hasLeader();
 
-    /** Sends a command to the leader. The future completes when the leader has applied it. */
-    CompletableFuture<?> replicate(String command);
+    /** Sends one of the {@link Commands} to the leader. The future completes when the leader has applied it. */
+    CompletableFuture<?> replicate(long number);
 
     /** The state machine of each node. */
     List<AppliedCommands> appliedCommands();

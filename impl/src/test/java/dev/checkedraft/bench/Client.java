@@ -29,8 +29,7 @@ final class Client {
 
     private void sendNext() {
         if (sent < total) {
-            String command = Commands.number(sent++);
-            var unused = cluster.replicate(command).whenComplete((result, problem) -> completed(problem));
+            var unused = cluster.replicate(sent++).whenComplete((result, problem) -> completed(problem));
         }
     }
 

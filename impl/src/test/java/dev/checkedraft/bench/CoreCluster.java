@@ -59,10 +59,10 @@ final class CoreCluster implements BenchmarkCluster {
     }
 
     @Override
-    public CompletableFuture<?> replicate(String command) {
+    public CompletableFuture<?> replicate(long number) {
         for (Member member : members.values()) {
             if (member.node.isLeader()) {
-                return member.replicate(command);
+                return member.replicate(Commands.number(number));
             }
         }
         throw new IllegalStateException("no node leads");

@@ -76,8 +76,8 @@ final class MicroRaftCluster implements BenchmarkCluster {
     }
 
     @Override
-    public CompletableFuture<?> replicate(String command) {
-        return nodes.get(leader()).replicate(command);
+    public CompletableFuture<?> replicate(long number) {
+        return nodes.get(leader()).replicate(Commands.number(number));
     }
 
     @Override

@@ -5,7 +5,6 @@ import dev.checkedraft.server.Command;
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -44,9 +43,9 @@ final class ServerCluster implements BenchmarkCluster {
     }
 
     @Override
-    public CompletableFuture<?> replicate(String command) {
+    public CompletableFuture<?> replicate(long number) {
         CompletableFuture<Object> done = new CompletableFuture<>();
-        leader.server.propose(command.getBytes(StandardCharsets.UTF_8));
+        leader.server.propose(Commands.bytes(number));
         leader.waiting.add(done);
         leader.scheduleTurn();
         return done;
@@ -101,7 +100,7 @@ final class ServerCluster implements BenchmarkCluster {
                 to.scheduleTurn();
             }
             for (Command command : output.commands()) {
-                appliedCommands.apply(new String(command.bytes(), StandardCharsets.UTF_8));
+                appliedCommands.apply(command.bytes());
             }
             if (output.appliedIndex() >= snapshotIndex + COMMANDS_PER_SNAPSHOT) {
                 snapshotIndex = output.appliedIndex();

@@ -45,6 +45,7 @@ final class Core {
     private boolean hasNewHardState = false;
     private boolean hasNewBase;
     private long logChangedFrom = UNCHANGED;
+    private @Nullable LogChange lastLogChange = null;
 
     Core(Settings settings, SavedState saved, Outbox outbox) {
         this.settings = settings;
@@ -186,6 +187,7 @@ final class Core {
         LogChange log = ready.log();
         if (log != null) {
             logChangedFrom = Math.min(logChangedFrom, log.from());
+            lastLogChange = log;
             configurations.logChanged(log);
         }
         outbox.committed(ready.committedFrom(), ready.committed());
@@ -315,10 +317,7 @@ final class Core {
         if (!mustSave()) {
             return null;
         }
-        long first = snapshotIndex();
-        long from = hasNewBase ? first + 1 : Math.min(logChangedFrom, lastIndex() + 1);
-        List<Entry> log = node.log();
-        LogChange change = new LogChange(from, log.subList((int) (from - first - 1), log.size()));
+        LogChange change = logFrom(hasNewBase ? snapshotIndex() + 1 : Math.min(logChangedFrom, lastIndex() + 1));
         SavedRecord.Base base = hasNewBase
                 ? new SavedRecord.Base(
                         id(), settings.firstVoters(), node.snapshot(), configurations.targetOfSnapshot(), snapshotName)
@@ -326,9 +325,19 @@ final class Core {
         hasNewBase = false;
         hasNewHardState = false;
         logChangedFrom = UNCHANGED;
+        lastLogChange = null;
         savedPromise = clock.longestPromise();
         records++;
         return new SavedRecord(records, base, hardState, savedPromise, change);
+    }
+
+    private LogChange logFrom(long from) {
+        LogChange last = lastLogChange;
+        if (last != null && last.from() == from && !hasNewBase) {
+            return last;
+        }
+        List<Entry> log = node.log();
+        return new LogChange(from, log.subList((int) (from - snapshotIndex() - 1), log.size()));
     }
 
     // The state -------------------------------------------------------------------------------------------------------
