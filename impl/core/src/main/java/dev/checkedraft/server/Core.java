@@ -167,10 +167,10 @@ final class Core {
         stepped(null, Reconfiguration.changeVoters(node, next));
     }
 
-    void sendEntries(String peer, long after, long last, long attempt) {
+    void sendEntries(String peer, long after, long last, long attempt, long acknowledged) {
         AppendEntries m = ServerCalls.appendEntries(node, peer, after, last);
         observer.sends(m);
-        outbox.send(new Body.Append(m, attempt, matchIndex(peer)));
+        outbox.send(new Body.Append(m, attempt, acknowledged));
     }
 
     private void stepped(@Nullable Message handled, Ready ready) {

@@ -21,6 +21,9 @@ final class Follower {
     /** Counts from 1. A refusal of an earlier attempt tells nothing new. */
     private long attempt = 1;
 
+    /** The core's, which changes only with a response. */
+    private long matchIndex;
+
     /** The last index sent in this attempt. */
     private long sent;
 
@@ -48,6 +51,7 @@ final class Follower {
         this.settings = settings;
         this.core = core;
         sent = core.nextIndex(name) - 1;
+        matchIndex = core.matchIndex(name);
         heardAt = tick;
         roundGoal = core.lastIndex();
         roundBegan = tick;
@@ -58,7 +62,7 @@ final class Follower {
     }
 
     long matchIndex() {
-        return core.matchIndex(name);
+        return matchIndex;
     }
 
     long heardAt() {
@@ -72,7 +76,7 @@ final class Follower {
 
     /** Whether the follower would delay a commit by less than an election timeout, if it had a vote. */
     boolean keepsUp(long tick) {
-        return matchIndex() >= core.commitIndex()
+        return matchIndex >= core.commitIndex()
                 || (wasRoundQuick && tick - roundBegan <= settings.minElectionTimeout());
     }
 
@@ -84,17 +88,17 @@ final class Follower {
     void responded(AppendEntriesResponse m, long ofAttempt, long tick) {
         heardAt = tick;
         hasResponded = true;
-        long match = matchIndex();
+        matchIndex = core.matchIndex(name);
         if (m.success()) {
-            while (!inFlight.isEmpty() && inFlight.getFirst().last() <= match) {
+            while (!inFlight.isEmpty() && inFlight.getFirst().last() <= matchIndex) {
                 bytesInFlight -= inFlight.removeFirst().bytes();
             }
-            if (match >= roundGoal) {
+            if (matchIndex >= roundGoal) {
                 wasRoundQuick = tick - roundBegan <= settings.minElectionTimeout();
                 roundGoal = core.lastIndex();
                 roundBegan = tick;
             }
-        } else if (ofAttempt == attempt && m.matchIndex() > match) {
+        } else if (ofAttempt == attempt && m.matchIndex() > matchIndex) {
             beginAttempt();
             needsSnapshot = m.matchIndex() <= core.snapshotIndex();
             isHeartbeatDue = !needsSnapshot;
@@ -125,7 +129,7 @@ final class Follower {
     }
 
     boolean hasOutput() {
-        return isHeartbeatDue || needsSnapshot || (isProbing ? matchIndex() >= probeIndex() : hasRoom());
+        return isHeartbeatDue || needsSnapshot || (isProbing ? matchIndex >= probeIndex() : hasRoom());
     }
 
     void send() {
@@ -133,15 +137,15 @@ final class Follower {
             beginAttempt();
             isHeartbeatDue = true;
         }
-        if (isProbing && matchIndex() >= probeIndex()) {
+        if (isProbing && matchIndex >= probeIndex()) {
             isProbing = false;
-            sent = matchIndex();
+            sent = matchIndex;
         }
         boolean isDue = isHeartbeatDue;
         isHeartbeatDue = false;
         if (!isProbing) {
             // A late acknowledgement of an earlier attempt may be ahead of this one.
-            sent = Math.max(sent, matchIndex());
+            sent = Math.max(sent, matchIndex);
             while (hasRoom()) {
                 sendBatch();
                 isDue = false;
@@ -149,7 +153,7 @@ final class Follower {
         }
         if (isDue) {
             long after = isProbing ? probeIndex() : sent;
-            core.sendEntries(name, after, after, attempt);
+            core.sendEntries(name, after, after, attempt, matchIndex);
         }
     }
 
@@ -165,7 +169,7 @@ final class Follower {
             }
             bytes = withNext;
         }
-        core.sendEntries(name, sent, last, attempt);
+        core.sendEntries(name, sent, last, attempt, matchIndex);
         inFlight.addLast(new Batch(last, bytes));
         bytesInFlight += bytes;
         sent = last;
