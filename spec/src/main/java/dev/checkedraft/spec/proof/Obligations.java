@@ -9,6 +9,7 @@ import dev.checkedraft.spec.proof.smt.Definedness;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.NormalForm;
 import dev.checkedraft.spec.proof.smt.Query;
+import dev.checkedraft.spec.proof.smt.Symbols;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.smt.Theory;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
@@ -248,8 +249,9 @@ final class Obligations {
 
     private void step(ActionPath step, int number) {
         for (Claim claim : claims) {
-            if (claim.sort() != Sort.CONSEQUENCE) {
-                Help help = known.of(step, claim.helpFor(step.action()));
+            Help help = known.of(step, claim.helpFor(step.action()));
+            boolean isAssumed = step.isKnown() && help.uses().contains(claim.name());
+            if (claim.sort() != Sort.CONSEQUENCE && !(isAssumed && isUntouched(claim, step.translator))) {
                 Place at = Place.of(claim.name(), step, number, help.uses());
                 Moment moment = claim.sort() == Sort.STEP ? Moment.BEFORE : Moment.AFTER;
                 showClaim(claim, help, at, moment, step.guards, step.names());
@@ -274,6 +276,13 @@ final class Obligations {
         } catch (UntranslatableException e) {
             throw e.at(Nodes.place(spec.tree.definition(claim.name())));
         }
+    }
+
+    /** Whether a step leaves an invariant as it is, word for word. Most steps of an extended module do. */
+    private boolean isUntouched(Claim claim, Translator translator) {
+        return claim.sort() == Sort.INVARIANT
+                && Symbols.canonical(formula(translator, claim.name(), Moment.AFTER))
+                        .equals(Symbols.canonical(formula(translator, claim.name(), Moment.BEFORE)));
     }
 
     /**

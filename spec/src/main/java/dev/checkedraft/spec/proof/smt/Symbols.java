@@ -250,6 +250,10 @@ public final class Symbols {
     }
 
     /** The term's text, independent of variable names. */
+    public static String canonical(Term term) {
+        return canonical(term, new HashMap<>());
+    }
+
     private static String canonical(Term term, Map<Variable, String> numbers) {
         if (term instanceof Variable variable) {
             return numbers.computeIfAbsent(variable, v -> "?" + numbers.size() + v.sort());
