@@ -23,11 +23,13 @@
 (* cannot be modified is a sequence. What comes back from Java has the     *)
 (* fields isNull and class too, and a list is [size, at].                  *)
 (***************************************************************************)
-EXTENDS RaftSnapshotsInduction
+EXTENDS RaftPace
 
 VARIABLES
     \* The server's Config, and what follows from it.
-    self, servers, minTimeout, maxTimeout, heartbeatInterval, maxEntries, place, peers,
+    servers, minTimeout, maxTimeout, maxEntries, place, peers,
+    \* Part of the policy: whether the leader's guess of nextIndex is always an index of its log.
+    guessesInLog,
     \* For each configuration, the lists in its Voters. If it is not joint, the second is the first again.
     \* For each list, the position of each server in it.
     isJoint, firstVoters, secondVoters, rank,
@@ -54,6 +56,7 @@ Sorts ==
     /\ heardRound \in [Server -> [Server -> Nat]] /\ heardUntil \in [Server -> [Server -> Nat]]
     /\ note \in [term : Nat, from : Server, to : Server, round : Nat, stamp : Nat, promise : Nat]
     /\ now \in Nat /\ length \in Nat /\ isReleased \in BOOLEAN
+    /\ pipelines \in BOOLEAN /\ guessesInLog \in BOOLEAN
     /\ msg \in AnyMessage /\ proposed \in Value /\ upTo \in Nat /\ peer \in Server
 
 ----------------------------------------------------------------------------
@@ -119,11 +122,21 @@ Kept ==
     \* So only one arm of the CASE in HandleRequestVoteResponse applies.
     /\ role[self] = Raft!Candidate =>
            ~IsQuorum(Config(log[self]), votesGranted[self]) /\ ~IsQuorum(Config(log[self]), votesRefused[self])
+    /\ role[self] # Raft!Follower => votedFor[self] = self
     /\ \A j \in Server \ Peers : matchIndex[self][j] = 0
     /\ role[self] = Raft!Leader =>
            \A j \in Peers : matchIndex[self][j] < nextIndex[j] /\ nextIndex[j] <= Len(log[self]) + 1
+    /\ role[self] = Raft!Leader /\ guessesInLog =>
+           \A j \in Peers : nextIndex[j] <= Len(log[self]) \/ nextIndex[j] = matchIndex[self][j] + 1
+    /\ role[self] = Raft!Leader => elapsed < heartbeatInterval
 
 Assumed == IsConfigured /\ ConfigsAreVoters /\ FewServers /\ Bounds /\ Kept
+
+\* The policies for nextIndex. All calls are proved under one of them, and RaftProgressInduction holds for each.
+\* The first lets the back-off rely on the distance from the log's last entry.
+WaitsInLog == ~pipelines /\ guessesInLog
+Waits      == ~pipelines /\ ~guessesInLog
+Pipelines  == pipelines /\ ~guessesInLog
 
 ----------------------------------------------------------------------------
 \* The Java objects of the server, between two calls.
@@ -249,6 +262,15 @@ Saves(ready) ==
        ELSE /\ ready.log.isNull /\ compacted'[self] = Len(log'[self])
             /\ IsSnapshotAt(ready.snapshot, log'[self], compacted'[self])
 
+\* It saves nothing that the disk has already.
+SavesNoMore(ready) ==
+    /\ ~ready.hardState.isNull => currentTerm'[self] # currentTerm[self] \/ votedFor'[self] # votedFor[self]
+    /\ ~ready.log.isNull =>
+           /\ ready.log.entries.size >= 1
+           /\ ready.log.from <= Len(log[self]) => ready.log.entries.at[1].term # log[self][ready.log.from].term
+    /\ ~ready.snapshot.isNull /\ ready.snapshot.index <= Len(log[self]) =>
+           ready.snapshot.term # Raft!TermAt(log[self], ready.snapshot.index)
+
 \* Each committed entry is handed out once, in order, except those that the state machine has `applied` before a restart.
 Applies(ready) ==
     /\ applied' = applied
@@ -265,10 +287,13 @@ IsSlice(j) ==
 
 MaySend(j) == IsSlice(j) /\ j.entries.size <= maxEntries
 
+\* A follower that accepts it learns what is committed, as far as the message covers that.
+TellsCommit(j) == j.leaderCommit >= Raft!Min(commitIndex[self], j.prevLogIndex + j.entries.size)
+
 \* Each message is one that the action sends, or that a step of SendAppendEntries can send after it.
 IsSent(j) ==
     /\ j.from = self /\ j.to \in Peers
-    /\ CASE j.class = "AppendEntries" -> MaySend(j)'
+    /\ CASE j.class = "AppendEntries" -> MaySend(j)' /\ TellsCommit(j)'
          [] j.class = "RequestVote" ->
                 [type |-> j.class, term |-> j.term, from |-> j.from, to |-> j.to,
                  lastLogIndex |-> j.lastLogIndex, lastLogTerm |-> j.lastLogTerm] \in messages'
@@ -285,21 +310,95 @@ KeepsLeader ==
     role'[self] = Raft!Follower =>
         leader' = IF role[self] = Raft!Follower /\ currentTerm'[self] = currentTerm[self] THEN leader ELSE Nil
 
-Reports(ready, action) ==
+----------------------------------------------------------------------------
+\* Timers, and the pace of a leader.
+
+Leads      == role'[self] = Raft!Leader
+StillLeads == role[self] = Raft!Leader /\ Leads
+
+ViewOf(j) == [matchIndex |-> matchIndex[self][j], nextIndex |-> nextIndex[j], elapsed |-> elapsed]
+NewViewOf(j) == [matchIndex |-> matchIndex'[self][j], nextIndex |-> nextIndex'[j], elapsed |-> elapsed']
+
+\* The AppendEntries for a peer: the first message of the Ready, or its own among the last, which go to each peer in turn.
+SentTo(ready, j) ==
+    LET IsAt(k) == k \in 1..ready.messages.size /\ ready.messages.at[k].class = "AppendEntries" /\ ready.messages.at[k].to = j
+        At(k)   == LET m == ready.messages.at[k]
+                   IN [exists |-> IsAt(k), prevLogIndex |-> m.prevLogIndex, lastIndex |-> m.prevLogIndex + m.entries.size]
+    IN At(IF IsAt(1) THEN 1 ELSE ready.messages.size - Len(peers) + PeerPlace(j))
+
+\* A call as RaftPace describes it.
+CallFor(j, isTick, refused, sent) ==
+    [old |-> ViewOf(j), new |-> NewViewOf(j), lastIndex |-> Len(log'[self]), compacted |-> compacted'[self],
+     isTick |-> isTick, refused |-> refused, sent |-> sent]
+
+\* Only a refusal lets the leader think that a follower needs a snapshot.
+KeepsPace(call) ==
+    /\ Paces(call)
+    /\ NeedsSnapshot(call.new, call.compacted) => NeedsSnapshot(call.old, call.compacted) \/ call.refused > 0
+
+RefusedBy(j, action) ==
+    IF action = "Action.HANDLE_APPEND_ENTRIES_RESPONSE" /\ msg.from = j /\ msg.term = currentTerm[self] /\ ~msg.success
+    THEN msg.matchIndex ELSE 0
+
+\* The election timer is reset exactly if the server hears from the leader of its term, grants a vote, stands for
+\* election, or begins or ceases to lead.
+IsReset(ready, action) ==
+    \/ action = "Action.HANDLE_APPEND_ENTRIES" /\ msg.term >= currentTerm[self]
+    \/ action = "Action.HANDLE_REQUEST_VOTE" /\ ready.messages.at[1].voteGranted
+    \/ action = "Action.START_ELECTION"
+    \/ Leads # (role[self] = Raft!Leader)
+
+\* aheadSince is what the timer showed when the server was first ahead of a candidate, or -1.
+Times(isReset, isTick, isAhead) ==
+    ~StillLeads => IF isReset
+                   THEN elapsed' = 0 /\ aheadSince' = 0 - 1
+                   ELSE /\ elapsed' = elapsed + (IF isTick THEN 1 ELSE 0)
+                        /\ aheadSince' = IF isAhead /\ aheadSince < 0 THEN elapsed ELSE aheadSince
+
+\* The last configuration removes the server, and is not known to be committed.
+IsLeaving ==
+    /\ LastConfig(log[self]) > SurelyCommitted(self)
+    /\ \E set \in ConfigUpTo(log[self], LastConfig(log[self]) - 1) : self \in set
+
+HasVoteResult == IsVoter(self, log[self]) \/ IsLeaving
+
+\* Which timeout between the shortest and the longest a voter takes is left open. A server without a vote leaves the first
+\* elections to the voters: it waits for up to five timeouts.
+ElectionDueReturns(due) ==
+    /\ due => /\ role[self] # Raft!Leader /\ elapsed + 1 >= minTimeout
+              /\ ~IsVoter(self, log[self]) => elapsed + 1 > maxTimeout /\ (IsLeaving \/ aheadSince >= 0)
+    /\ role[self] # Raft!Leader /\ WillStand(self, aheadSince >= 0) /\ ~due =>
+           IF IsVoter(self, log[self]) THEN elapsed + 1 < maxTimeout ELSE elapsed + 1 < aheadSince + 5 * maxTimeout
+
+----------------------------------------------------------------------------
+\* All that is demanded of each Ready. A new leader sends to each peer at once, and takes none to need a snapshot.
+
+ReportsOf(ready, action, isTick) ==
     /\ ready.action = action
     /\ action \notin {"Action.HANDLE_REQUEST_VOTE", "Action.START_ELECTION"} => ~Guard!Votes(self)
     /\ IF action = "Action.HANDLE_APPEND_ENTRIES" /\ msg.term >= currentTerm[self] THEN leader' = msg.from ELSE KeepsLeader
-    /\ elapsed' <= elapsed + (IF action = "null" THEN 1 ELSE 0)
-    /\ Saves(ready)
+    /\ Saves(ready) /\ SavesNoMore(ready)
     /\ \A k \in 1..ready.messages.size : IsSent(ready.messages.at[k])
     /\ Applies(ready)
+    /\ Times(IsReset(ready, action), isTick,
+             action = "Action.HANDLE_REQUEST_VOTE" /\ IsAhead(self, msg.lastLogIndex, msg.lastLogTerm))
+    /\ \A j \in Peers :
+           Leads => IF role[self] = Raft!Leader
+                    THEN KeepsPace(CallFor(j, isTick, RefusedBy(j, action), SentTo(ready, j)))
+                    ELSE SentTo(ready, j).exists /\ ~NeedsSnapshot(NewViewOf(j), compacted'[self])
 
-Tells(ready, action) == Reports(ready, action) /\ ready.snapshot.isNull
+Reports(ready, action) == ReportsOf(ready, action, FALSE)
+Tells(ready, action)   == Reports(ready, action) /\ ready.snapshot.isNull
 
-\* The Ready has a message of this type for a server.
-HasMessage(ready, type, to) ==
-    \E k \in {1, PeerPlace(to)} :
-        k \in 1..ready.messages.size /\ ready.messages.at[k].class = type /\ ready.messages.at[k].to = to
+SendsAtMost(ready, count) == ready.messages.size <= count
+
+\* The Ready has one message, the response to msg.
+Responds(ready, type) ==
+    ready.messages.size = 1 /\ ready.messages.at[1].class = type /\ ready.messages.at[1].to = msg.from
+
+Answers(ready) ==
+    /\ Responds(ready, "AppendEntriesResponse")
+    /\ msg.term >= currentTerm[self] => IsAnswer(self, msg, ready.messages.at[1])'
 
 ----------------------------------------------------------------------------
 \* Messages. The argument has any numbers, also negative ones; it is genuine if a server of the spec has sent it.
@@ -330,14 +429,17 @@ VoteArguments == <<[class |-> "RequestVote", term |-> msg.term, from |-> msg.fro
 VoteAccepted  == IsAddressed
 VoteStep(ready) ==
     /\ IsAddressed /\ Raft!HandleRequestVote(self, msg)
-    /\ Tells(ready, "Action.HANDLE_REQUEST_VOTE") /\ HasMessage(ready, "RequestVoteResponse", msg.from)
+    /\ Tells(ready, "Action.HANDLE_REQUEST_VOTE") /\ Responds(ready, "RequestVoteResponse")
+    /\ msg.term > currentTerm[self] =>
+           ready.messages.at[1].voteGranted = ~IsAhead(self, msg.lastLogIndex, msg.lastLogTerm)
 
 VotedGiven     == Arrives("RequestVoteResponse")
 VotedArguments == <<[class |-> "RequestVoteResponse", term |-> msg.term, from |-> msg.from, to |-> msg.to,
                      voteGranted |-> msg.voteGranted]>>
 VotedAccepted  == IsAddressed
 VotedStep(ready) ==
-    IsAddressed /\ HandleRequestVoteResponse(self, msg) /\ Tells(ready, "Action.HANDLE_REQUEST_VOTE_RESPONSE")
+    /\ IsAddressed /\ HandleRequestVoteResponse(self, msg) /\ Tells(ready, "Action.HANDLE_REQUEST_VOTE_RESPONSE")
+    /\ SendsAtMost(ready, IF Leads /\ ~StillLeads THEN Len(peers) ELSE 0)
 
 \* What a server can tell of a false leader: it leads the term itself, or has committed another entry at an index.
 IsNoRival == msg.term = currentTerm[self] => role[self] # Raft!Leader
@@ -355,9 +457,15 @@ AppendStep(ready) ==
     /\ \A k \in DOMAIN msg.entries : KeepsCommitted(msg.prevLogIndex + k, msg.entries[k].term)
     /\ IsGenuine => /\ Raft!HandleAppendEntries(self, msg)
                     /\ Tells(ready, "Action.HANDLE_APPEND_ENTRIES")
-                    /\ HasMessage(ready, "AppendEntriesResponse", msg.from)
+                    /\ Answers(ready)
 
 IsAckInLog == msg.success /\ msg.term = currentTerm[self] => msg.matchIndex <= Len(log[self])
+
+\* A response causes a message only if it raises matchIndex, or takes the leader back. So each exchange ends.
+Teaches(call) ==
+    \/ call.new.matchIndex > call.old.matchIndex
+    \/ call.refused > 0 /\ call.sent.exists /\ call.sent.prevLogIndex < call.refused
+    \/ call.new.nextIndex < call.old.nextIndex /\ NeedsSnapshot(call.new, call.compacted)
 
 AppendedGiven     == Arrives("AppendEntriesResponse") /\ msg.matchIndex < Large
 AppendedArguments == <<[class |-> "AppendEntriesResponse", term |-> msg.term, from |-> msg.from, to |-> msg.to,
@@ -366,6 +474,9 @@ AppendedAccepted  == IsAddressed /\ IsGenuine
 AppendedStep(ready) ==
     /\ IsAddressed /\ IsAckInLog /\ HandleAppendEntriesResponse(self, msg)
     /\ Tells(ready, "Action.HANDLE_APPEND_ENTRIES_RESPONSE")
+    /\ LET call == CallFor(msg.from, FALSE, RefusedBy(msg.from, ready.action), SentTo(ready, msg.from))
+       IN SendsAtMost(ready, (IF StillLeads /\ Teaches(call) THEN 1 ELSE 0)
+                             + (IF commitIndex'[self] > commitIndex[self] THEN Len(peers) ELSE 0))
 
 \* HandleAppendEntries and then, if the snapshot is installed, Adopt.
 InstallGiven     == Arrives("AppendEntries") /\ HasEntries /\ Len(msg.entries) < Large
@@ -377,7 +488,7 @@ InstallStep(ready) ==
     /\ IsAddressed /\ IsNoRival /\ KeepsCommitted(Len(msg.entries), Raft!LastTerm(msg.entries))
     /\ InstallGenuine => /\ Raft!HandleAppendEntries(self, msg)
                          /\ Reports(ready, "Action.HANDLE_APPEND_ENTRIES")
-                         /\ HasMessage(ready, "AppendEntriesResponse", msg.from)
+                         /\ Answers(ready)
                          /\ ~ready.snapshot.isNull => MayAdopt(self, msg)'
 
 ----------------------------------------------------------------------------
@@ -387,50 +498,67 @@ ElectAccepted == role[self] # Raft!Leader
 ElectStep(ready) ==
     /\ StartElection(self)
     /\ Tells(ready, "Action.START_ELECTION")
-    /\ \A j \in Peers : HasMessage(ready, "RequestVote", j)
+    /\ \A j \in Peers : LET m == ready.messages.at[PeerPlace(j)] IN m.class = "RequestVote" /\ m.to = j
+    /\ ready.messages.size = Len(peers) + (IF Leads THEN Len(peers) ELSE 0)
 
 IsIdle(ready) == UNCHANGED <<serverVars, messages>> /\ Tells(ready, "null")
 
-HeartbeatStep(ready) == IsIdle(ready) /\ elapsed' <= elapsed
+HeartbeatStep(ready) ==
+    /\ IsIdle(ready) /\ SendsAtMost(ready, Len(peers))
+    /\ \A j \in Peers : Leads => SendsHeartbeat(CallFor(j, FALSE, 0, SentTo(ready, j)))
 
-TickStep(ready) == IF ready.action = "null" THEN IsIdle(ready) ELSE ElectStep(ready)
+TickStep(ready) ==
+    /\ ElectionDueReturns(ready.action # "null")
+    /\ IF ready.action = "null"
+       THEN /\ UNCHANGED <<serverVars, messages>> /\ ReportsOf(ready, "null", TRUE) /\ ready.snapshot.isNull
+            /\ SendsAtMost(ready, IF elapsed + 1 >= heartbeatInterval THEN Len(peers) ELSE 0)
+       ELSE ElectStep(ready)
 
 \* The empty string is NoOp, and any other is a value.
 ProposeGiven     == proposed \in Value \cup {NoOp}
 ProposeArguments == <<proposed>>
 ProposeAccepted  == role[self] = Raft!Leader /\ proposed # NoOp
-ProposeStep(ready) == proposed # NoOp /\ Propose(self, proposed) /\ Tells(ready, "Action.PROPOSE")
+ProposeStep(ready) ==
+    proposed # NoOp /\ Propose(self, proposed) /\ Tells(ready, "Action.PROPOSE") /\ SendsAtMost(ready, Len(peers))
 
-\* Two configurations have a set of voters in common, as on entering and leaving joint consensus.
-SharesVoters(a, b) == \E set \in a : set \in b
+\* Two configurations have a set of voters in common, as on entering and leaving joint consensus; or they have two sets
+\* that differ by one voter.
+AddsOneAtMost(fewer, more) == fewer \subseteq more /\ Cardinality(more) <= Cardinality(fewer) + 1
+AreNeighbours(a, b)        == \E x \in a, y \in b : AddsOneAtMost(x, y) \/ AddsOneAtMost(y, x)
 
 \* The argument is any Voters, since the spec may have all of them as configurations.
 ChangeGiven     == IsVoters(proposed) /\ proposed \in Configurations
 ChangeArguments == <<JavaVoters(proposed)>>
 ChangeAccepted  ==
-    /\ role[self] = Raft!Leader /\ IsInCluster(proposed) /\ SharesVoters(Config(log[self]), proposed)
+    /\ role[self] = Raft!Leader /\ IsInCluster(proposed) /\ AreNeighbours(Config(log[self]), proposed)
     /\ VotersIndex <= commitIndex[self] /\ Raft!TermAt(log[self], commitIndex[self]) = currentTerm[self]
 ChangeStep(ready) ==
-    proposed \in Configurations /\ ChangeVoters(self, proposed) /\ Tells(ready, "Action.CHANGE_VOTERS")
+    /\ proposed \in Configurations /\ ChangeVoters(self, proposed) /\ Tells(ready, "Action.CHANGE_VOTERS")
+    /\ SendsAtMost(ready, Len(peers))
 
 \* The result is the new node. With the disk of a server that has never run, the step changes nothing.
 RestartArguments == <<JavaConfig, Disk>>
 RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
-RestartStep(node) == RestartAccepted /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ elapsed' = 0
-                     /\ applied' = 0 /\ Guard!Start(self, 0)
+RestartStep(node) ==
+    /\ RestartAccepted /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ Times(TRUE, FALSE, FALSE)
+    /\ applied' = 0 /\ Guard!Start(self, 0)
 
 CompactArguments == <<upTo>>
 CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
 CompactStep(snapshot) ==
     /\ CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo)
-    /\ KeepsLeader /\ elapsed' <= elapsed /\ applied' = applied
+    /\ KeepsLeader /\ Times(FALSE, FALSE, FALSE) /\ applied' = applied
+    /\ \A j \in Peers : Leads => KeepsPace(CallFor(j, FALSE, 0, [exists |-> FALSE, prevLogIndex |-> 0, lastIndex |-> 0]))
 
 \* A result is the steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, result.leaderCommit).
 OfferArguments == <<peer, upTo>>
 OfferAccepted  == upTo \in compacted[self]..SurelyCommitted(self) /\ peer \in Peers
 OfferReturns(result) ==
     /\ upTo \in compacted[self]..SurelyCommitted(self)
+    /\ role[self] = Raft!Leader /\ peer \in Peers =>
+           Offers(ViewOf(peer), [exists |-> ~result.isNull, lastIndex |-> result.snapshot.index])
     /\ ~result.isNull => /\ MayOffer(self, upTo) /\ IsSnapshotAt(result.snapshot, log[self], upTo)
+                         /\ NeedsSnapshot(ViewOf(peer), compacted[self])
                          /\ result.term = currentTerm[self] /\ result.from = self
                          /\ result.to = peer /\ peer \in Peers
                          /\ result.leaderCommit \in 0..commitIndex[self]
@@ -565,16 +693,6 @@ VotersResult       == JavaVoters(Config(log[self]))
 VotersIndexResult  == VotersIndex
 ElapsedResult      == elapsed
 
-\* The last configuration removes the server, and is not known to be committed.
-IsLeaving ==
-    /\ LastConfig(log[self]) > SurelyCommitted(self)
-    /\ \E set \in ConfigUpTo(log[self], LastConfig(log[self]) - 1) : self \in set
-
-HasVoteResult == IsVoter(self, log[self]) \/ IsLeaving
-
-\* A server without a vote stands only with a reason.
-ElectionDueReturns(due) == due => role[self] # Raft!Leader /\ (HasVoteResult \/ aheadSince >= 0)
-
 IsListOf(list, set) ==
     /\ list.size = Cardinality(set)
     /\ \A k \in 1..list.size : list.at[k] \in set
@@ -673,5 +791,5 @@ QuorumIndexContract(config, lastIndex, result) ==
 
 IncludeContract(config, j, result) == result = \E set \in config : j \in set
 
-OverlapContract(a, b, result) == (result => Overlap(a, b)) /\ (SharesVoters(a, b) => result)
+OverlapContract(a, b, result) == (result => Overlap(a, b)) /\ (AreNeighbours(a, b) => result)
 =============================================================================

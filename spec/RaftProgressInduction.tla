@@ -68,7 +68,7 @@ Choose(i, servers, interval, policy) ==
 
 Begin ==
     /\ ~calm /\ Stays
-    /\ \A j \in group : view[j].matchIndex = matchIndex[self][j] /\ IsInLog(view[j])
+    /\ \A j \in group : view[j].matchIndex = matchIndex[self][j] /\ IsInLog(view[j], Len(log[self]))
     /\ calm' = TRUE /\ due' = 0 /\ length' = Len(log[self]) /\ round' = 0
     /\ ticks' = [j \in Server |-> 0] /\ offeredTo' = {} /\ flight' = {} /\ awaited' = {}
     /\ UNCHANGED <<specVars, self, heartbeatInterval, pipelines, group, view>>
@@ -87,7 +87,9 @@ Arrives(r, j, new, input) ==
 Call(j, new, input, sends, m) ==
     /\ calm /\ j \in group /\ new.matchIndex = matchIndex[self][j]
     /\ IsRequest(m, j)
-    /\ Paces(view[j], new, input, [exists |-> sends, prevLogIndex |-> m.prevLogIndex, lastIndex |-> LastIndex(m)])
+    /\ Paces([old |-> view[j], new |-> new, lastIndex |-> Len(log[self]), compacted |-> compacted[self],
+              isTick |-> input.isTick, refused |-> input.refused,
+              sent |-> [exists |-> sends, prevLogIndex |-> m.prevLogIndex, lastIndex |-> LastIndex(m)]])
     /\ view'    = [view EXCEPT ![j] = new]
     /\ ticks'   = [ticks EXCEPT ![j] = @ + (IF input.isTick THEN 1 ELSE 0)]
     /\ flight'  = {r \in flight : ~Arrives(r, j, new, input)} \cup {one \in {m} : sends}
@@ -95,12 +97,12 @@ Call(j, new, input, sends, m) ==
     /\ UNCHANGED <<specVars, setting, clock, offeredTo>>
 
 \* After the ticks, the caller asks for a snapshot, and sends it if there is one.
-SendSnapshot(j, m) ==
+SendSnapshot(j, sends, m) ==
     /\ calm /\ j \in group /\ ticks[j] >= heartbeatInterval
-    /\ IsRequest(m, j)
-    /\ NeedsSnapshot(view[j]) => m.prevLogIndex = 0 /\ IsOffer(LastIndex(m))
+    /\ IsRequest(m, j) /\ m.prevLogIndex = 0
+    /\ Offers(view[j], [exists |-> sends, lastIndex |-> LastIndex(m)])
     /\ offeredTo' = offeredTo \cup {j}
-    /\ flight'    = flight \cup {one \in {m} : NeedsSnapshot(view[j])}
+    /\ flight'    = flight \cup {one \in {m} : sends}
     /\ UNCHANGED <<specVars, setting, clock, view, ticks, awaited>>
 
 \* A call of follower j returns. Its input was m, and the caller sends r.
@@ -126,7 +128,7 @@ RoundSteps ==
     \/ \E i \in Server, servers \in SUBSET Server, interval \in Nat, policy \in BOOLEAN : Choose(i, servers, interval, policy)
     \/ Begin
     \/ \E j \in Server, new \in Views, input \in Inputs, sends \in BOOLEAN, m \in AnyMessage : Call(j, new, input, sends, m)
-    \/ \E j \in Server, m \in AnyMessage : SendSnapshot(j, m)
+    \/ \E j \in Server, sends \in BOOLEAN, m \in AnyMessage : SendSnapshot(j, sends, m)
     \/ \E j \in Server, m, r \in messages : Answer(j, m, r)
     \/ EndRound
 
@@ -167,7 +169,7 @@ Fits ==
 IsCalm ==
     /\ heartbeatInterval >= 1
     /\ calm => /\ role[self] = Raft!Leader /\ length <= Len(log[self]) /\ round <= Enough
-               /\ \A j \in group : view[j].matchIndex <= matchIndex[self][j] /\ IsInLog(view[j])
+               /\ \A j \in group : view[j].matchIndex <= matchIndex[self][j] /\ IsInLog(view[j], Len(log[self]))
 
 HasDue == calm => \A j \in group : view[j].matchIndex >= due
 
@@ -176,7 +178,8 @@ HasDue == calm => \A j \in group : view[j].matchIndex >= due
 IsInTime(sent, prevLogIndex) == sent + 2 + 3 * prevLogIndex <= Enough
 
 SendsThisRound(j) ==
-    j \notin offeredTo /\ (NeedsSnapshot(view[j]) \/ (ticks[j] < heartbeatInterval /\ ticks[j] <= view[j].elapsed))
+    /\ j \notin offeredTo
+    /\ NeedsSnapshot(view[j], compacted[self]) \/ (ticks[j] < heartbeatInterval /\ ticks[j] <= view[j].elapsed)
 
 Helps(m, j) ==
     LET arrival == IF m \in awaited THEN round ELSE round + 1

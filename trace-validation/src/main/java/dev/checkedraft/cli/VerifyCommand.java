@@ -1,5 +1,7 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.cli.CodeProving.Impossible;
+import dev.checkedraft.cli.CodeProving.Prepared;
 import dev.checkedraft.conform.explore.Bounds;
 import dev.checkedraft.conform.explore.Exploration;
 import dev.checkedraft.conform.explore.Explorer;
@@ -23,7 +25,7 @@ import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodeProof;
-import dev.checkedraft.spec.proof.code.Refusal;
+import dev.checkedraft.spec.proof.code.CodeVerdict;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
@@ -58,9 +60,6 @@ import picocli.CommandLine.Option;
 final class VerifyCommand implements Callable<Integer> {
     /** The proof covers the source for any size. These show the same of the compiled core; {@code raft explore} has more. */
     private static final Bounds BOUNDS = new Bounds(2, 3, 2, 1);
-
-    /** What precedes the report on a failed run. */
-    static final String FIRST_FAILURE = "; the first of them:\n";
 
     @Option(names = "--seed", paramLabel = "S", description = "the seed of the first run; default: ${DEFAULT-VALUE}")
     private long seed = 1;
@@ -137,21 +136,22 @@ final class VerifyCommand implements Callable<Integer> {
         ExecutorService writer = Executors.newSingleThreadExecutor();
         try {
             Queue<Future<List<Obligation>>> written = new ArrayDeque<>();
-            for (String name : missing == null ? ProveCommand.modules() : List.<String>of()) {
+            for (String name : missing == null ? ProveCommand.SPECS : List.<String>of()) {
                 written.add(writer.submit(() -> obligations(name)));
             }
+            Future<CodeProving> code = missing == null ? writer.submit(VerifyCommand::codeProving) : null;
             boolean holds = checkSpec();
             if (missing != null) {
                 summary.notProved(missing);
                 System.out.println("proof    not tried: " + missing);
             }
             for (int k = 0; !written.isEmpty(); k++) {
-                holds &= prove(ProveCommand.modules().get(k), written.remove().get());
+                holds &= prove(ProveCommand.SPECS.get(k), written.remove().get());
             }
-            return holds;
+            return code == null ? holds : proveCode(code.get()) && holds;
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
-            if (cause instanceof Refusal || cause instanceof IOException) {
+            if (cause instanceof IOException) {
                 summary.notProved(String.valueOf(cause.getMessage()));
                 System.out.println("proof    not proved: " + cause.getMessage());
                 return false;
@@ -163,10 +163,39 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private static List<Obligation> obligations(String name) throws IOException {
-        Path spec = SpecFiles.extract().root();
-        return name.equals(CodeProof.MODULE)
-                ? CodeProof.read(spec, SpecFiles.extractCore(), 0).obligations(call -> true)
-                : ProveCommand.proof(spec, name, 0).obligations();
+        return ProveCommand.proof(SpecFiles.extract().root(), name, 0).obligations();
+    }
+
+    private static CodeProving codeProving() throws IOException {
+        return CodeProving.of(SpecFiles.extract().root(), SpecFiles.extractCore(), 0, call -> true);
+    }
+
+    private boolean proveCode(CodeProving proving) throws IOException, InterruptedException {
+        if (proving instanceof Impossible impossible) {
+            boolean isRefused = impossible.exitCode() != ExitCode.UNDECIDED;
+            summary.notProved(String.join("; ", impossible.reasons()));
+            impossible
+                    .reasons()
+                    .forEach(reason ->
+                            System.out.println("proof    " + (isRefused ? "not proved: " : "not tried: ") + reason));
+            return !isRefused;
+        }
+        Prepared prepared = (Prepared) proving;
+        List<String> otherClasses = prepared.otherClasses();
+        if (!otherClasses.isEmpty()) {
+            summary.notProved(String.join("; ", otherClasses));
+            System.out.println("proof    " + String.join("\n         ", otherClasses));
+            return false;
+        }
+        CodeVerdict verdict = prepared.prove(Prover.onAllProcessors());
+        report(CodeProof.MODULE, verdict.verdicts());
+        verdict.lines().forEach(text -> System.out.println("         " + text));
+        return verdict.isProved();
+    }
+
+    private void report(String name, List<ProofVerdict> verdicts) {
+        System.out.println("proof    " + name + ", for any servers, terms and logs: " + ProveCommand.summary(verdicts));
+        summary.proved(name, ProveCommand.summary(verdicts), verdicts);
     }
 
     private boolean prove(String name, List<Obligation> obligations) throws InterruptedException {
@@ -176,8 +205,7 @@ final class VerifyCommand implements Callable<Integer> {
                         obligations,
                         verdict -> line.show("proof: %,d of %,d", done.incrementAndGet(), obligations.size()));
         line.clear();
-        System.out.println("proof    " + name + ", for any servers, terms and logs: " + ProveCommand.summary(verdicts));
-        summary.proved(name, ProveCommand.summary(verdicts), verdicts);
+        report(name, verdicts);
         verdicts.stream()
                 .filter(verdict -> !verdict.isProved())
                 .forEach(verdict -> System.out.println("         not proved: " + verdict.obligation()));
@@ -275,7 +303,7 @@ final class VerifyCommand implements Callable<Integer> {
                         + (of == RunPart.FAULTS && steps > 0 ? " --steps " + steps : "");
                 FailingRun run = FailingRun.of(first.getValue(), failure, Path.of(""), foundBy);
                 String seeds = "runs of " + of.label() + " with these seeds failed: " + failed.keySet();
-                System.out.println(seeds + FIRST_FAILURE + run.text());
+                System.out.println(seeds + "; the first of them:\n" + run.text());
                 summary.failed(seeds, run);
                 return;
             }

@@ -70,7 +70,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
     }
 
     /** Explains the first event that is not a step of the spec; empty if there is none. */
-    private String explanation() {
+    public static String explanation(CheckedRun run) {
         return run.verdict() instanceof Verdict.Diverged diverged
                 ? Explanation.of(diverged.divergence()).text(false)
                 : "";
@@ -78,6 +78,11 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
 
     /** Describes the run for people to read. */
     public String text() {
+        return text(command(file));
+    }
+
+    /** The same, with another command to run it. */
+    public String text(String command) {
         return String.format(
                 Locale.ROOT,
                 "FAILED: %s%nA schedule of %d decisions, reduced to %d%s, saved as %s (run it with %s):%n%s%n%s",
@@ -86,9 +91,9 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                 minimal.size(),
                 isCutShort ? " (a shorter one may exist: minimization reached its limit)" : "",
                 file,
-                command(file),
+                command,
                 Transcript.of(minimal),
-                explanation());
+                explanation(run));
     }
 
     /** The run as a picture. */

@@ -32,12 +32,13 @@ import java.util.function.Function;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.TypeElement;
 import javax.lang.model.element.VariableElement;
+import javax.lang.model.type.ArrayType;
 import javax.lang.model.type.DeclaredType;
 import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 
 /** Converts between values of TLA+ and of Java, guided by Java's declared types. RaftCode.tla explains the notation. */
-record Bridge(Source source, Machine machine, CodeSpec spec) {
+record Bridge(Source source, Machine machine, CodeSpec spec, Origins origins) {
     private static final Term NIL = Term.apply("nil", Kinds.VOTE.sort());
 
     /** Builds the Java objects that a value of TLA+ describes. No two of them share anything that can change. */
@@ -106,6 +107,9 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
         Map<String, Value> fields = new LinkedHashMap<>();
         for (VariableElement field : Source.fields(type)) {
             Translation value = given.get(field.toString());
+            if (value == null) {
+                origins.undescribed.add(field);
+            }
             fields.put(field.toString(), value == null ? UNKNOWN : toJava(value, field.asType()));
         }
         Rec rec = new Rec(type, fields);
@@ -220,7 +224,9 @@ record Bridge(Source source, Machine machine, CodeSpec spec) {
     private static TypeMirror element(TypeMirror collection) {
         List<? extends TypeMirror> arguments =
                 collection instanceof DeclaredType declared ? declared.getTypeArguments() : List.of();
-        if (arguments.isEmpty()) {
+        if (collection instanceof ArrayType array) {
+            return array.getComponentType();
+        } else if (arguments.isEmpty()) {
             throw new Refusal("RaftCode.tla describes a collection where the core has a " + collection);
         }
         return arguments.get(arguments.size() - 1);

@@ -32,6 +32,9 @@ final class CallProof {
             "java.lang.IllegalArgumentException",
             "java.lang.IndexOutOfBoundsException");
 
+    private static final String NODE = "node";
+    private static final String RESULT = "result";
+
     private final Executor executor;
     private final Source source;
     private final Machine machine;
@@ -40,6 +43,10 @@ final class CallProof {
     private final CodePlan plan;
     private final Coverage coverage;
     private final TypeMirror nodes;
+    private final Mentions mentions = new Mentions();
+
+    /** The type of what the call returns, once it has. */
+    private TypeMirror resultType;
 
     CallProof(Executor executor, Bridge bridge, CodePlan plan, Coverage coverage) {
         this.executor = executor;
@@ -50,6 +57,7 @@ final class CallProof {
         this.plan = plan;
         this.coverage = coverage;
         this.nodes = coverage.method("RaftNode.tick()").getEnclosingElement().asType();
+        this.resultType = nodes;
     }
 
     void run(Call call) {
@@ -61,14 +69,14 @@ final class CallProof {
         machine.onThrow = exception -> {
             machine.check(Term.bool(REFUSALS.contains(exception)), "no " + exception);
             machine.check(Term.not(spec.optional(call.name() + "Accepted")), "no valid input is refused");
-            demandSame(new Heap(machine).copy(node, "node"), before, Term.TRUE, "a call that throws keeps node");
+            demandSame(new Heap(machine).copy(node, "node"), before, Term.TRUE, "a call that throws keeps", NODE);
         };
         Value returned = execute(method, arguments);
         machine.onThrow = null;
 
         machine.place = call.method();
         boolean isConstructor = method.getKind() == ElementKind.CONSTRUCTOR;
-        TypeMirror resultType = isConstructor ? method.getEnclosingElement().asType() : method.getReturnType();
+        resultType = isConstructor ? method.getEnclosingElement().asType() : method.getReturnType();
         boolean isRestart = !arguments.contains(node) && source.types.isSameType(resultType, nodes);
         Heap heap = new Heap(machine);
         Value after = heap.copy(isRestart ? returned : node, "node");
@@ -91,18 +99,38 @@ final class CallProof {
             demandStep(call, after, described(result, type));
             return;
         }
-        demandSame(after, before, Term.TRUE, "the call keeps node");
+        demandSame(after, before, Term.TRUE, "the call keeps", NODE);
         if (spec.tree().knows(call + "Result")) {
             Value expected = new Heap(machine).copy(bridge.toJava(spec.value(call + "Result"), type), "result");
-            demandSame(result, expected, Term.TRUE, call + "Result describes result");
+            demandSame(result, expected, Term.TRUE, call + "Result describes", RESULT);
         } else {
-            spec.demand(machine, call + "Returns", Moment.BEFORE, List.of(described(result, type)));
+            demand(call + "Returns", Moment.BEFORE, List.of(described(result, type)));
         }
     }
 
-    private void demandSame(Value actual, Value expected, Term condition, String what) {
-        machine.values.same(
-                actual, expected, "", (path, part) -> machine.demand(Term.implies(condition, part), what + path));
+    /** Demands that a value is as expected. Its name is {@link #NODE}, {@link #RESULT}, or "" for any other. */
+    private void demandSame(Value actual, Value expected, Term condition, String what, String name) {
+        machine.values.same(actual, expected, name, (path, part) -> {
+            List<String> details = name.isEmpty() ? List.of() : List.of(writers(path));
+            machine.demand(Term.implies(condition, part), what + (name.isEmpty() ? "" : " ") + path, details);
+        });
+    }
+
+    private void demand(String operator, Moment moment, List<Translation> arguments) {
+        spec.demand(
+                machine,
+                operator,
+                moment,
+                arguments,
+                plan.whole(),
+                part -> mentions.in(part.node(), part.env()).stream()
+                        .map(this::writers)
+                        .distinct()
+                        .toList());
+    }
+
+    private String writers(String path) {
+        return executor.origins.writers(path.startsWith(NODE) ? nodes : resultType, path);
     }
 
     // ---------------------------------------------------------------------------------------------------- arguments
@@ -148,7 +176,7 @@ final class CallProof {
                         .toList();
                 machine.place = Source.name(canonical);
                 Value constructed = machine.purely("a constructor", () -> executor.call(UNKNOWN, canonical, given));
-                demandSame(constructed, rec, Term.TRUE, "the constructor keeps its argument");
+                demandSame(constructed, rec, Term.TRUE, "the constructor keeps its argument", "");
             }
         }
         return NEVER;
@@ -168,12 +196,16 @@ final class CallProof {
                 plain = new Translation.Rec(fields);
             }
         }
+        mentions.name(plain, RESULT);
         return plain;
     }
 
     private void demandStep(String call, Value after, Translation result) {
         Translator tla = spec.tla();
         List<Translation> node = List.of(bridge.toTla(after, nodes));
+        mentions.name(node.get(0), NODE);
+        mentions.readBy(new Mentions.Expression(
+                spec.tree().definition("After").getBody(), spec.environment("After", Moment.BEFORE, node)));
         Map<String, Translation> read = ((Translation.Rec) spec.value("After", Moment.BEFORE, node)).fields();
         // The next state is only a witness: whatever it is, the step is demanded of it in full.
         List<Conjunct> step = spec.conjuncts(call + "Step", Moment.BEFORE, List.of(result));
@@ -184,7 +216,7 @@ final class CallProof {
         next.forEach((variable, value) -> tla.variable(Moment.AFTER, variable, value));
 
         if (spec.tree().knows(call + "Lemma")) {
-            spec.demand(machine, call + "Lemma", Moment.BEFORE, node);
+            demand(call + "Lemma", Moment.BEFORE, node);
             machine.forgotten = machine.facts.size();
             machine.assume(spec.formula(call + "Lemma", node));
         }
@@ -194,14 +226,14 @@ final class CallProof {
                 machine.assume(Term.equal(machine.fresh("hint", term.sort()), term));
             }
         }
-        spec.demand(machine, call + "Step", Moment.BEFORE, List.of(result));
+        demand(call + "Step", Moment.BEFORE, List.of(result));
         Term isGenuine = spec.optional(call + "Genuine");
         machine.place = "RaftCode.tla";
         Value expected =
                 new Heap(machine).copy(bridge.toJava(spec.value("Node", Moment.AFTER, List.of()), nodes), "node");
-        demandSame(after, expected, isGenuine, "after the step, Node describes node");
+        demandSame(after, expected, isGenuine, "after the step, Node describes", NODE);
         machine.under(isGenuine, () -> {
-            spec.demand(machine, "Kept", Moment.AFTER, List.of());
+            demand("Kept", Moment.AFTER, List.of());
             return NEVER;
         });
     }

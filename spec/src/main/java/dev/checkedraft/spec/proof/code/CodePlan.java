@@ -12,18 +12,23 @@ import java.util.TreeSet;
  *
  * @param named the operators that keep their own symbols in SMT-LIB
  * @param closed those of them whose definitions only the proofs of contracts use
+ * @param whole the definitions whose conjuncts need the same case distinctions, and so are proved together
  * @param uses the facts that the proof of every call uses
  * @param contracts the methods that are proved once, and then replaced by what was proved
  * @param observers methods without parameters whose results are further fields of what a call returns
  * @param withinCalls the methods of which only their use by the calls is proved
- * @param assumed the code of which RaftCode.tla assumes what it does, with the checksum of the source that does so
+ * @param assumed the code of which RaftCode.tla assumes what it does, and all that it calls, each with its checksum
  * @param parts the components of each public record, which RaftCode.tla knows by name but callers by their order; and
  *     the kinds of each public sealed interface, each of which needs a call
  * @param notCovered the methods of which nothing is proved
+ * @param policies formulas of which the proof may assume one, the same for all calls; the first is tried first
+ * @param loops invariants in place of guessed ones, by {@link Source#loopName}; see {@link GivenInvariant}
+ * @param anything the fields that RaftCode.tla leaves open on purpose, so that no report names them
  */
 record CodePlan(
         Set<String> named,
         List<String> closed,
+        List<String> whole,
         List<String> uses,
         List<Call> contracts,
         List<Call> calls,
@@ -31,7 +36,10 @@ record CodePlan(
         List<String> withinCalls,
         Map<String, String> assumed,
         Map<String, String> parts,
-        List<String> notCovered) {
+        List<String> notCovered,
+        List<String> policies,
+        Map<String, String> loops,
+        List<String> anything) {
     /**
      * A call of a method.
      *
@@ -43,6 +51,11 @@ record CodePlan(
 
     List<Call> contractsAndCalls() {
         return Lists.join(contracts, calls);
+    }
+
+    /** The operator whose body is the invariant of a loop. */
+    String operatorOf(String loop) {
+        return "InvariantOfLoop" + List.copyOf(loops.keySet()).indexOf(loop);
     }
 
     /** The methods of which RaftCode.tla says what they do. */

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
@@ -15,16 +16,23 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /** The proof that the Java core does what RaftCode.tla says: the obligations from which that follows. */
 public final class CodeProof {
     public static final String MODULE = "RaftCode";
+
+    /** Where a developer changes the plan. */
+    static final String PLAN_ADVICE =
+            "proof/RaftCode.json of the checkout's folder spec, or of a copy that --spec DIR names";
 
     /** The plan whose invariants hold before each call. */
     private static final String BASE = "RaftSnapshotsInduction";
@@ -39,36 +47,64 @@ public final class CodeProof {
 
     private final int servers;
 
-    private CodeProof(CodePlan plan, TranslatedSpec spec, Set<String> facts, int servers, Path core)
-            throws IOException {
+    /** The plan's policies that have not been tried before this proof, which assumes the first. */
+    private final List<String> policies;
+
+    private CodeProof(
+            CodePlan plan, TranslatedSpec spec, Set<String> facts, int servers, Source source, List<String> policies) {
         this.plan = plan;
         this.spec = spec;
         this.facts = facts;
         this.servers = servers;
-        source = Source.read(core);
-        new Subset(source).checkDeclarations();
+        this.source = source;
+        this.policies = policies;
         coverage = new Coverage(source, plan);
-        coverage.check();
     }
 
     /** The proof of the same statement for other sources. */
     CodeProof of(Path core) throws IOException {
-        return new CodeProof(plan, spec, facts, servers, core);
+        return new CodeProof(plan, spec, facts, servers, Source.read(core), policies);
     }
 
     /**
      * Reads the specs in a folder, and the core's sources in another.
      *
      * @param servers the number of servers; 0 for any
-     * @throws Refusal if the core declares something that the proof does not understand or account for
+     * @throws Refusal if the core does not compile
      */
     public static CodeProof read(Path folder, Path core, int servers) throws IOException {
         CodePlan plan = JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
-        SpecTree tree = SpecTree.read(folder, MODULE);
+        SpecTree tree = withInvariants(folder, plan);
         List<String> sorts = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
         Set<String> facts = new HashSet<>(Lists.join(Proof.invariants(folder, BASE), tree.assumptions()));
         Nodes.conjuncts(tree.definition("Assumed").getBody()).forEach(part -> facts.add(Nodes.operator(part)));
-        return new CodeProof(plan, new TranslatedSpec(tree, sorts, plan.named()), facts, servers, core);
+        TranslatedSpec spec = new TranslatedSpec(tree, sorts, plan.named());
+        return new CodeProof(plan, spec, facts, servers, Source.read(core), plan.policies());
+    }
+
+    /** Reads the statement, and each invariant of the plan as an operator of a module that extends it. */
+    private static SpecTree withInvariants(Path folder, CodePlan plan) throws IOException {
+        if (plan.loops().isEmpty()) {
+            return SpecTree.read(folder, MODULE);
+        }
+        StringBuilder text = new StringBuilder("---- MODULE LoopsOfThePlan ----\nEXTENDS " + MODULE + "\n");
+        plan.loops()
+                .forEach((loop, formula) ->
+                        text.append(plan.operatorOf(loop) + "(done, old, new) ==\n" + formula.indent(4)));
+        Path file = Cleanup.temporaryDirectory("loops").resolve("LoopsOfThePlan.tla");
+        return SpecTree.read(folder, Files.writeString(file, text + "====\n"));
+    }
+
+    /** The policy that this proof assumes; "" if the plan has none. */
+    String policy() {
+        return policies.isEmpty() ? "" : policies.get(0);
+    }
+
+    /** The same proof under each later policy of the plan. */
+    List<CodeProof> underOtherPolicies() {
+        return IntStream.range(1, policies.size())
+                .mapToObj(k -> new CodeProof(plan, spec, facts, servers, source, policies.subList(k, policies.size())))
+                .toList();
     }
 
     /** What the proof shows of each public method of the core. */
@@ -82,26 +118,58 @@ public final class CodeProof {
     }
 
     /**
-     * The obligations of the chosen calls and contracts, in a deterministic order.
-     *
-     * @throws Refusal if they run code that the executor does not understand
+     * A line for each class of the core in this JVM that does not come from the proved sources, which are in this folder.
      */
+    public List<String> differencesFromRunningClasses(Path core) throws IOException {
+        return RunningCore.differences(core, source.binaryNames(), Source.present(CodeProof.class.getClassLoader()));
+    }
+
+    /** The obligations of {@link #goals}. */
     public List<Obligation> obligations(Predicate<String> chosen) {
-        List<Obligation> all = new ArrayList<>();
+        return Goal.obligations(goals(chosen));
+    }
+
+    /**
+     * The goals of the chosen calls and contracts, in a deterministic order.
+     *
+     * @throws Refusal with all reasons, if the core declares or runs what the proof does not understand or account for
+     */
+    public List<Goal> goals(Predicate<String> chosen) {
+        Set<String> reasons = new LinkedHashSet<>(new Subset(source).refusals());
+        reasons.addAll(coverage.refusals());
+        List<Goal> all = new ArrayList<>();
         List<Call> calls = plan.contractsAndCalls();
         for (int number = 0; number < calls.size(); number++) {
-            if (chosen.test(calls.get(number).name())) {
-                all.addAll(obligations(calls.get(number), number));
+            try {
+                if (chosen.test(calls.get(number).name())) {
+                    all.addAll(goals(calls.get(number), number));
+                }
+            } catch (Refusal e) {
+                reasons.addAll(e.reasons());
+            } catch (RuntimeException e) {
+                // The executor relies on what has been refused.
+                Refusal.throwFor(reasons);
+                throw e;
             }
         }
+        Refusal.throwFor(reasons);
         return all;
     }
 
-    /** Executes a call or a contract, which leaves its facts and checks in the machine. */
-    void execute(Call call, CodeSpec module, Machine machine) {
+    /**
+     * Executes a call or a contract, which leaves its facts and checks in the machine.
+     *
+     * @return what a report on the call should say besides
+     */
+    List<String> execute(Call call, CodeSpec module, Machine machine) {
         Executor executor = new Executor(source, machine);
-        Bridge bridge = new Bridge(source, machine, module);
+        Bridge bridge = new Bridge(source, machine, module, executor.origins);
         Contracts contracts = new Contracts(executor, bridge, plan.contracts());
+        executor.invariants = loop -> {
+            String name = plan.loops().isEmpty() ? "" : loop.site.loopName();
+            String formula = plan.loops().get(name);
+            return formula == null ? null : GivenInvariant.of(loop, bridge, plan.operatorOf(name), formula);
+        };
         try {
             machine.run(() -> {
                 if (plan.contracts().contains(call)) {
@@ -114,8 +182,11 @@ public final class CodeProof {
         } catch (Refusal e) {
             throw e.at(machine.place);
         } catch (UntranslatableException e) {
-            throw new Refusal(call.method() + ": RaftCode.tla cannot describe a value of this call: " + e.getMessage());
+            List<String> cause =
+                    List.of(call.method() + ": RaftCode.tla cannot describe a value of this call: " + e.getMessage());
+            Refusal.throwFor(Lists.join(cause, executor.origins.undescribed(plan.anything())));
         }
+        return executor.origins.undescribed(plan.anything());
     }
 
     /** The clauses that hold before a call. */
@@ -132,31 +203,36 @@ public final class CodeProof {
         return given;
     }
 
-    private List<Obligation> obligations(Call call, int number) {
+    private List<Goal> goals(Call call, int number) {
         CodeSpec module = new CodeSpec(spec.tree, spec.state());
         Machine machine = new Machine(new Values(module.tla()));
-        execute(call, module, machine);
+        List<String> notes = execute(call, module, machine);
         boolean isContract = plan.contracts().contains(call);
         List<String> uses = isContract ? call.uses() : Lists.join(plan.uses(), call.uses());
-        Premises premises = new Premises(given(call, uses, module), machine.facts);
+        Term policy = module.optional(policy());
+        Predicate<Term> isChoice = part -> part instanceof Term.Apply apply
+                && spec.variables().containsKey(apply.function())
+                && Term.contains(policy, part::equals);
+        Premises premises = new Premises(Lists.join(given(call, uses, module), Query.prepared(policy)), machine.facts);
         Theory theory = spec.theory(servers);
         for (String function : call.omits()) {
             theory.axioms().removeIf(axiom -> Term.contains(axiom, part -> Term.applies(part, function)));
         }
 
-        List<Obligation> all = new ArrayList<>();
+        List<Goal> all = new ArrayList<>();
         Set<Term> done = new HashSet<>();
         // If the call could not return, everything would be proved of its result.
-        Check returns = new Check(call.method(), "the call can return", Term.FALSE, machine.facts.size(), 0);
+        Check returns =
+                new Check(call.method(), "the call can return", Term.FALSE, machine.facts.size(), 0, List.of(), false);
         for (Check check : Lists.join(machine.checks, List.of(returns))) {
             boolean isLast = check.equals(returns);
-            for (Term goal : NormalForm.clauses(check.goal())) {
+            for (Term goal : check.isWhole() ? List.of(check.goal()) : NormalForm.clauses(check.goal())) {
                 if (done.add(goal) || isLast) {
                     Query query = new Query(module.tla().symbols, theory);
                     (isContract ? call.omits() : plan.closed()).forEach(query::hide);
                     premises.addTo(query, check, isContract || isLast || Premises.hasLargeNumber(goal));
                     query.addNegation(goal);
-                    all.add(new Obligation(
+                    Obligation obligation = new Obligation(
                             isLast ? Obligation.CONSISTENT : call.name(),
                             "Java",
                             List.of(call.method(), check.place() + ": " + check.what()),
@@ -164,7 +240,8 @@ public final class CodeProof {
                             all.size() + 1,
                             uses,
                             "",
-                            query.text(spec.kinds)));
+                            query.text(spec.kinds));
+                    all.add(new Goal(obligation, check.details(), notes, Term.contains(goal, isChoice)));
                 }
             }
         }

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
+import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.syntax.Nodes;
@@ -9,8 +10,14 @@ import dev.checkedraft.spec.proof.translation.Environment;
 import dev.checkedraft.spec.proof.translation.Environment.Moment;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translator;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
 
 /** The operators of RaftCode.tla, the module that says what is to be proved. */
 record CodeSpec(SpecTree tree, Translator tla) {
@@ -37,13 +44,86 @@ record CodeSpec(SpecTree tree, Translator tla) {
 
     /** Demands a formula, each conjunct under its own name. */
     void demand(Machine machine, String operator, Moment moment, List<Translation> arguments) {
-        for (Conjunct part : conjuncts(operator, moment, arguments)) {
-            machine.place = Nodes.place(part.node());
-            machine.demand(part.formula(tla), tree.text(part.node()));
+        demand(machine, operator, moment, arguments, List.of(), part -> List.of());
+    }
+
+    /**
+     * The same, with details on each conjunct for a report.
+     *
+     * @param whole the definitions whose conjuncts are demanded together
+     */
+    void demand(
+            Machine machine,
+            String operator,
+            Moment moment,
+            List<Translation> arguments,
+            List<String> whole,
+            Function<Conjunct, List<String>> details) {
+        List<Conjunct> parts = new ArrayList<>();
+        conjuncts(operator, moment, arguments).forEach(part -> split(part, parts));
+        for (int from = 0, to; from < parts.size(); from = to) {
+            SemanticNode first = parts.get(from).node();
+            String definition = tree.definitionAround(first);
+            boolean isWhole = whole.contains(definition);
+            to = from + 1;
+            while (isWhole
+                    && to < parts.size()
+                    && tree.definitionAround(parts.get(to).node()).equals(definition)) {
+                to++;
+            }
+            List<Conjunct> some = parts.subList(from, to);
+            machine.place = Nodes.place(first);
+            machine.demand(
+                    Term.and(some.stream().map(part -> part.formula(tla)).toList()),
+                    isWhole ? definition : "in " + definition + ": " + tree.text(first),
+                    some.stream()
+                            .flatMap(part -> details.apply(part).stream())
+                            .distinct()
+                            .toList(),
+                    isWhole);
         }
     }
 
-    private Environment environment(String operator, Moment moment, List<Translation> arguments) {
+    /** Also splits under a prime, and under "for all". The machine demands a formula for all of its free variables. */
+    private void split(Conjunct part, List<Conjunct> parts) {
+        List<Conjunct> inner = inside(part);
+        if (inner.isEmpty()) {
+            parts.add(part);
+        }
+        for (Conjunct one : inner) {
+            Supplier<Term> condition =
+                    () -> Term.and(part.condition().get(), one.condition().get());
+            split(new Conjunct(condition, one.node(), one.env()), parts);
+        }
+    }
+
+    /** The conjuncts under a prime, or under "for all" with one number or server; none for other formulas. */
+    private List<Conjunct> inside(Conjunct part) {
+        String operator = Nodes.operator(part.node());
+        if (operator.equals("'")) {
+            return Conjunct.of(tla, Nodes.arguments(part.node())[0], part.env().at(Moment.AFTER));
+        } else if (!operator.equals("$BoundedForall")) {
+            return List.of();
+        }
+        OpApplNode all = (OpApplNode) part.node();
+        FormalParamNode[][] names = all.getBdedQuantSymbolLists();
+        Translation.Set set = tla.set(all.getBdedQuantBounds()[0], part.env());
+        Kind kind = set.element();
+        if (names.length != 1
+                || names[0].length != 1
+                || kind == null
+                || !List.of(Kinds.INT, Kinds.SERVER).contains(kind)) {
+            return List.of();
+        }
+        Translation one = new Translation.Scalar(
+                tla.symbols.variable(names[0][0].getName().toString(), kind), kind);
+        return Conjunct.of(tla, all.getArgs()[0], part.env().with(names[0][0], one)).stream()
+                .map(inner -> new Conjunct(
+                        () -> Term.and(set.has(one), inner.condition().get()), inner.node(), inner.env()))
+                .toList();
+    }
+
+    Environment environment(String operator, Moment moment, List<Translation> arguments) {
         OpDefNode definition = tree.definition(operator);
         if (definition.getParams().length != arguments.size()) {
             throw new Refusal("RaftCode.tla: expected " + arguments.size() + " parameters of " + operator);

@@ -2,10 +2,11 @@ package dev.checkedraft.spec.proof.code;
 
 import com.sun.source.tree.Tree;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +37,12 @@ final class Coverage {
 
     /** The code that runs without being executed by the proof: when a class is loaded, thrown, or turned into text. */
     private final Map<String, List<Element>> unexecuted = new TreeMap<>();
+
+    /** The reasons for which the sources are refused. */
+    private final Set<String> reasons = new LinkedHashSet<>();
+
+    /** The code whose checksums were compared, by name. */
+    private final Map<String, List<Element>> compared = new HashMap<>();
 
     Coverage(Source source, CodePlan plan) {
         this.source = source;
@@ -72,9 +79,9 @@ final class Coverage {
                 .map(prefix -> source.elements.getTypeElement(prefix + name))
                 .anyMatch(other -> other != null && other.getModifiers().contains(Modifier.PUBLIC));
         if (!source.elements.getPackageOf(type).getQualifiedName().contentEquals(PACKAGE)) {
-            throw refusal(type, "is in another package: put it into " + PACKAGE);
+            refuse(type, "is in another package: put it into " + PACKAGE);
         } else if (isOfJdk || !names.add(name)) {
-            throw refusal(type, "has the name of another class of the core or of the JDK: rename it");
+            refuse(type, "has the name of another class of the core or of the JDK: rename it");
         }
     }
 
@@ -88,7 +95,7 @@ final class Coverage {
         } else if (element instanceof ExecutableElement method
                 && !method.getModifiers().contains(Modifier.ABSTRACT)
                 && !methods.computeIfAbsent(Source.name(method), name -> method).equals(method)) {
-            throw refusal(method, "has the name of another method: rename it");
+            refuse(method, "has the name of another method: rename it");
         }
     }
 
@@ -112,19 +119,17 @@ final class Coverage {
         return method;
     }
 
-    void check() {
+    /** Why the plan does not account for these sources; nothing if it does. */
+    Set<String> refusals() {
         Set<String> proved = plan.proved();
         Set<String> others = new TreeSet<>(plan.withinCalls());
         others.addAll(plan.notCovered());
         others.addAll(plan.assumed().keySet());
-        Stream.concat(proved.stream(), others.stream())
-                .filter(name -> !unexecuted.containsKey(name))
-                .forEach(this::method);
         methods.forEach((name, method) -> {
             if (!proved.contains(name) && !others.contains(name)) {
-                throw refusal(method, "is new: say in RaftCode.tla what it does, and list it in proof/RaftCode.json");
+                refuse(method, "is new: say in RaftCode.tla what it does, and list it in proof/RaftCode.json");
             } else if (!proved.contains(name) && takesNode(method)) {
-                throw refusal(method, "gets a node, so it must be one of the calls in proof/RaftCode.json");
+                refuse(method, "gets a node, so it must be one of the calls in proof/RaftCode.json");
             } else if (plan.assumed().containsKey(name)) {
                 checkUnchanged(name, List.of(method));
             }
@@ -133,6 +138,15 @@ final class Coverage {
         source.classes.stream()
                 .filter(type -> exposed.contains(type) && !parts(type).isEmpty())
                 .forEach(this::checkParts);
+        Stream.concat(proved.stream(), others.stream())
+                .filter(name -> !compared.containsKey(name))
+                .forEach(name -> Refusal.collect(reasons, () -> method(name)));
+        for (String loop : plan.loops().keySet()) {
+            if (source.loops.stream().map(source::loopName).noneMatch(loop::equals)) {
+                reasons.add("proof/RaftCode.json has an invariant for " + loop + ", which is no loop of the core");
+            }
+        }
+        return reasons;
     }
 
     /** The components of a record, or the kinds of a sealed interface. */
@@ -148,8 +162,7 @@ final class Coverage {
     private void checkParts(TypeElement type) {
         String names = String.join(", ", parts(type));
         if (!names.equals(plan.parts().get(Source.name(type)))) {
-            throw refusal(
-                    type, "has other parts than proof/RaftCode.json says, so RaftCode.tla may omit one: " + names);
+            refuse(type, "has other parts than proof/RaftCode.json says, so RaftCode.tla may omit one: " + names);
         }
     }
 
@@ -160,24 +173,38 @@ final class Coverage {
                 || (!Source.isStatic(method) && method.getEnclosingElement().getKind() == ElementKind.CLASS);
     }
 
+    /** Compares the checksum of some code, and those of the methods that it calls. */
     private void checkUnchanged(String name, List<Element> code) {
+        // A checksum belongs to a name, so no other code may have that.
+        List<Element> earlier = compared.putIfAbsent(name, code);
+        if (earlier != null) {
+            if (!earlier.equals(code)) {
+                refuse(code.get(0), "has the name of another method: rename it");
+            }
+            return;
+        }
         Set<String> texts = new TreeSet<>();
-        code.forEach(element -> collect(element, texts));
+        List<Element> called = new ArrayList<>();
+        code.forEach(element -> collect(element, texts, called));
         if (code.size() > 1) {
             // Initializers run in this order.
             texts.add(code.stream().map(Source::name).toList().toString());
         }
-        String checksum = checksum(String.join("\n", texts));
+        String checksum = CoreSources.checksum(String.join("\n", texts).getBytes(StandardCharsets.UTF_8))
+                .substring(0, 16);
         if (!checksum.equals(plan.assumed().get(name))) {
-            throw refusal(
+            refuse(
                     code.get(0),
                     "is new or changed, and the proof does not execute it. If it still does what RaftCode.tla assumes,"
-                            + " put \"" + name + "\": \"" + checksum + "\" into \"assumed\" in proof/RaftCode.json");
+                            + " put \"" + name + "\": \"" + checksum + "\" into \"assumed\" in "
+                            + CodeProof.PLAN_ADVICE);
         }
+        called.sort(Comparator.comparing(Source::name));
+        called.forEach(method -> checkUnchanged(Source.name(method), List.of(method)));
     }
 
-    /** Adds the source of a declaration, what its names refer to, and the source of all that it calls or reads. */
-    private void collect(Element element, Set<String> texts) {
+    /** Adds the source of a declaration, what its names refer to, and the source of the fields that it reads. */
+    private void collect(Element element, Set<String> texts, List<Element> called) {
         Tree tree = source.declaration(element);
         String parameters = element instanceof ExecutableElement method
                 ? method.getParameters().toString()
@@ -187,19 +214,20 @@ final class Coverage {
         }
         if (element.getKind() == ElementKind.CONSTRUCTOR && element.getEnclosingElement() instanceof TypeElement type) {
             // It runs their initializers.
-            Source.fields(type).forEach(field -> collect(field, texts));
+            Source.fields(type).forEach(field -> collect(field, texts, called));
         }
         for (Element used : source.used(tree)) {
             boolean isProvedConstructor =
                     used.getKind() == ElementKind.CONSTRUCTOR && plan.proved().contains(Source.name(used));
-            if ((used instanceof ExecutableElement && !isProvedConstructor)
-                    || used.getKind().isField()) {
-                collect(used, texts);
-            } else if (used instanceof TypeElement || isProvedConstructor) {
+            if (used.getKind().isField()) {
+                collect(used, texts, called);
+            } else if (used instanceof TypeElement || used instanceof ExecutableElement) {
                 texts.add(Source.name(used));
             }
             if (isProvedConstructor) {
                 addInitializers(used, texts, new HashSet<>());
+            } else if (used instanceof ExecutableElement && !used.equals(element)) {
+                called.add(used);
             }
         }
     }
@@ -217,27 +245,14 @@ final class Coverage {
         }
     }
 
-    /** The source of a declaration, without the comments that have lines of their own and cannot hide code. */
+    /** The source of a declaration, without comments and layout. */
     private String text(Element element) {
         Tree tree = source.declaration(element);
-        return tree == null
-                ? ""
-                : source.text(tree)
-                        .replaceAll("(?md)^[ \\t]*//[^*\\\\\\r\\n]*\\r?$", "")
-                        .replaceAll("[ \\t]*[\\r\\n][ \\t\\r\\n]*", "\n");
+        return tree == null ? "" : source.tokens(tree);
     }
 
-    private static String checksum(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError(e);
-        }
-    }
-
-    private Refusal refusal(Element element, String what) {
+    private void refuse(Element element, String what) {
         Tree tree = source.declaration(element);
-        return new Refusal((tree == null ? "" : source.place(tree) + ": ") + Source.name(element) + " " + what);
+        reasons.add((tree == null ? "" : source.place(tree) + ": ") + Source.name(element) + " " + what);
     }
 }

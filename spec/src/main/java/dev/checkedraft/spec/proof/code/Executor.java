@@ -19,11 +19,13 @@ import dev.checkedraft.spec.proof.smt.Term;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
@@ -32,6 +34,7 @@ import javax.lang.model.element.TypeElement;
 import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 import javax.lang.model.util.ElementFilter;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Calls methods and constructors on symbols. Those of the source are inlined, and those of the JDK looked up. */
 final class Executor {
@@ -47,6 +50,17 @@ final class Executor {
     final Library library;
     Shortcut shortcut = (object, method, arguments) -> Optional.empty();
 
+    /** The invariant that is given for a loop; null if it is to be guessed. */
+    Function<Loop, Loop.@Nullable Invariant> invariants = loop -> null;
+
+    final Origins origins;
+
+    /**
+     * The reasons for which statements were refused. The run goes on without such a statement, but only to find more
+     * reasons: its checks and facts mean nothing.
+     */
+    final Set<String> refusals = new LinkedHashSet<>();
+
     /** The methods, constructors and lambdas that are running. */
     private final Set<Tree> running = new HashSet<>();
 
@@ -55,6 +69,7 @@ final class Executor {
         this.subset = new Subset(source);
         this.machine = machine;
         this.library = new Library(machine);
+        this.origins = new Origins(source);
     }
 
     /** Calls a method or a constructor. The receiver is ignored unless it is an instance method. */
@@ -123,6 +138,7 @@ final class Executor {
             throw new Refusal("recursion", "write a loop");
         }
         String place = machine.place;
+        Site site = machine.site;
         List<Cell> locals = new ArrayList<>();
         try {
             Value result = machine.scope(exit -> {
@@ -135,9 +151,21 @@ final class Executor {
             });
             locals.forEach(machine.store::remove);
             machine.place = place;
+            machine.site = site;
+            refuseAtEnd();
             return result;
+        } catch (RuntimeException e) {
+            refuseAtEnd();
+            throw e;
         } finally {
             running.remove(code);
+        }
+    }
+
+    /** However the outermost call ends, it is refused if any statement was. */
+    private void refuseAtEnd() {
+        if (running.size() == 1) {
+            Refusal.throwFor(refusals);
         }
     }
 

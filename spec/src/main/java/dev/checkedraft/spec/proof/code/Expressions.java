@@ -72,6 +72,10 @@ final class Expressions {
         TypeMirror type = source.type(tree);
         executor.subset.checkType(type);
         Value value = evaluate(tree);
+        if (value.equals(NEVER) && type.getKind() != TypeKind.VOID && !executor.refusals.isEmpty()) {
+            // A refused statement has left it without a value, which is no further reason.
+            Refusal.throwFor(executor.refusals);
+        }
         machine.check(Term.bool(type.getKind() == TypeKind.VOID || !value.equals(NEVER)), "not reached");
         machine.check(Term.not(value.is(one -> isPrimitive(tree) && one.equals(NULL))), "no unboxing of null");
         return value;

@@ -9,7 +9,7 @@ import static dev.checkedraft.spec.proof.code.Arithmetic.normal;
 import static dev.checkedraft.spec.proof.code.Arithmetic.plus;
 import static dev.checkedraft.spec.proof.code.Arithmetic.times;
 
-import dev.checkedraft.spec.proof.code.Loop.Invariant;
+import dev.checkedraft.spec.proof.code.Loop.Claim;
 import dev.checkedraft.spec.proof.code.Machine.Cell;
 import dev.checkedraft.spec.proof.code.Machine.Trial;
 import dev.checkedraft.spec.proof.code.Value.Either;
@@ -19,84 +19,190 @@ import dev.checkedraft.spec.proof.code.Value.Rec;
 import dev.checkedraft.spec.proof.code.Value.Seq;
 import dev.checkedraft.spec.proof.code.Value.Table;
 import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Term;
 import java.math.BigInteger;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Guesses a loop's invariant from what one round does: it counts, appends, fills an array or a map, remembers the last
- * element, or searches. It is not trusted, since {@link Loop} proves each guess.
+ * Guesses a loop's invariant from what one round does: it counts, appends, fills an array, puts into a map, remembers
+ * the last element, or searches. It is not trusted, since {@link Loop} proves each guess.
  */
-final class Guess {
+final class Guess implements Loop.Invariant {
     private final Loop loop;
     private final Machine machine;
     private final Values values;
     private final Sequences sequences;
     private final Term first;
     private final Term.Variable round;
+    private final Term.Variable anyServer;
+    private final Map<Cell, Value> entry;
+    private final Map<Cell, String> names;
+
+    /** For each cell that the loop changes, its content at the start of a round. */
+    private final Map<Cell, Function<Term, Value>> changed = new LinkedHashMap<>();
+
+    /** For the report, what is guessed of each variable. */
+    private final Map<String, String> words = new LinkedHashMap<>();
 
     /** The test of the last round that was tried. */
     private Term test = Term.TRUE;
 
-    Guess(Loop loop, Term first) {
+    /** What is known of a round after which the loop goes on. */
+    private Term goesOn = Term.TRUE;
+
+    /** What is known of the values that inner loops have found in a round. */
+    private Term found = Term.TRUE;
+
+    private Guess(Loop loop, Term first) {
         this.loop = loop;
-        this.machine = loop.machine();
+        this.machine = loop.machine;
         this.values = machine.values;
         this.sequences = new Sequences(values);
         this.first = first;
         this.round = values.symbols.variable("round", Kinds.INT);
+        this.anyServer = values.symbols.variable("server", Kinds.SERVER);
+        this.entry = new LinkedHashMap<>(machine.store);
+        this.names = loop.site.names(entry);
     }
 
+    /** The invariant of a loop, from the round that begins now. */
+    static Guess of(Loop loop, Term first) {
+        Guess guess = new Guess(loop, first);
+        guess.findNumbers();
+        guess.findRest();
+        return guess;
+    }
+
+    @Override
+    public Claim at(Term j, Function<Cell, Value> contents) {
+        Term.Variable k = values.symbols.variable("k", Kinds.INT);
+        Term inEarlier = Term.forall(List.of(k), Term.implies(between(first, k, minus(j, ONE)), in(found, k)));
+        Term inLast = Term.or(equal(j, first), in(goesOn, minus(j, ONE)));
+        return new Claim(at(changed, j), Term.and(List.of(inLast, passed(goesOn, j), inEarlier)));
+    }
+
+    @Override
+    public List<String> description() {
+        List<String> lines = new ArrayList<>(List.of("the guessed invariant is:"));
+        words.forEach((name, what) -> lines.add("  " + name + " " + what));
+        lines.add("  " + (words.isEmpty() ? "nothing" : "nothing else") + " changes, and the earlier rounds went on");
+        String name = loop.site.loopName();
+        if (!name.isEmpty()) {
+            lines.add("to give another, put \"" + name + "\": \"FORMULA\" into \"loops\" in " + CodeProof.PLAN_ADVICE);
+        }
+        return lines;
+    }
+
+    /** Counters and sums come first, since they are needed to see what a round does with the rest. */
     @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
-    Invariant invariant() {
-        Map<Cell, Value> entry = new LinkedHashMap<>(machine.store);
-        // First find the counters, which are needed to see what a round does with the rest.
-        Map<Cell, Function<Term, Value>> changed = new LinkedHashMap<>();
+    private void findNumbers() {
         Trial blind = tried(Map.of());
+        Map<Cell, Value> marked = new LinkedHashMap<>();
         entry.forEach((cell, old) -> {
-            if (old instanceof Prim x && blind.after().get(cell) instanceof Prim y && isNumber(x)) {
+            Value next = blind.after().getOrDefault(cell, old);
+            if (next != old && old instanceof Prim x && next instanceof Prim y && isNumber(x)) {
                 Term step = minus(y.term(), x.term());
                 if (step.equals(ONE) || step.equals(minus(ZERO, ONE))) {
+                    words.put(name(cell), step.equals(ONE) ? "rises by 1 in each round" : "falls by 1 in each round");
                     changed.put(cell, j -> new Prim(plus(x.term(), times(step, minus(j, first)))));
+                } else {
+                    marked.put(cell, new Prim(values.symbols.variable("old", Kinds.INT)));
                 }
             }
         });
-        // Then the lists that grow, since a round may use their sizes.
+        if (!marked.isEmpty()) {
+            Map<Cell, Value> contents = at(changed, round);
+            contents.putAll(marked);
+            Map<Cell, Value> after = tried(contents).after();
+            marked.forEach((cell, mark) -> {
+                if (after.get(cell) instanceof Prim next && isSum(((Prim) mark).term(), next.term())) {
+                    Value old = machine.read(cell);
+                    words.put(name(cell), "may hold anything after the first round");
+                    changed.put(cell, j -> values.ite(equal(j, first), old, Value.UNKNOWN));
+                }
+            });
+        }
+    }
+
+    /** Whether a round computes a number from its old value, in a way for which there is no guess. */
+    private boolean isSum(Term old, Term next) {
+        boolean isKept = next instanceof Term.Apply ite
+                && ite.is("ite")
+                && ite.argument(2).equals(old);
+        List<Term> parts = isKept ? ((Term.Apply) next).arguments().subList(0, 2) : List.of(next);
+        return counts(old, next) == null && parts.stream().anyMatch(part -> Term.contains(part, old::equals));
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
+    private void findRest() {
+        // First the lists that grow, since a round may use their sizes.
         Trial counted = tried(at(changed, round));
         entry.forEach((cell, old) -> {
             if (old instanceof Seq x
                     && counted.after().get(cell) instanceof Seq y
                     && !y.size().equals(x.size())) {
-                changed.put(cell, guess(old, y));
+                changed.put(cell, guess(old, y, name(cell)));
             }
         });
         Trial one = tried(at(changed, round));
+        Set<Term> inner = new LinkedHashSet<>();
         entry.forEach((cell, old) -> {
             Value next = one.after().getOrDefault(cell, old);
             if (next != old) {
-                changed.putIfAbsent(cell, guess(old, next));
+                changed.computeIfAbsent(cell, other -> guess(old, next, name(cell)));
+                terms(next).forEach(term -> collect(term, Round::isOfRound, inner));
             }
         });
+        found = Term.and(one.facts().stream()
+                .filter(fact -> Term.contains(fact, inner::contains))
+                .filter(fact -> !Term.hasQuantifier(fact) && !Premises.hasLargeNumber(fact))
+                .toList());
         // Why a round did not stop matters in a search, and only burdens the solver in a loop that builds something.
         boolean builds =
                 changed.keySet().stream().map(entry::get).anyMatch(old -> old instanceof Seq || old instanceof Table);
-        Term goesOn = builds ? test : Term.and(test, Term.not(one.stops()));
-        return new Invariant(
-                j -> at(changed, j),
-                j -> Term.and(Term.or(equal(j, first), in(goesOn, minus(j, ONE))), passed(goesOn, j)));
+        goesOn = builds ? test : Term.and(test, Term.not(one.stops()));
+    }
+
+    private String name(Cell cell) {
+        return names.getOrDefault(cell, "an object");
     }
 
     private Trial tried(Map<Cell, Value> contents) {
-        return machine.trial(contents, () -> {
-            test = loop.test(round);
-            loop.body().accept(round);
-        });
+        return loop.tried(round, contents, condition -> test = condition);
+    }
+
+    /** The terms in a value, with those of any one element. */
+    private List<Term> terms(Value value) {
+        if (value instanceof Prim prim) {
+            return List.of(prim.term());
+        } else if (value instanceof Either either) {
+            return Lists.join(List.of(either.condition()), Lists.join(terms(either.yes()), terms(either.no())));
+        } else if (value instanceof Rec rec) {
+            return rec.fields().values().stream()
+                    .flatMap(field -> terms(field).stream())
+                    .toList();
+        } else if (value instanceof Seq list) {
+            return Lists.join(List.of(list.size()), terms(list.at(list.size())));
+        }
+        return value instanceof Table map ? terms(map.get().apply(anyServer)) : List.of();
+    }
+
+    private static void collect(Term term, Predicate<Term> isWanted, Set<Term> parts) {
+        if (isWanted.test(term)) {
+            parts.add(term);
+        } else if (term instanceof Term.Apply apply) {
+            apply.arguments().forEach(part -> collect(part, isWanted, parts));
+        }
     }
 
     private static Map<Cell, Value> at(Map<Cell, Function<Term, Value>> guesses, Term j) {
@@ -141,46 +247,58 @@ final class Guess {
 
     /** The content of a cell at the start of each round, if a round changes it from {@code old} to {@code next}. */
     @SuppressWarnings("ReferenceEquality") // a field that was not written has the same content
-    private Function<Term, Value> guess(Value old, Value next) {
+    private Function<Term, Value> guess(Value old, Value next, String name) {
         if (old == next) {
             return j -> old;
         } else if (old instanceof Prim x && next instanceof Prim y && isNumber(x)) {
-            return number(x, y);
+            return number(x, y, name);
         } else if (values.narrowed(old, Keyed.class::isInstance) instanceof Keyed x
                 && values.narrowed(next, Keyed.class::isInstance) instanceof Keyed y) {
+            words.put(name, "is what the last round has assigned");
             return j -> new Keyed(x.type(), remembered(x.key(), y.key(), j), x.content());
         } else if (old instanceof Rec x && next instanceof Rec y && x.type().equals(y.type())) {
-            return j -> x.map((name, field) -> guess(field, y.field(name)).apply(j));
+            Map<String, Function<Term, Value>> fields = new HashMap<>();
+            x.fields().forEach((own, field) -> fields.put(own, guess(field, y.field(own), name + "." + own)));
+            return j -> x.map((own, field) -> Source.present(fields.get(own)).apply(j));
         } else if (old instanceof Seq x
                 && next instanceof Seq y
                 && minus(y.size(), x.size()).equals(ONE)) {
+            words.put(name, "gets one more element in each round");
             Value added = y.at(y.size());
             return j -> sequences.joined(x, new Seq(minus(j, first), k -> in(added, plus(k, minus(first, ONE)))));
         } else if (old instanceof Seq x && next instanceof Seq y && y.size().equals(x.size())) {
+            words.put(name, "gets its next element assigned in each round");
             Value stored = y.at(round);
             return j -> new Seq(x.size(), k -> values.ite(between(first, k, minus(j, ONE)), in(stored, k), x.at(k)));
         } else if (old instanceof Table x && next instanceof Table y) {
-            return table(x, y);
+            return table(x, y, name);
         }
         boolean isPrimitive = old.equals(Value.NEVER) || old.mayBe(one -> one instanceof Prim) || old.mayBeUnknown();
+        words.put(name, isPrimitive ? "may hold anything" : "stays as it is, for lack of a better guess");
         return j -> isPrimitive ? Value.UNKNOWN : old;
     }
 
     /** A number counts the elements of a list of servers that have a property, or it is computed anew in each round. */
-    private Function<Term, Value> number(Prim old, Prim next) {
-        Term step = difference(next.term(), old.term());
+    private Function<Term, Value> number(Prim old, Prim next, String name) {
+        Function<Term, Term> count = counts(old.term(), next.term());
+        words.put(name, count == null ? "is what the last round has assigned" : "counts the servers with a property");
+        return j -> new Prim(count == null ? remembered(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
+    }
+
+    /** How many servers the rounds before each have counted; null if a round does something else with the number. */
+    private @Nullable Function<Term, Term> counts(Term old, Term next) {
+        Term step = difference(next, old);
         if (step instanceof Term.Apply ite
                 && ite.is("ite")
                 && plus(ite.argument(1), ite.argument(2)).equals(ONE)) {
             Term counts = ite.argument(1).equals(ONE) ? ite.argument(0) : Term.not(ite.argument(0));
             for (Term.Apply element : elements(counts)) {
                 if (element.is("at.Server") && first.equals(ONE)) {
-                    Term list = element.argument(0);
-                    return j -> new Prim(plus(old.term(), sequences.count(list, minus(j, ONE), k -> in(counts, k))));
+                    return j -> sequences.count(element.argument(0), minus(j, ONE), k -> in(counts, k));
                 }
             }
         }
-        return j -> new Prim(remembered(old.term(), next.term(), j));
+        return null;
     }
 
     /** What the last round before j has assigned; or the last that has assigned anything, if a condition decides. */
@@ -199,23 +317,33 @@ final class Guess {
         return Term.ite(equal(j, first), old, in(next, minus(j, ONE)));
     }
 
-    /** Each round puts one key into a map that was empty. */
-    private Function<Term, Value> table(Table old, Table next) {
-        Term.Variable server = values.symbols.variable("server", Kinds.SERVER);
-        if (next.get().apply(server) instanceof Either put) {
-            Term key = Term.solved(Term.not(put.condition()), server);
-            if (key instanceof Term.Apply element && element.is("at.Server")) {
-                Seq keys = new Seq(Sequences.list(element.argument(0)).size(), k -> new Prim(in(element, k)));
-                return j -> new Table(s -> {
-                    Term k = sequences.indexOf(keys, s);
-                    return values.ite(
-                            between(first, k, minus(j, ONE)),
-                            in(put.no(), k),
-                            old.get().apply(s));
-                });
-            }
+    /** Each round puts a value for the next server of a list into a map. */
+    private Function<Term, Value> table(Table old, Table next, String name) {
+        Set<Term> equations = new LinkedHashSet<>();
+        terms(next).forEach(term -> collect(term, part -> key(part) != null, equations));
+        for (Term equation : equations) {
+            Term.Apply key = Source.present(key(equation));
+            Seq keys = new Seq(Sequences.list(key.argument(0)).size(), k -> new Prim(in(key, k)));
+            Value put = next.get().apply(key);
+            words.put(name, "gets a new value for the next server in each round");
+            return j -> new Table(s -> {
+                Term k = sequences.indexOf(keys, s);
+                return values.ite(
+                        between(first, k, minus(j, ONE)), in(put, k), old.get().apply(s));
+            });
         }
+        words.put(name, "stays as it is, for lack of a better guess");
         return j -> old;
+    }
+
+    /** The round's element of a list of servers, if a formula compares {@link #anyServer} with that; otherwise null. */
+    private Term.@Nullable Apply key(Term formula) {
+        return Term.applies(formula, "=")
+                        && Term.solved(formula, anyServer) instanceof Term.Apply element
+                        && element.is("at.Server")
+                        && element.free().contains(round)
+                ? element
+                : null;
     }
 
     private static boolean isNumber(Prim prim) {

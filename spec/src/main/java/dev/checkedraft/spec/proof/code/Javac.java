@@ -5,12 +5,9 @@ import dev.checkedraft.spec.proof.smt.Lists;
 import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileVisitOption;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.stream.Stream;
 import javax.tools.Diagnostic;
 import javax.tools.DiagnosticCollector;
 import javax.tools.JavaCompiler;
@@ -26,18 +23,9 @@ public final class Javac {
     Javac(Path folder, List<String> moreOptions) throws IOException {
         JavaCompiler javac = ToolProvider.getSystemJavaCompiler();
         if (javac == null) {
-            throw new IOException("the proof of the Java core needs javac: run raft with a JDK, not a JRE");
+            throw new IOException(CoreSources.NO_JAVAC);
         }
-        Path[] files;
-        try (Stream<Path> all =
-                Files.isDirectory(folder) ? Files.walk(folder, FileVisitOption.FOLLOW_LINKS) : Stream.empty()) {
-            files = all.filter(file -> file.toString().endsWith(".java"))
-                    .sorted()
-                    .toArray(Path[]::new);
-        }
-        if (files.length == 0) {
-            throw new IOException(folder + ": expected a folder with the core's sources, such as RaftNode.java");
-        }
+        Path[] files = CoreSources.files(folder).toArray(Path[]::new);
         List<String> options = List.of("-proc:none", "-source", "17", "-Xlint:none", "-classpath", annotations());
         var manager = javac.getStandardFileManager(errors, Locale.ROOT, StandardCharsets.UTF_8);
         task = (JavacTask) javac.getTask(
@@ -51,13 +39,21 @@ public final class Javac {
         javac.checkErrors();
     }
 
+    /** Refuses the sources if they have errors, with one line for each. */
     void checkErrors() {
-        for (Diagnostic<? extends JavaFileObject> one : errors.getDiagnostics()) {
-            if (one.getKind() == Diagnostic.Kind.ERROR) {
-                throw new Refusal("the core does not compile: "
-                        + one.toString().lines().findFirst().orElse(""));
-            }
-        }
+        Refusal.throwFor(errors.getDiagnostics().stream()
+                .filter(one -> one.getKind() == Diagnostic.Kind.ERROR)
+                .map(one -> "the core does not compile: " + place(one)
+                        + one.getMessage(Locale.ROOT)
+                                .replaceAll("\\s*\\R\\s*", "; ")
+                                .replaceAll(" +", " "))
+                .toList());
+    }
+
+    private static String place(Diagnostic<? extends JavaFileObject> error) {
+        return error.getLineNumber() == Diagnostic.NOPOS
+                ? ""
+                : error.getSource().getName() + ":" + error.getLineNumber() + ": ";
     }
 
     private static String annotations() throws IOException {

@@ -68,8 +68,7 @@ final class Library {
             case "Long.compare(long,long)", "Integer.compare(int,int)" -> ifKnown(args, () -> compare(a, b));
             case "Long.signum(long)", "Integer.signum(int)" -> ifKnown(args, () -> compare(a, new Prim(ZERO)));
             case "Math.toIntExact(long)" -> checked(fits(number(a), 32), "ArithmeticException", a);
-            case "Long.remainderUnsigned(long,long)" ->
-                checked(Term.not(equal(number(b), ZERO)), "ArithmeticException", UNKNOWN);
+            case "Long.remainderUnsigned(long,long)" -> remainder(number(b));
             case "Objects.checkFromToIndex(int,int,int)" ->
                 checked(isRange(number(a), number(b), number(args.get(2))), "IndexOutOfBoundsException", a);
             case "Objects.requireNonNull(T)", "Objects.requireNonNull(T,String)" -> machine.each(a, object -> object);
@@ -135,6 +134,14 @@ final class Library {
 
     private Value compare(Value a, Value b) {
         return new Prim(values.named(Term.ite(isLess(a, b), minus(ZERO, ONE), Term.ite(isLess(b, a), ONE, ZERO))));
+    }
+
+    /** Any number below a positive divisor. A negative one is a huge one, and the rest may then have any sign. */
+    private Value remainder(Term divisor) {
+        machine.check(Term.not(equal(divisor, ZERO)), "no ArithmeticException");
+        Term rest = machine.fresh("rest", Term.INT);
+        machine.assume(Term.implies(less(ZERO, divisor), between(ZERO, rest, minus(divisor, ONE))));
+        return new Prim(rest);
     }
 
     private static Value ifKnown(List<Value> args, Supplier<Value> result) {

@@ -5,44 +5,85 @@ import static dev.checkedraft.spec.proof.code.Arithmetic.between;
 import static dev.checkedraft.spec.proof.code.Arithmetic.plus;
 
 import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Machine.Trial;
 import dev.checkedraft.spec.proof.smt.Term;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * A loop. Rounds that are sure to happen are unrolled, and the others are proved by induction.
- *
- * @param condition for the number of a round, from 1, the formula that it happens
- * @param body runs the round with this number
- */
-record Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body) {
+/** A loop. Rounds that are sure to happen are unrolled, and the others are proved by induction. */
+final class Loop {
     private static final int MOST_UNROLLED = 100;
 
     /** No loop has more rounds; so each ends. */
     private static final Term MOST_ROUNDS = Term.number(1L << 31);
 
+    /** A claim about the start of each round. It is guessed or given, and then proved. */
+    interface Invariant {
+        /**
+         * The claim about one round.
+         *
+         * @param found where the invariant leaves a choice, the contents of the cells to choose; {@link Value#NEVER}
+         *     for any
+         */
+        Claim at(Term round, Function<Cell, Value> found);
+
+        /** The invariant in words, for a report. */
+        List<String> description();
+    }
+
     /**
-     * A claim about the start of each round. It is guessed, and then proved.
+     * What holds at the start of a round.
      *
-     * @param cells for the number of a round, the contents of the cells that the loop changes
-     * @param holds for the number of a round, any other formula
+     * @param cells the contents of the cells that the loop changes
+     * @param holds any other formula
      */
-    record Invariant(Function<Term, Map<Cell, Value>> cells, Function<Term, Term> holds) {}
+    record Claim(Map<Cell, Value> cells, Term holds) {}
+
+    final Machine machine;
+    final Site site;
+
+    /** The round of an outer loop in which this one runs. */
+    final Round outer;
+
+    /** The name of this loop in that round. */
+    final String name;
+
+    private final String place;
+    private final Function<Term, Term> condition;
+    private final Consumer<Term> body;
+
+    /**
+     * Creates the loop of the machine's current statement.
+     *
+     * @param condition for the number of a round, from 1, the formula that it happens
+     * @param body runs the round with this number
+     */
+    Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body) {
+        this.machine = machine;
+        this.site = Source.present(machine.site);
+        this.outer = machine.round;
+        this.place = site.place();
+        this.name = outer.newName("loop", place, "");
+        this.condition = condition;
+        this.body = body;
+    }
 
     void run(boolean unrolls) {
+        Invariant given = site.frame().executor.invariants.apply(this);
+        if (given != null) {
+            induction(ONE, given);
+            return;
+        }
         for (int round = 1; ; round++) {
             Term number = Term.number(round);
             Term goesOn = test(number);
-            boolean isSure = unrolls && goesOn.equals(Term.TRUE);
-            // A trial of an outer loop needs no exact result.
-            if (goesOn.equals(Term.FALSE) || (machine.values.isTrial && !isSure)) {
+            if (goesOn.equals(Term.FALSE)) {
                 return;
-            } else if (!isSure) {
-                induction(number, new Guess(this, number).invariant());
+            } else if (!unrolls || !goesOn.equals(Term.TRUE)) {
+                induction(number, Guess.of(this, number));
                 return;
             } else if (round > MOST_UNROLLED) {
                 throw new Refusal("a loop whose test is true " + MOST_UNROLLED + " times", "test an index or a size");
@@ -51,8 +92,28 @@ record Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body
         }
     }
 
-    Term test(Term round) {
+    private Term test(Term round) {
+        machine.place = place;
         return machine.purely("a loop's test", () -> condition.apply(round));
+    }
+
+    /** What a round would do with these contents of some cells. The consumer gets its test. */
+    Trial tried(Term round, Map<Cell, Value> contents, Consumer<Term> test) {
+        return machine.trial(
+                contents,
+                () -> in(round, () -> {
+                    test.accept(test(round));
+                    body.accept(round);
+                }));
+    }
+
+    private void in(Term round, Runnable code) {
+        machine.round = outer.of(name, round);
+        try {
+            code.run();
+        } finally {
+            machine.round = outer;
+        }
     }
 
     /**
@@ -60,33 +121,39 @@ record Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body
      * test or jumps out, and the run continues from there.
      */
     private void induction(Term first, Invariant invariant) {
-        String place = machine.place;
         Map<Cell, Value> entry = new LinkedHashMap<>(machine.store);
-        machine.check(reached(first, first, entry, invariant), "the loop's invariant holds at first");
+        check(first, first, entry, invariant, "the loop's invariant holds at first");
 
         Term round = machine.fresh("round", Term.INT);
-        machine.assume(Term.and(between(first, round, MOST_ROUNDS), invariant.holds.apply(round)));
-        machine.store.putAll(invariant.cells.apply(round));
-        Term outer = machine.round;
-        machine.round = round;
-        try {
-            machine.under(test(round), () -> {
-                body.accept(round);
-                machine.place = place;
-                machine.check(reached(first, plus(round, ONE), entry, invariant), "a round keeps the loop's invariant");
-                throw machine.dead();
-            });
-        } finally {
-            machine.round = outer;
-        }
+        Claim assumed = invariant.at(round, cell -> Value.NEVER);
+        machine.assume(Term.and(between(first, round, MOST_ROUNDS), assumed.holds));
+        machine.store.putAll(assumed.cells);
+        in(
+                round,
+                () -> machine.under(test(round), () -> {
+                    body.accept(round);
+                    check(first, plus(round, ONE), entry, invariant, "a round keeps the loop's invariant");
+                    throw machine.dead();
+                }));
     }
 
-    /** The formula that the run is as the invariant says of a round. The cells that it omits are as before the loop. */
-    private Term reached(Term first, Term round, Map<Cell, Value> entry, Invariant invariant) {
-        List<Term> parts = new ArrayList<>(List.of(between(first, round, MOST_ROUNDS), invariant.holds.apply(round)));
+    /** Demands that the run is as the invariant says of a round. The cells that it omits are as before the loop. */
+    private void check(Term first, Term round, Map<Cell, Value> entry, Invariant invariant, String what) {
+        if (machine.values.isTrial) {
+            return;
+        }
+        Claim claim = invariant.at(round, machine::read);
+        List<String> details = invariant.description();
+        Map<Cell, String> names = site.names(entry);
         Map<Cell, Value> expected = new LinkedHashMap<>(entry);
-        expected.putAll(invariant.cells.apply(round));
-        expected.forEach((cell, value) -> parts.add(machine.values.same(machine.read(cell), value)));
-        return Term.and(parts);
+        expected.putAll(claim.cells);
+        machine.place = place;
+        machine.demand(between(first, round, MOST_ROUNDS), "the loop ends within 2^31 rounds", details);
+        machine.demand(claim.holds, what, details);
+        expected.forEach((cell, value) -> machine.values.same(
+                machine.read(cell),
+                value,
+                names.getOrDefault(cell, "an object"),
+                (path, part) -> machine.demand(part, what + " for " + path, details)));
     }
 }

@@ -48,8 +48,11 @@ final class Machine {
      * @param place the line of the source
      * @param facts how many of the facts the proof may use
      * @param forgotten how many of these it uses only if they have no quantifier
+     * @param details what else a report says if it is not proved
+     * @param isWhole whether its clauses are one obligation
      */
-    record Check(String place, String what, Term goal, int facts, int forgotten) {}
+    record Check(
+            String place, String what, Term goal, int facts, int forgotten, List<String> details, boolean isWhole) {}
 
     /** Leaves code at a point that no run passes: it has jumped, or the facts exclude it. */
     private static final class Dead extends RuntimeException {
@@ -66,6 +69,10 @@ final class Machine {
     Map<Cell, Value> store = new LinkedHashMap<>();
     String place = "";
 
+    /** The statement that is running; null before the first. */
+    @Nullable
+    Site site;
+
     /** Demands what must hold where the code throws an exception of this class; null if it must not throw. */
     @Nullable
     Consumer<String> onThrow;
@@ -73,8 +80,8 @@ final class Machine {
     /** See {@link Check}. */
     int forgotten;
 
-    /** The symbol for the round of the innermost loop that is being proved by induction; 0 outside of all. */
-    Term round = Arithmetic.ZERO;
+    /** The round of the innermost loop that is being proved by induction. */
+    Round round;
 
     private final List<Exit> exits = new ArrayList<>();
 
@@ -91,6 +98,7 @@ final class Machine {
 
     Machine(Values values) {
         this.values = values;
+        this.round = Round.outsideOfLoops(values.symbols);
     }
 
     /** The condition that the run gets here. */
@@ -139,8 +147,17 @@ final class Machine {
 
     /** Adds something to prove here. */
     void demand(Term goal, String what) {
-        if (!goal.equals(Term.TRUE)) {
-            checks.add(new Check(place, what, closed(Term.implies(live(), goal)), facts.size(), forgotten));
+        demand(goal, what, List.of());
+    }
+
+    void demand(Term goal, String what, List<String> details) {
+        demand(goal, what, details, false);
+    }
+
+    void demand(Term goal, String what, List<String> details, boolean isWhole) {
+        if (!goal.equals(Term.TRUE) && !values.isTrial) {
+            checks.add(new Check(
+                    place, what, closed(Term.implies(live(), goal)), facts.size(), forgotten, details, isWhole));
         }
     }
 
@@ -156,8 +173,9 @@ final class Machine {
         Term.operands(fact, "and").forEach(part -> facts.add(closed(Term.implies(live(), part))));
     }
 
-    private static Term closed(Term formula) {
-        return Term.forall(List.copyOf(formula.free()), formula);
+    /** In a trial, the variable for the round stays free. */
+    private Term closed(Term formula) {
+        return values.isTrial && !isForAll ? formula : Term.forall(List.copyOf(formula.free()), formula);
     }
 
     /** Assumes that no run gets here. */
@@ -178,12 +196,12 @@ final class Machine {
         throw dead();
     }
 
-    /** A new constant, of which nothing is known. */
+    /** A new value, of which nothing is known. */
     Term fresh(String name, String sort) {
         if (isForAll) {
             throw new Refusal("a loop or an unknown value in this lambda", "compute it before");
         }
-        return values.symbols.constant(name, sort);
+        return round.fresh(name, place, sort);
     }
 
     /** Runs code for all values of a bound variable that satisfy a condition. It must change nothing, and not throw. */
@@ -280,9 +298,12 @@ final class Machine {
     Value scope(Consumer<Exit> code) {
         Exit exit = new Exit(live());
         exits.add(exit);
-        List<Arrival> atEnd = run(() -> code.accept(exit));
-        exits.remove(exit);
-        return merged(Lists.join(exit.jumps, atEnd));
+        try {
+            List<Arrival> atEnd = run(() -> code.accept(exit));
+            return merged(Lists.join(exit.jumps, atEnd));
+        } finally {
+            exits.remove(exit);
+        }
     }
 
     /** Jumps, with a value. */
@@ -311,10 +332,11 @@ final class Machine {
      *
      * @param stops the condition that it throws, or jumps out
      * @param after the cells, if it does neither
+     * @param facts what is known afterwards
      */
-    record Trial(Term stops, Map<Cell, Value> after) {}
+    record Trial(Term stops, Map<Cell, Value> after, List<Term> facts) {}
 
-    /** Runs code with other contents of some cells, and takes back all that it did. Only {@link Guess} uses the result. */
+    /** Runs code with other contents of some cells, and takes back all that it did. The result is not trusted. */
     Trial trial(Map<Cell, Value> contents, Runnable code) {
         Map<Cell, Value> oldStore = store;
         Term oldPath = path;
@@ -322,7 +344,6 @@ final class Machine {
         List<Term> oldStops = stops;
         int oldOuterExits = outerExits;
         int oldFacts = facts.size();
-        int oldChecks = checks.size();
         boolean wasTrial = values.isTrial;
         store = new LinkedHashMap<>(store);
         store.putAll(contents);
@@ -331,14 +352,13 @@ final class Machine {
         outerExits = exits.size();
         values.isTrial = true;
         run(code);
-        Trial trial = new Trial(Term.or(stops), store);
+        Trial trial = new Trial(Term.or(stops), store, List.copyOf(facts.subList(oldFacts, facts.size())));
         store = oldStore;
         path = oldPath;
         place = oldPlace;
         stops = oldStops;
         outerExits = oldOuterExits;
         facts.subList(oldFacts, facts.size()).clear();
-        checks.subList(oldChecks, checks.size()).clear();
         values.isTrial = wasTrial;
         return trial;
     }

@@ -42,7 +42,11 @@ record Operators(Machine machine) {
         if (operator.equals("DIVIDE") || operator.equals("REMAINDER")) {
             machine.check(Term.not(equal(machine.term(right, Term.INT), ZERO)), "no division by zero");
         }
-        if (left.mayBeUnknown() || right.mayBeUnknown() || operator.matches("AND|OR|XOR")) {
+        // A number that is unknown only in some runs can be compared in the others.
+        boolean isUnknown = operator.matches(".*(THAN|EQUAL).*")
+                ? left.equals(UNKNOWN) || right.equals(UNKNOWN)
+                : left.mayBeUnknown() || right.mayBeUnknown();
+        if (isUnknown || operator.matches("AND|OR|XOR")) {
             return UNKNOWN;
         }
         Term a = machine.term(left, Term.INT);

@@ -18,6 +18,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import javax.lang.model.element.Element;
 import javax.lang.model.element.ElementKind;
@@ -42,6 +43,9 @@ final class Source {
 
     /** All classes, interfaces, records and enums, also the nested and local ones. */
     final List<TypeElement> classes = new ArrayList<>();
+
+    /** All loops, in the order of the source. */
+    final List<Tree> loops = new ArrayList<>();
 
     private final Trees trees;
     private final IdentityHashMap<Tree, TreePath> paths = new IdentityHashMap<>();
@@ -79,6 +83,8 @@ final class Source {
                     }
                     if (tree instanceof ClassTree) {
                         classes.add((TypeElement) element(tree));
+                    } else if (tree.getKind().name().endsWith("_LOOP")) {
+                        loops.add(tree);
                     }
                 }
                 return super.scan(tree, null);
@@ -205,11 +211,47 @@ final class Source {
                 + unit.getLineMap().getLineNumber(start);
     }
 
-    /** The text of a tree as it was written; "" if it is implicit. */
-    String text(Tree tree) {
+    /** The names of the files of all classes, without the extension, such as {@code Role$Leader}. */
+    Set<String> binaryNames() {
+        return classes.stream()
+                .map(type -> elements.getBinaryName(type).toString().replaceFirst(".*\\.", ""))
+                .collect(Collectors.toSet());
+    }
+
+    /** The class in which a tree is. */
+    Element owner(Tree tree) {
+        return element(around(tree, ClassTree.class));
+    }
+
+    /** Such as {@code Log.append(Entry)} for the first loop of a method, and with {@code #2} for the second. */
+    String loopName(Tree loop) {
+        Tree method = around(loop, MethodTree.class);
+        List<Tree> all = loops.stream()
+                .filter(other -> around(other, MethodTree.class).equals(method))
+                .toList();
+        int number = all.indexOf(loop) + 1;
+        return number == 0 ? "" : name(element(method)) + (number == 1 ? "" : "#" + number);
+    }
+
+    /** The innermost tree of this class that contains another; the outermost class if there is none. */
+    private Tree around(Tree tree, Class<?> kind) {
+        Tree outermost = tree;
+        for (Tree one : path(tree)) {
+            if (kind.isInstance(one)) {
+                return one;
+            }
+            outermost = one instanceof ClassTree ? one : outermost;
+        }
+        return outermost;
+    }
+
+    /** The {@link Tokens} of a tree; "" if it is implicit. */
+    String tokens(Tree tree) {
         CompilationUnitTree unit = path(tree).getCompilationUnit();
         int start = (int) trees.getSourcePositions().getStartPosition(unit, tree);
         int end = (int) trees.getSourcePositions().getEndPosition(unit, tree);
-        return start < 0 || end < start ? "" : present(texts.get(unit)).substring(start, end);
+        return start < 0 || end < start
+                ? ""
+                : Tokens.of(present(texts.get(unit)).substring(start, end));
     }
 }

@@ -48,7 +48,14 @@ final class Statements {
     Value run(@Nullable StatementTree tree) {
         if (tree != null && !(tree instanceof EmptyStatementTree)) {
             machine.place = source.place(tree);
-            execute(tree);
+            machine.site = new Site(frame, tree);
+            frame.executor.origins.executed(tree);
+            try {
+                execute(tree);
+            } catch (Refusal e) {
+                String fields = frame.executor.origins.undescribedIn(tree);
+                frame.executor.refusals.addAll(e.about(fields).at(machine.place).reasons());
+            }
         }
         return NEVER;
     }
@@ -70,10 +77,10 @@ final class Statements {
         } else if (tree instanceof SwitchTree choice) {
             cases(choice.getExpression(), choice.getCases(), frame.breaks);
         } else if (tree instanceof WhileLoopTree loop) {
-            loop(loop.getCondition(), loop.getStatement(), List.of());
+            loop(loop, loop.getCondition(), loop.getStatement(), List.of());
         } else if (tree instanceof ForLoopTree loop) {
             loop.getInitializer().forEach(this::run);
-            loop(loop.getCondition(), loop.getStatement(), loop.getUpdate());
+            loop(loop, loop.getCondition(), loop.getStatement(), loop.getUpdate());
         } else if (tree instanceof EnhancedForLoopTree loop) {
             forEach(loop);
         } else if (tree instanceof ReturnTree jump) {
@@ -100,13 +107,18 @@ final class Statements {
         return tree == null ? otherwise : expressions.value(tree);
     }
 
-    private void loop(@Nullable ExpressionTree test, StatementTree body, List<? extends StatementTree> updates) {
+    private void loop(
+            StatementTree tree,
+            @Nullable ExpressionTree test,
+            StatementTree body,
+            List<? extends StatementTree> updates) {
         Consumer<Term> round = number -> {
             frame.within(frame.continues, end -> run(body));
             updates.forEach(this::run);
         };
+        machine.site = new Site(frame, tree);
         Loop loop = new Loop(machine, number -> test == null ? Term.TRUE : expressions.condition(test), round);
-        boolean isEndless = test == null || source.text(test).matches("\\(?true\\)?");
+        boolean isEndless = test == null || source.tokens(test).matches("[( ]*true[) ]*");
         frame.within(frame.breaks, end -> loop.run(!isEndless));
     }
 

@@ -6,6 +6,7 @@ import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import javax.lang.model.element.Element;
@@ -67,20 +68,22 @@ final class Subset {
                 || (type instanceof ArrayType array && array.getComponentType().getKind() == TypeKind.LONG);
     }
 
-    /** Checks all declarations, also of code that no call runs: it must have no way to a node. */
-    void checkDeclarations() {
+    /** Why declarations are refused, also those of code that no call runs: it must have no way to a node. */
+    List<String> refusals() {
+        List<String> reasons = new ArrayList<>();
         for (TypeElement type : source.classes) {
             ClassTree tree = (ClassTree) Source.present(source.declaration(type));
-            at(tree, () -> checkClass(type));
-            tree.getMembers().forEach(member -> at(member, () -> checkMember(type, member)));
+            at(tree, () -> checkClass(type), reasons);
+            tree.getMembers().forEach(member -> at(member, () -> checkMember(type, member), reasons));
         }
+        return reasons;
     }
 
-    private void at(Tree tree, Runnable check) {
+    private void at(Tree tree, Runnable check, List<String> reasons) {
         try {
             check.run();
         } catch (Refusal e) {
-            throw e.at(source.place(tree));
+            reasons.addAll(e.at(source.place(tree)).reasons());
         }
     }
 
@@ -126,6 +129,8 @@ final class Subset {
                 && Source.isStatic(field)
                 && tree.getInitializer() instanceof MethodInvocationTree call
                 && String.valueOf(source.element(call).getEnclosingElement()).equals("java.lang.System")
-                && source.text(call).matches("System\\.getLogger\\((\"[\\w.]*\"|\\w+\\.class\\.getName\\(\\))\\)");
+                && source.tokens(call)
+                        .replace(" ", "")
+                        .matches("System\\.getLogger\\((\"[\\w.]*\"|\\w+\\.class\\.getName\\(\\))\\)");
     }
 }

@@ -78,7 +78,7 @@ sealed interface Value {
     record Ref(Machine.Cell cell) implements Value {}
 
     /** A subList of an ArrayList, valid until the list is written again, and only in its own {@link Machine#round}. */
-    record SubList(Ref list, Term from, Term to, int writes, Term round) implements Value {}
+    record SubList(Ref list, Term from, Term to, int writes, Round round) implements Value {}
 
     /** A view of a list, through which the list cannot be modified. */
     record ReadOnly(Ref list) implements Value {}

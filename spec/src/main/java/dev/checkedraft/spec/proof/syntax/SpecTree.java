@@ -280,6 +280,20 @@ public final class SpecTree {
         return List.copyOf(theorems);
     }
 
+    /** The name of the definition that a node is part of; "" if there is none. */
+    public String definitionAround(SemanticNode node) {
+        Location at = node.getLocation();
+        for (OpDefNode definition : module.getOpDefs()) {
+            Location whole = definition.getSource().getLocation();
+            if (whole.source().equals(at.source())
+                    && whole.beginLine() <= at.beginLine()
+                    && at.endLine() <= whole.endLine()) {
+                return definition.getSource().getName().toString();
+            }
+        }
+        return "";
+    }
+
     /** The source text of a node, on one line. */
     public String text(SemanticNode node) {
         Location at = node.getLocation();

@@ -35,9 +35,9 @@ public record Environment(
 
     /** A definition or argument that is translated on use. */
     public static final class Lazy {
-        final SemanticNode node;
-        final Environment env;
-        final SymbolNode[] parameters;
+        public final SemanticNode node;
+        public final Environment env;
+        public final SymbolNode[] parameters;
         /** The name if it is a LET definition; null if it is an argument. */
         final @Nullable String name;
 
@@ -70,8 +70,7 @@ public record Environment(
     }
 
     /** The meaning of a symbol, a {@link Translation} or a {@link Lazy}; null if the environment does not define it. */
-    @Nullable
-    Object find(SymbolNode symbol) {
+    public @Nullable Object find(SymbolNode symbol) {
         for (Environment env = this; env != null; env = env.outer) {
             // Compare SANY's nodes by identity, since different symbols can have the same name.
             if (env.name != null && env.name.getUid() == symbol.getUid()) {

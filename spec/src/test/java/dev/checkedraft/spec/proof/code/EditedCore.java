@@ -2,7 +2,6 @@ package dev.checkedraft.spec.proof.code;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
@@ -12,15 +11,21 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/** The core's sources with some changes. */
-record EditedCore(String what, Outcome expect, List<Edit> edits) {
+/**
+ * The core's sources with some changes.
+ *
+ * @param calls the calls that are to fail, which saves the time for all others; empty for any
+ */
+record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> edits) {
     static final Path SPEC = Path.of("").toAbsolutePath();
     static final Path CORE = SPEC.resolve("../impl/core/src/main/java/dev/checkedraft/core");
 
@@ -62,52 +67,71 @@ record EditedCore(String what, Outcome expect, List<Edit> edits) {
         return directory;
     }
 
-    /** Proves the edited core, up to the first obligation that fails. */
+    /** Proves the edited core under each policy that may suit it, up to the first obligation that fails. */
     Result prove(Path directory) throws IOException {
         try {
             CodeProof proof = Unchanged.PROOF.of(write(directory));
-            Set<String> names = new LinkedHashSet<>();
-            List<Call> all = proof.plan.contractsAndCalls();
-            // The calls that the edit affects go first.
-            all.stream()
-                    .filter(call -> !Unchanged.RUNS.contains(run(proof, call)))
-                    .forEach(call -> names.add(call.name()));
-            all.forEach(call -> names.add(call.name()));
-            List<Obligation> hard = new ArrayList<>();
-            for (String name : names) {
-                List<Obligation> fresh = proof.obligations(name::equals).stream()
-                        .filter(one -> !PROVED.contains(one.text()))
-                        .toList();
-                for (int from = 0; from < fresh.size(); ) {
-                    List<Obligation> some = fresh.subList(from, Math.min(from + TOGETHER, fresh.size()));
-                    for (ProofVerdict verdict : QUICK.proveUntilLimit(some)) {
-                        from++;
-                        if (verdict.isProved()) {
-                            PROVED.add(verdict.obligation().text());
-                        } else if (verdict.result() == ProofVerdict.Result.LIMIT) {
-                            hard.add(verdict.obligation());
-                        } else {
-                            return new Result(
-                                    Outcome.UNPROVED, verdict.obligation().toString());
-                        }
-                    }
+            Set<String> names = calls.isEmpty() ? affectedFirst(proof) : new LinkedHashSet<>(calls);
+            Optional<Goal> open = firstOpen(proof, names);
+            for (CodeProof other : proof.underOtherPolicies()) {
+                if (open.isPresent() && open.get().isOfPolicy()) {
+                    Set<String> failedFirst =
+                            new LinkedHashSet<>(List.of(open.get().obligation().claim()));
+                    failedFirst.addAll(names);
+                    open = firstOpen(other, failedFirst);
                 }
             }
-            for (Obligation one : hard) {
-                if (!new Prover(1, Prover.LIMIT, 0)
-                        .proveUntilLimit(List.of(one))
-                        .get(0)
-                        .isProved()) {
-                    return new Result(Outcome.UNPROVED, one.toString());
-                }
-                PROVED.add(one.text());
-            }
-            return new Result(Outcome.PROVED, "");
+            return open.map(goal ->
+                            new Result(Outcome.UNPROVED, goal.obligation().toString()))
+                    .orElse(new Result(Outcome.PROVED, ""));
         } catch (Refusal e) {
             String why = String.valueOf(e.getMessage());
             assertTrue(!why.contains("does not compile"), why);
             return new Result(Outcome.REFUSED, why);
         }
+    }
+
+    private static Set<String> affectedFirst(CodeProof proof) {
+        // Refuses the declarations, on which a call relies.
+        proof.goals(call -> false);
+        Set<String> names = new LinkedHashSet<>();
+        List<Call> all = proof.plan.contractsAndCalls();
+        all.stream().filter(call -> !Runs.UNCHANGED.contains(run(proof, call))).forEach(call -> names.add(call.name()));
+        all.forEach(call -> names.add(call.name()));
+        return names;
+    }
+
+    private static Optional<Goal> firstOpen(CodeProof proof, Set<String> names) {
+        List<Goal> hard = new ArrayList<>();
+        for (String name : names) {
+            List<Goal> fresh = proof.goals(name::equals).stream()
+                    .filter(one -> !PROVED.contains(one.obligation().text()))
+                    .sorted(Comparator.comparing(one -> !one.isOfPolicy()))
+                    .toList();
+            for (int from = 0; from < fresh.size(); ) {
+                List<Goal> some = fresh.subList(from, Math.min(from + TOGETHER, fresh.size()));
+                for (ProofVerdict verdict : QUICK.proveUntilLimit(Goal.obligations(some))) {
+                    Goal goal = fresh.get(from++);
+                    if (verdict.isProved()) {
+                        PROVED.add(verdict.obligation().text());
+                    } else if (verdict.result() == ProofVerdict.Result.LIMIT) {
+                        hard.add(goal);
+                    } else {
+                        return Optional.of(goal);
+                    }
+                }
+            }
+        }
+        for (Goal one : hard) {
+            if (!new Prover(1, Prover.LIMIT, 0)
+                    .proveUntilLimit(List.of(one.obligation()))
+                    .get(0)
+                    .isProved()) {
+                return Optional.of(one);
+            }
+            PROVED.add(one.obligation().text());
+        }
+        return Optional.empty();
     }
 
     /** A checksum of the formulas of a call. */
@@ -122,12 +146,16 @@ record EditedCore(String what, Outcome expect, List<Edit> edits) {
                 symbols.declarations().keySet().stream().map(symbols::named).toList());
     }
 
+    /** The checksums of the calls of the unchanged core. */
+    private static final class Runs {
+        static final List<Integer> UNCHANGED = Unchanged.PROOF.plan.contractsAndCalls().stream()
+                .map(call -> run(Unchanged.PROOF, call))
+                .toList();
+    }
+
     /** The proof of the unchanged core, whose specs are read only once. */
     private static final class Unchanged {
         static final CodeProof PROOF = read();
-        static final List<Integer> RUNS = PROOF.plan.contractsAndCalls().stream()
-                .map(call -> run(PROOF, call))
-                .toList();
 
         private static CodeProof read() {
             try {

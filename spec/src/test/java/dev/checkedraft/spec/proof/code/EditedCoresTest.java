@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -25,10 +26,12 @@ class EditedCoresTest {
     private static final Path EDITS = Path.of("src/test/resources/dev/checkedraft/spec/proof/code/edited-cores.json");
     private static final Path PLANTED = Path.of("../trace-validation/src/test/resources");
 
-    /** What a planted bug breaks that is outside of the theorem. */
-    private static final Set<String> NOT_SAFETY = Set.of("LIVE only", "nothing");
+    /** The planted bugs that are proved: two choose timeouts badly, and one backs off slowly. */
+    private static final Set<String> OUTSIDE =
+            Set.of("timeouts-all-equal", "timeout-constant", "back-off-by-heartbeats");
 
-    record Cores(List<EditedCore> cores) {}
+    /** @param callsOfPlantedBugs for some calls, bugs that they have */
+    record Cores(List<EditedCore> cores, Map<String, List<String>> callsOfPlantedBugs) {}
 
     record Bugs(List<Bug> bugs) {}
 
@@ -40,17 +43,27 @@ class EditedCoresTest {
                 .toList();
     }
 
-    /** The bugs with which the other checks are tested, as far as they are in the core and break safety. */
+    /** The bugs with which the other checks are tested, as far as they are in the core. */
     static List<EditedCore> planted() throws IOException {
+        Map<String, List<String>> bugsOfCalls =
+                JsonFile.read(EDITS, Cores.class).callsOfPlantedBugs();
         List<EditedCore> all = new ArrayList<>();
         try (Stream<Path> files = Files.list(PLANTED)) {
             for (Path file : files.sorted().toList()) {
                 if (file.getFileName().toString().matches("bugs.*\\.json")) {
                     JsonFile.read(file, Bugs.class).bugs().stream()
-                            .filter(bug -> !NOT_SAFETY.contains(bug.breaks))
+                            .filter(bug ->
+                                    !OUTSIDE.contains(bug.id) && bug.id.matches(System.getProperty("raft.cores", ".*")))
                             .filter(bug -> bug.edits.stream()
                                     .noneMatch(edit -> edit.file().contains("/")))
-                            .forEach(bug -> all.add(new EditedCore(bug.id, Outcome.UNPROVED, bug.edits)));
+                            .forEach(bug -> all.add(new EditedCore(
+                                    bug.id,
+                                    Outcome.UNPROVED,
+                                    bugsOfCalls.keySet().stream()
+                                            .filter(call ->
+                                                    bugsOfCalls.get(call).contains(bug.id))
+                                            .toList(),
+                                    bug.edits)));
                 }
             }
         }
@@ -80,8 +93,8 @@ class EditedCoresTest {
             assertEquals(core.expect(), result.outcome(), core + ": " + result.why());
         }
         if (result.outcome() == Outcome.REFUSED) {
-            assertTrue(
-                    result.why().matches("(\\w+\\.java:\\d+|[\\w.<>]+\\(.*\\)|proof/RaftCode.json).*"), result.why());
+            String located = "(\\w+\\.java:\\d+|[\\w.<>]+\\(.*\\)|proof/RaftCode.json|Node in RaftCode.tla).*";
+            result.why().lines().forEach(reason -> assertTrue(reason.matches(located), reason));
         }
     }
 }

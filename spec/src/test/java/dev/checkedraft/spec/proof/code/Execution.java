@@ -57,8 +57,14 @@ final class Execution {
 
     private List<Check> atEachEnd(Function<Ending, Term> claim) {
         return endings.stream()
-                .map(end ->
-                        new Check("", "", Term.or(end.elsewhere.goal(), claim.apply(end)), end.elsewhere.facts(), 0))
+                .map(end -> new Check(
+                        "",
+                        "",
+                        Term.or(end.elsewhere.goal(), claim.apply(end)),
+                        end.elsewhere.facts(),
+                        0,
+                        List.of(),
+                        false))
                 .toList();
     }
 

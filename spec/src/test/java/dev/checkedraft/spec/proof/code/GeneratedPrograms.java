@@ -92,7 +92,7 @@ final class GeneratedPrograms {
             Javac.compile(directory, directory);
         }
         source = Source.read(directory);
-        new Subset(source).checkDeclarations();
+        Refusal.throwFor(new Subset(source).refusals());
         compiled = new URLClassLoader(new URL[] {directory.toUri().toURL()}).loadClass("Programs");
     }
 

@@ -105,7 +105,7 @@ class RealCallsTest {
     }
 
     private static URLClassLoader compiled(Path directory) throws IOException {
-        new EditedCore("", EditedCore.Outcome.PROVED, List.of()).write(directory);
+        new EditedCore("", EditedCore.Outcome.PROVED, List.of(), List.of()).write(directory);
         Files.copy(JavaGrammar.RESOURCES.resolve("RandomCalls.java.txt"), directory.resolve("RandomCalls.java"));
         Javac.compile(directory, directory);
         return new URLClassLoader(new URL[] {directory.toUri().toURL()}, ClassLoader.getPlatformClassLoader());
@@ -117,11 +117,11 @@ class RealCallsTest {
         CodeSpec spec = new CodeSpec(proof.spec.tree, proof.spec.state());
         Machine machine = new Machine(new Values(spec.tla()));
         Executor executor = new Executor(proof.source, machine);
-        Bridge bridge = new Bridge(proof.source, machine, spec);
+        Bridge bridge = new Bridge(proof.source, machine, spec, executor.origins);
         executor.shortcut = new Contracts(executor, bridge, proof.plan.contracts());
         ExecutableElement method = proof.coverage.method(call.method());
-        boolean isVoid = method.getKind() == ElementKind.METHOD
-                && method.getReturnType().getKind() == TypeKind.VOID;
+        boolean isVoid =
+                method.getKind() == ElementKind.METHOD && method.getReturnType().getKind() == TypeKind.VOID;
         CallProof calls = new CallProof(executor, bridge, proof.plan, proof.coverage);
         Value node = calls.node();
         List<Value> arguments = calls.arguments(call, node);

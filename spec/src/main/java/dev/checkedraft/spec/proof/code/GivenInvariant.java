@@ -1,0 +1,230 @@
+package dev.checkedraft.spec.proof.code;
+
+import static dev.checkedraft.spec.proof.code.Arithmetic.ONE;
+import static dev.checkedraft.spec.proof.code.Arithmetic.minus;
+import static dev.checkedraft.spec.proof.code.Value.NEVER;
+import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
+
+import dev.checkedraft.spec.proof.code.Loop.Claim;
+import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Value.Either;
+import dev.checkedraft.spec.proof.code.Value.Keyed;
+import dev.checkedraft.spec.proof.code.Value.Members;
+import dev.checkedraft.spec.proof.code.Value.Prim;
+import dev.checkedraft.spec.proof.code.Value.Rec;
+import dev.checkedraft.spec.proof.code.Value.Seq;
+import dev.checkedraft.spec.proof.code.Value.Table;
+import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.Translation;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import javax.lang.model.element.Element;
+
+/**
+ * The invariant that the plan gives for a loop: a formula of TLA+ about {@code done}, the number of rounds so far, and
+ * the variables before the loop and now, {@code old} and {@code new}.
+ *
+ * <p>Whatever the loop changes keeps its shape, such as "a list of AppendEntries", and may hold any numbers and strings
+ * that the formula allows. {@link Loop} proves both, so neither the formula nor the shapes are trusted.
+ */
+final class GivenInvariant implements Loop.Invariant {
+    /** Each trial can show changes that depend on those which the last has found. */
+    private static final int TRIALS = 3;
+
+    private final Loop loop;
+    private final Machine machine;
+    private final Bridge bridge;
+    private final String operator;
+    private final String formula;
+    private final Map<Cell, Value> entry;
+
+    /** For each cell that the loop changes, a value that has all shapes of its content. */
+    private final Map<Cell, Value> shapes = new LinkedHashMap<>();
+
+    /** Where a part of a value is: the name of its function, and its arguments, which are rounds and indexes. */
+    private record Part(String name, List<Term> arguments) {
+        Part field(String field) {
+            return new Part(name + "." + field, arguments);
+        }
+
+        Part at(Term index) {
+            return new Part(name + ".at", Lists.join(arguments, List.of(index)));
+        }
+    }
+
+    private GivenInvariant(Loop loop, Bridge bridge, String operator, String formula) {
+        this.loop = loop;
+        this.machine = loop.machine;
+        this.bridge = bridge;
+        this.operator = operator;
+        this.formula = formula;
+        this.entry = new LinkedHashMap<>(machine.store);
+    }
+
+    /** The invariant of a loop that begins now, for a formula and the operator that it is the body of. */
+    static GivenInvariant of(Loop loop, Bridge bridge, String operator, String formula) {
+        GivenInvariant invariant = new GivenInvariant(loop, bridge, operator, formula);
+        for (int trial = 0; trial < TRIALS; trial++) {
+            invariant.findShapes();
+        }
+        return invariant;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // a cell that was not written has the same content
+    private void findShapes() {
+        Term round = machine.values.symbols.variable("round", Kinds.INT);
+        Term either = machine.values.symbols.variable("either", Kinds.BOOL);
+        Map<Cell, Value> after =
+                loop.tried(round, cells(round, cell -> NEVER), test -> {}).after();
+        entry.forEach((cell, old) -> {
+            Value next = after.getOrDefault(cell, old);
+            if (next != old) {
+                shapes.put(cell, old == NEVER ? UNKNOWN : machine.values.ite(either, old, next));
+            }
+        });
+    }
+
+    @Override
+    public Claim at(Term round, Function<Cell, Value> found) {
+        Map<Cell, Value> cells = cells(round, found);
+        Map<Cell, Value> now = new LinkedHashMap<>(entry);
+        now.putAll(cells);
+        Translation done = new Translation.Scalar(minus(round, ONE), Kinds.INT);
+        return new Claim(cells, bridge.spec().formula(operator, List.of(done, variables(entry), variables(now))));
+    }
+
+    @Override
+    public List<String> description() {
+        return List.of("the invariant is that of \"" + loop.site.loopName() + "\" in the plan: " + formula);
+    }
+
+    /** The variables that the formula names, as they are in a store. */
+    private Translation variables(Map<Cell, Value> store) {
+        Frame frame = loop.site.frame();
+        Map<String, Translation> all = new LinkedHashMap<>();
+        Map<Cell, Value> real = machine.store;
+        machine.store = store;
+        try {
+            frame.locals.forEach((variable, cell) -> describe(variable.toString(), machine.read(cell), variable, all));
+            Element owner = bridge.source().owner(loop.site.statement());
+            describe("this", frame.self, owner, all);
+        } finally {
+            machine.store = real;
+        }
+        return new Translation.Rec(all);
+    }
+
+    private void describe(String name, Value value, Element declared, Map<String, Translation> all) {
+        if (Pattern.compile("\\b(old|new)\\." + Pattern.quote(name) + "\\b")
+                .matcher(formula)
+                .find()) {
+            all.put(name, bridge.toTla(new Heap(machine).copy(value, name), declared.asType()));
+        }
+    }
+
+    private Map<Cell, Value> cells(Term round, Function<Cell, Value> found) {
+        List<Term> rounds = Lists.join(loop.outer.numbers, List.of(round));
+        Map<Cell, Value> cells = new LinkedHashMap<>();
+        shapes.forEach((cell, shape) -> {
+            Part part = new Part(loop.name + "." + cells.size(), rounds);
+            cells.put(cell, shaped(shape, entry.getOrDefault(cell, NEVER), found.apply(cell), part));
+        });
+        return cells;
+    }
+
+    /**
+     * A value of a shape, with the terms that {@code found} has at the same places. Where it has none, there is a symbol
+     * of which nothing is known. So the result for {@link Value#NEVER} can be that for any other value.
+     *
+     * @param old the content before the loop; fields that the loop does not write keep it
+     */
+    @SuppressWarnings("ReferenceEquality") // a field that was not written has the same content
+    private Value shaped(Value shape, Value old, Value found, Part part) {
+        if (shape == old) {
+            return old;
+        } else if (shape.mayBeUnknown()) {
+            return UNKNOWN;
+        } else if (shape instanceof Prim prim) {
+            return new Prim(term(found, prim.term().sort(), part));
+        } else if (shape instanceof Keyed keyed) {
+            Value key = each(found, one -> one instanceof Keyed other ? new Prim(other.key()) : NEVER);
+            return new Keyed(keyed.type(), term(key, keyed.key().sort(), part.field("key")), keyed.content());
+        } else if (shape instanceof Rec rec) {
+            return rec.map((name, field) ->
+                    shaped(field, field(old, name), each(found, one -> field(one, name)), part.field(name)));
+        } else if (shape instanceof Either either) {
+            Value isFirst = each(found, one -> new Prim(Term.bool(either.yes().mayBe(yes -> areAlike(one, yes)))));
+            return new Either(
+                    term(isFirst, Term.BOOL, part.field("is")),
+                    shaped(either.yes(), NEVER, found, part.field("yes")),
+                    shaped(either.no(), NEVER, found, part.field("no")));
+        }
+        return collection(shape, found, part);
+    }
+
+    private Value collection(Value shape, Value found, Part part) {
+        if (shape instanceof Seq list) {
+            Value element = list.at(machine.values.symbols.variable("k", Kinds.INT));
+            Value size = each(found, one -> one instanceof Seq other ? new Prim(other.size()) : NEVER);
+            return new Seq(
+                    term(size, Term.INT, part.field("size")),
+                    k -> shaped(
+                            element,
+                            NEVER,
+                            each(found, one -> one instanceof Seq other ? other.at(k) : NEVER),
+                            part.at(k)));
+        } else if (shape instanceof Table map) {
+            Value element = map.get().apply(machine.values.symbols.variable("server", Kinds.SERVER));
+            return new Table(s -> shaped(
+                    element,
+                    NEVER,
+                    each(found, one -> one instanceof Table other ? other.get().apply(s) : NEVER),
+                    part.at(s)));
+        } else if (shape instanceof Members) {
+            return new Members(s -> term(
+                    each(
+                            found,
+                            one -> one instanceof Members other
+                                    ? new Prim(other.has().apply(s))
+                                    : NEVER),
+                    Term.BOOL,
+                    part.at(s)));
+        }
+        return shape;
+    }
+
+    private static boolean areAlike(Value a, Value b) {
+        if (a instanceof Rec x && b instanceof Rec y) {
+            return x.type().equals(y.type());
+        } else if (a instanceof Prim x && b instanceof Prim y) {
+            return Values.isOfOneSort(x, y);
+        }
+        return a instanceof Value.Special || a instanceof Value.Ref ? a.equals(b) : a.getClass() == b.getClass();
+    }
+
+    private static Value field(Value object, String name) {
+        return object instanceof Rec rec ? rec.fields().getOrDefault(name, NEVER) : NEVER;
+    }
+
+    /** The same part of each value that a value may be. */
+    private static Value each(Value value, Function<Value, Value> part) {
+        if (value instanceof Either either) {
+            return new Either(either.condition(), each(either.yes(), part), each(either.no(), part));
+        }
+        return value.equals(NEVER) ? NEVER : part.apply(value);
+    }
+
+    private Term term(Value found, String sort, Part part) {
+        if (found instanceof Either either) {
+            return Term.ite(either.condition(), term(either.yes(), sort, part), term(either.no(), sort, part));
+        }
+        return found instanceof Prim prim && prim.term().sort().equals(sort)
+                ? prim.term()
+                : machine.values.symbols.declared(part.name + "." + sort, part.arguments, sort);
+    }
+}

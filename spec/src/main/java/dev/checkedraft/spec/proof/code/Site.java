@@ -1,0 +1,41 @@
+package dev.checkedraft.spec.proof.code;
+
+import com.sun.source.tree.StatementTree;
+import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.Value.Either;
+import dev.checkedraft.spec.proof.code.Value.Rec;
+import dev.checkedraft.spec.proof.code.Value.Ref;
+import java.util.HashMap;
+import java.util.Map;
+
+/** A statement that is running, and the call in which it runs. */
+record Site(Frame frame, StatementTree statement) {
+    String place() {
+        return frame.executor.source.place(statement);
+    }
+
+    /** The name of a loop in the plan. */
+    String loopName() {
+        return frame.executor.source.loopName(statement);
+    }
+
+    /** How the statement can name the cells of a store, such as {@code count} or {@code this.outbox}. */
+    Map<Cell, String> names(Map<Cell, Value> store) {
+        Map<Cell, String> names = new HashMap<>();
+        frame.locals.forEach((variable, cell) -> name(new Ref(cell), variable.toString(), store, names));
+        name(frame.self, "this", store, names);
+        return names;
+    }
+
+    private static void name(Value value, String path, Map<Cell, Value> store, Map<Cell, String> names) {
+        if (value instanceof Ref ref && !names.containsKey(ref.cell())) {
+            names.put(ref.cell(), path);
+            name(store.getOrDefault(ref.cell(), Value.NEVER), path, store, names);
+        } else if (value instanceof Rec rec) {
+            rec.fields().forEach((field, content) -> name(content, path + "." + field, store, names));
+        } else if (value instanceof Either either) {
+            name(either.yes(), path, store, names);
+            name(either.no(), path, store, names);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.code.CodeProof;
+import dev.checkedraft.spec.proof.code.CodeVerdict;
+import dev.checkedraft.spec.proof.code.CoreSources;
+import dev.checkedraft.spec.proof.code.Goal;
+import dev.checkedraft.spec.proof.code.Refusal;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+
+/** The proof of the Java core, as {@code raft prove} and {@code raft verify} prepare it for the solver. */
+sealed interface CodeProving {
+    /**
+     * There is nothing for the solver. The specs can be proved all the same.
+     *
+     * @param reasons a line for each
+     */
+    record Impossible(List<String> reasons, int exitCode) implements CodeProving {}
+
+    /**
+     * The goals of the chosen calls.
+     *
+     * @param core the folder with the sources
+     */
+    record Prepared(CodeProof proof, Path core, Predicate<String> chosen, List<Goal> goals) implements CodeProving {
+        List<Obligation> obligations() {
+            return Goal.obligations(goals);
+        }
+
+        CodeVerdict prove(Prover prover) throws InterruptedException {
+            ProgressLine line = new ProgressLine();
+            CodeVerdict verdict = CodeVerdict.of(proof, chosen, goals, obligations -> {
+                AtomicInteger done = new AtomicInteger();
+                return prover.proveEachStepUntilLimit(
+                        obligations,
+                        one -> line.show("%,d of %,d obligations", done.incrementAndGet(), obligations.size()));
+            });
+            line.clear();
+            return verdict;
+        }
+
+        /** The report if the running classes of the core do not come from the proved sources; no line if they do. */
+        List<String> otherClasses() throws IOException {
+            List<String> lines = new ArrayList<>();
+            proof.differencesFromRunningClasses(core).forEach(difference -> lines.add("  " + difference));
+            if (!lines.isEmpty()) {
+                lines.add(0, "not proved: the core that runs does not come from the proved sources");
+                lines.add("  keep the package's classes in its one folder, and build again with mvn clean package");
+            }
+            return lines;
+        }
+    }
+
+    static CodeProving of(Path spec, Path core, int servers, Predicate<String> chosen) throws IOException {
+        if (!CoreSources.hasJavac()) {
+            return new Impossible(List.of(CoreSources.NO_JAVAC), ExitCode.UNDECIDED);
+        }
+        try {
+            CodeProof proof = CodeProof.read(spec, core, servers);
+            return new Prepared(proof, core, chosen, proof.goals(chosen));
+        } catch (Refusal e) {
+            return new Impossible(e.reasons(), ExitCode.USAGE);
+        }
+    }
+}

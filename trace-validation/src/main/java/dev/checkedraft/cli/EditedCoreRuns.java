@@ -1,0 +1,125 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.ShellCommand;
+import dev.checkedraft.report.verify.CheckedRun;
+import dev.checkedraft.report.verify.CheckedRun.Failure;
+import dev.checkedraft.report.verify.CheckedRuns;
+import dev.checkedraft.report.verify.FailingRun;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.sim.Transcript;
+import dev.checkedraft.sim.search.RunPart;
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.proof.code.Javac;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Runs sources of the core in the simulator, and judges the runs by a spec. Both take the place of the built-in ones in
+ * another JVM, whose main class this is.
+ *
+ * @param core the folder with the sources
+ * @param spec the folder with the modules; null for the built-in ones
+ */
+record EditedCoreRuns(Path core, @Nullable Path spec) {
+    /** The parts of {@code raft verify} that together make every call of the core. */
+    private static final List<RunPart> PARTS = List.of(RunPart.FAULTS, RunPart.MEMBERS, RunPart.SNAPSHOTS);
+
+    private static final int RUNS = 200;
+
+    private static final String SEARCH = "search";
+    private static final String REPLAY = "replay";
+
+    /**
+     * Makes random runs, and prints the shortened schedule of one that fails.
+     *
+     * @param command the command that runs a schedule with the same sources and spec, without the file's name
+     */
+    boolean findsBug(String command) throws IOException, InterruptedException {
+        return inOtherJvm(SEARCH, command) == ExitCode.FAILED;
+    }
+
+    /** Runs a saved schedule, prints its steps and the verdict, and returns the exit code. */
+    int replay(Path schedule) throws IOException, InterruptedException {
+        return inOtherJvm(REPLAY, schedule.toString());
+    }
+
+    private int inOtherJvm(String... arguments) throws IOException, InterruptedException {
+        Path classes = Cleanup.temporaryDirectory("core");
+        Javac.compile(core, classes);
+        Path edited = spec;
+        if (edited != null) {
+            Path modules = Files.createDirectories(classes.resolve("dev/checkedraft/spec/tla"));
+            try (Stream<Path> files = Files.list(edited)) {
+                for (Path file : files.filter(one -> one.toString().endsWith(".tla") && Files.isRegularFile(one))
+                        .toList()) {
+                    Files.copy(file, modules.resolve(edited.relativize(file)));
+                }
+            }
+        }
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                classes + File.pathSeparator + System.getProperty("java.class.path", ""),
+                EditedCoreRuns.class.getName()));
+        command.addAll(List.of(arguments));
+        Process runs = new ProcessBuilder(command).redirectErrorStream(true).start();
+        Cleanup.watch(runs);
+        runs.getInputStream().transferTo(System.out);
+        System.out.flush();
+        return runs.waitFor();
+    }
+
+    /** Runs in the other JVM. */
+    public static void main(String[] args) {
+        int exit;
+        try {
+            exit = args[0].equals(SEARCH) ? search(args[1]) : judge(Schedule.load(Path.of(args[1])));
+        } catch (IOException | IllegalArgumentException e) {
+            System.out.println("raft: " + e.getMessage());
+            exit = ExitCode.USAGE;
+        } catch (Throwable e) { // the JVM would exit with 1, which means that a run failed
+            System.out.println("These sources could not be run in the simulator: " + e);
+            exit = ExitCode.UNDECIDED;
+        }
+        System.exit(exit);
+    }
+
+    private static int search(String command) throws IOException, InterruptedException {
+        for (RunPart part : PARTS) {
+            for (Map.Entry<Long, CheckedRun> failed :
+                    CheckedRuns.run(part, 1, RUNS, 0, done -> {}).failed().entrySet()) {
+                Failure failure = failed.getValue().failure();
+                if (failure != null) {
+                    FailingRun run = FailingRun.of(failed.getValue(), failure, Path.of(""), "raft prove");
+                    System.out.println("A run of these sources on the JVM shows a bug:");
+                    System.out.println(run.text(
+                            command + " " + ShellCommand.quoted(run.file().toString())));
+                    return ExitCode.FAILED;
+                }
+            }
+        }
+        System.out.println(
+                RUNS * PARTS.size() + " random runs of these sources show no bug. It may need more servers,"
+                        + " terms or entries than they have; or the code is right, and docs/PROOF.md says what the proof can follow.");
+        return ExitCode.OK;
+    }
+
+    private static int judge(Schedule schedule) {
+        CheckedRun run = CheckedRun.of(schedule);
+        Failure failure = run.failure();
+        System.out.print(Transcript.of(schedule));
+        System.out.print(FailingRun.explanation(run));
+        System.out.println(failure == null ? "passed: each step is one of the spec" : "FAILED: " + failure.what());
+        return failure == null ? ExitCode.OK : ExitCode.FAILED;
+    }
+}
