@@ -111,7 +111,7 @@ final class Elections {
     }
 
     void handle(Body.TimeoutNow m) {
-        if (m.term() == core.term() && isVoter()) {
+        if (m.term() == core.term() && m.from().equals(core.leader()) && isVoter()) {
             stand(true);
         }
     }

@@ -304,6 +304,20 @@ public final class RaftServer {
 
     // -----------------------------------------------------------------------------------------------------------------
 
+    /** See {@link ServerInternals#timeOut}. */
+    void timeOut() {
+        if (leadership == null) {
+            elections.stand(false);
+            settle();
+        } else {
+            leadership.heartbeat();
+        }
+    }
+
+    int cluster() {
+        return outbox.cluster();
+    }
+
     /** Returns null, and refuses the request, unless this server leads and means to stay. */
     private @Nullable Leadership leadershipFor(long request) {
         if (leadership == null || transfer != null) {

@@ -1,5 +1,6 @@
 package dev.checkedraft.server;
 
+import dev.checkedraft.core.Config;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Objects;
@@ -129,6 +130,14 @@ public final class ServerBuilder {
         }
         leases = new Settings.Leases(Objects.requireNonNull(nanoClock), duration.toNanos(), drift.toNanos());
         return this;
+    }
+
+    /** See {@link ServerInternals#builder}. */
+    ServerBuilder timing(Config config) {
+        heartbeatInterval = config.heartbeatInterval();
+        minElectionTimeout = config.minElectionTimeout();
+        maxElectionTimeout = config.maxElectionTimeout();
+        return seed(config.seed());
     }
 
     /** Internal: {@code trace.ServerTracer.attach} calls it. */

@@ -2,9 +2,7 @@ package dev.checkedraft.sim.search;
 
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.schedule.Decision.Crash;
-import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Restart;
-import dev.checkedraft.schedule.Packet;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -152,12 +150,7 @@ final class BugSeekingMoves {
     }
 
     private void dropIncoming() {
-        int node = 1 + rng.below(nodes);
-        for (Packet<?> packet : List.copyOf(run.cluster.links().inFlight())) {
-            if (packet.to() == node) {
-                run.step(new Drop(packet.ref()));
-            }
-        }
+        run.dropMessagesTo(1 + rng.below(nodes));
     }
 
     /** The other nodes that communicate, shuffled. */

@@ -155,7 +155,13 @@ final class OptionMoves {
             run.step(new Restart(leader));
             elect(rng.chance(0.5) ? leader : run.anyOther(leader));
         }
+        loseEntriesFor(absent);
         run.step(crashes ? new Restart(absent) : new HealAll());
+        if (run.runsServers() && rng.chance(0.3)) {
+            // The snapshot follows a refusal or two, and arrives in a later term.
+            replicate(leader, 1 + rng.below(2));
+            run.startElection(absent);
+        }
         replicate(leader, 3);
     }
 
@@ -170,8 +176,16 @@ final class OptionMoves {
         run.input(new Propose(next, "newer"));
         replicate(next, 2);
         compact(next);
+        loseEntriesFor(leader);
         run.step(new HealAll());
         replicate(next, 3);
+    }
+
+    /** A server sends each entry at once, and no snapshot unless that is lost. */
+    private void loseEntriesFor(int node) {
+        if (run.runsServers()) {
+            run.dropMessagesTo(node);
+        }
     }
 
     /**
@@ -208,10 +222,16 @@ final class OptionMoves {
         }
         int next = run.anyOther(leader);
         boolean isCutOff = rng.chance(0.5);
+        if (run.runsServers()) {
+            // A server that is cut off begins no change.
+            run.changeVoters();
+        }
         if (isCutOff) {
             run.step(new Partition(List.of(leader)));
         }
-        run.changeVoters();
+        if (!run.runsServers()) {
+            run.changeVoters();
+        }
         compact(leader);
         if (isCutOff) {
             elect(next);
@@ -248,7 +268,7 @@ final class OptionMoves {
             return;
         }
         for (int round = 0; round < rounds; round++) {
-            if (rng.chance(0.5)) {
+            if (rng.chance(0.5) || (round == 0 && run.runsServers())) {
                 run.heartbeat(leader);
             }
             others(leader).forEach(follower -> run.appendEntries(leader, follower));

@@ -313,6 +313,11 @@ public final class RandomSchedules {
         return cluster.setup().options().contains(RunPart.NODE);
     }
 
+    /** Whether the nodes are {@code RaftServer}s, which send each entry only once, and check new voters first. */
+    boolean runsServers() {
+        return cluster instanceof Simulation && cluster.hasOptions() && !actsByClock();
+    }
+
     boolean changesVoters() {
         return cluster.setup().voters() > 0;
     }
@@ -340,6 +345,11 @@ public final class RandomSchedules {
         if (actsByClock()) {
             // The leader first checks that the new voters answer.
             exchange(leader, 3);
+        } else if (runsServers()) {
+            // So does a server, from its next tick on. The change is then appended, but usually not yet committed.
+            input(ticks[leader]);
+            deliverAll();
+            deliverAll();
         }
     }
 
@@ -412,6 +422,15 @@ public final class RandomSchedules {
         }
     }
 
+    /** Drops the messages that are in flight to a node. */
+    void dropMessagesTo(int node) {
+        for (Packet<?> packet : List.copyOf(cluster.links().inFlight())) {
+            if (packet.to() == node) {
+                step(new Drop(packet.ref()));
+            }
+        }
+    }
+
     /** Delivers a message; does nothing if it is null or cannot arrive. */
     private void deliver(@Nullable Packet<?> packet) {
         if (packet != null && mayArrive(packet.from(), packet.to())) {
@@ -430,10 +449,23 @@ public final class RandomSchedules {
         deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
     }
 
-    /** Delivers a leader's last AppendEntries to a follower, and the response. */
+    /** Delivers a leader's last AppendEntries to a follower, and the response; of a server, all that are in flight. */
     void appendEntries(int leader, int follower) {
+        if (runsServers()) {
+            deliverInFlight(leader, follower, MessageKind.APPEND_ENTRIES);
+            deliverInFlight(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
+            return;
+        }
         deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
         deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
+    }
+
+    private void deliverInFlight(int from, int to, MessageKind kind) {
+        for (Packet<?> packet : cluster.links().oldestFirst()) {
+            if (packet.from() == from && packet.to() == to && packet.kind() == kind) {
+                deliver(packet);
+            }
+        }
     }
 
     private @Nullable Packet<?> next() {

@@ -1,0 +1,68 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.core.Config;
+import dev.checkedraft.core.DurableState;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Snapshot;
+import dev.checkedraft.options.PreVoting.PreVote;
+import dev.checkedraft.options.PreVoting.PreVoteResponse;
+import dev.checkedraft.options.Transfer.TimeoutNow;
+import java.util.Set;
+
+/**
+ * What the simulator needs of a {@link RaftServer} besides its API and a {@link StepObserver}, to carry out every line of
+ * a schedule. Internal. Nothing here gets around {@code Guard}.
+ */
+public final class ServerInternals {
+    private ServerInternals() {}
+
+    /** A builder with the name, first voters, timeouts and seed of a Config. Its timeouts may all be equal. */
+    public static ServerBuilder builder(Config config) {
+        return new ServerBuilder(config.id(), firstVoters(config)).timing(config);
+    }
+
+    /** The only record of a server that has this state, which has no snapshot. */
+    public static byte[] record(Config config, DurableState state) {
+        Set<String> voters = firstVoters(config);
+        SavedRecord.Base base =
+                new SavedRecord.Base(config.id(), voters, new Snapshot(0, 0, config.voters()), voters, null);
+        return RecordCodec.encode(new SavedRecord(1, base, state.hardState(), 0, new LogChange(1, state.log())));
+    }
+
+    private static Set<String> firstVoters(Config config) {
+        return Names.voters(config.voters().sets().get(0));
+    }
+
+    /** Lets a leader send heartbeats now, and any other server stand without asking for PreVotes. */
+    public static void timeOut(RaftServer server) {
+        server.timeOut();
+    }
+
+    /** A leader's packet with any slice of its log. It belongs to no attempt, so a refusal has no consequence. */
+    public static Packet packet(RaftServer leader, AppendEntries slice) {
+        return new Packet(leader.cluster(), new Body.Append(slice, 0, 0));
+    }
+
+    /**
+     * What a packet says: a message of the core, an InstallSnapshot, one of {@code Guard}, or a {@link PreVote}, {@link
+     * PreVoteResponse} or {@link TimeoutNow}.
+     */
+    public static Object message(Packet packet) {
+        Body body = packet.body;
+        if (body instanceof Body.OfCore m) {
+            return m.message();
+        } else if (body instanceof Body.Install m) {
+            return m.message();
+        } else if (body instanceof Body.Confirm m) {
+            return m.message();
+        } else if (body instanceof Body.ConfirmResponse m) {
+            return m.message();
+        } else if (body instanceof Body.PreVote m) {
+            return new PreVote(m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm());
+        } else if (body instanceof Body.PreVoteResponse m) {
+            return new PreVoteResponse(m.term(), m.from(), m.to(), m.voteGranted());
+        }
+        return new TimeoutNow(body.term(), body.from(), body.to());
+    }
+}

@@ -1,0 +1,85 @@
+package dev.checkedraft.sim;
+
+import dev.checkedraft.core.Config;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.server.Output;
+import dev.checkedraft.server.ServerBuilder;
+import dev.checkedraft.server.ServerInternals;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The disk of an {@link OptionsServer}: the bytes of its records, and its snapshots by name. */
+final class OptionsDisk implements Server.Disk {
+    /** The least that an entry counts for in the server's limits. */
+    private static final int ENTRY_BYTES = 16;
+
+    private final Config config;
+    private final List<byte[]> records = new ArrayList<>();
+    private final Map<String, List<Entry>> snapshots = new HashMap<>();
+    private int names = 0;
+
+    OptionsDisk(Setup setup, int node) {
+        config = setup.config(node);
+        if (setup.baseTerm() > 0) {
+            records.add(ServerInternals.record(config, setup.durableState()));
+        }
+    }
+
+    /** A server that compacts at once, and sends at most {@code maxEntries} in a packet. With odd seeds, few in flight. */
+    ServerBuilder builder() {
+        int packetBytes = ENTRY_BYTES * (Math.min(config.maxEntries(), 1 << 16) + 1) - 1;
+        ServerBuilder builder =
+                ServerInternals.builder(config).maxPacketBytes(packetBytes).maxKeptBytes(0);
+        return config.seed() % 2 == 0 ? builder : builder.maxBytesInFlight(2L * packetBytes);
+    }
+
+    List<String> servers() {
+        return config.servers();
+    }
+
+    List<byte[]> records() {
+        return records;
+    }
+
+    /** @param record an {@link Output} */
+    @Override
+    public void write(Object record, long step) {
+        Output output = (Output) record;
+        byte[] bytes = output.record();
+        if (output.replacesEarlierRecords()) {
+            records.clear();
+        }
+        if (bytes != null) {
+            records.add(bytes);
+        }
+    }
+
+    /** Returns the snapshot's new name. */
+    String saveSnapshot(List<Entry> data) {
+        String name = "snapshot-" + ++names;
+        snapshots.put(name, List.copyOf(data));
+        return name;
+    }
+
+    /** The entries of a snapshot; none if the name is null. */
+    List<Entry> snapshot(@Nullable String name) {
+        List<Entry> data = name == null ? List.of() : snapshots.get(name);
+        if (data == null) {
+            throw new IllegalStateException(config.id() + " needs " + name + ", which it has reported as unused");
+        }
+        return data;
+    }
+
+    void deleteSnapshot(String name) {
+        snapshots.remove(name);
+    }
+
+    @Override
+    public Server start(long step) {
+        return new OptionsServer(this);
+    }
+}
