@@ -5,7 +5,6 @@ import dev.checkedraft.cluster.kv.CommandResult.Reply;
 import dev.checkedraft.cluster.snapshot.SnapshotMessage;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.options.PreVoting;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -43,8 +42,8 @@ public sealed interface Input {
     /**
      * A message of the Raft algorithm.
      *
-     * @param round the number of the read round that it belongs to, see {@link ReadRounds}; 0 for none
-     * @param lease the value for {@link Leases}; 0 for none
+     * @param round the number of the read round that it belongs to; 0 for none
+     * @param lease the value for {@link Promises}; 0 for none
      */
     record RaftMessage(Message message, long round, long lease) implements PeerMessage {
         public RaftMessage(Message message, long round) {
@@ -76,6 +75,7 @@ public sealed interface Input {
     }
 
     /** A PreVote request or response. */
+    @SuppressWarnings("deprecation") // only the class around this message is deprecated
     record PreVoteMessage(PreVoting.Message message) implements PeerMessage {
         @Override
         public String from() {

@@ -19,6 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * Handles an operator's requests to change the voters or the leader. A new request replaces the previous one of its
  * kind.
  */
+@SuppressWarnings("deprecation") // a node needs the options one by one, see its page
 final class OperatorRequests {
     /** How long, in ticks, an operator waits for a decision. A new voter first has to receive the whole state. */
     private static final int TIMEOUT_TICKS = 200;
@@ -180,7 +181,7 @@ final class OperatorRequests {
         return false;
     }
 
-    /** Answers pending requests, because the node continues with a new core. */
+    /** Answers pending requests, because the node steps down. */
     void close() {
         giveUp(voters);
         giveUp(leader);

@@ -15,6 +15,7 @@ import dev.checkedraft.cluster.snapshot.SnapshotMessage.StateRequest;
 import dev.checkedraft.cluster.snapshot.Snapshots;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Guard;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.InvalidInputException;
 import dev.checkedraft.core.LogChange;
@@ -23,12 +24,13 @@ import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Ready;
+import dev.checkedraft.core.ServerCalls;
 import dev.checkedraft.core.SplitMix64;
 import dev.checkedraft.options.NodeWithOptions;
 import dev.checkedraft.options.PreVoting;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.Tracer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,7 +41,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * A node without clock, thread or socket. Each turn passes inputs to the core, saves all changes in one transaction,
  * writes the trace, and only then sends messages, applies entries and answers clients. Inputs that arrive during a
  * transaction share the next one (group commit).
+ *
+ * <p>{@link Guard} takes every decision on votes, rounds and leases, through {@link Promises} and {@link PendingReads}.
  */
+@SuppressWarnings("deprecation") // a node needs the options one by one, see its page
 public final class Replica implements AutoCloseable {
     /** After so many ticks, a client gets the answer that the result of its request is unknown. */
     private static final int TIMEOUT_TICKS = 100;
@@ -47,18 +52,18 @@ public final class Replica implements AutoCloseable {
     /** A peer that was silent for so many ticks gets no entries until it is heard again: they would fill the trace. */
     private static final int MAX_SILENCE_TICKS = 10;
 
-    /** Replaced by {@link #replaceCore}. */
-    private RaftNode core;
+    private final RaftNode core;
+    private final Promises promises;
 
+    // These three are replaced when the node steps down.
     private NodeWithOptions nodeWithOptions;
     private Snapshots snapshots;
     private OperatorRequests operator;
-    private final Leases leases;
     private final MemoryLimits limits;
     private final Store store;
     private final @Nullable NodeTrace trace;
     private final KvStore machine;
-    private final ReadRounds<Input.Read> reads;
+    private final PendingReads reads;
     private final Transport transport;
     private final Metrics metrics;
     private long tick = 0;
@@ -87,9 +92,9 @@ public final class Replica implements AutoCloseable {
     private boolean appended = false;
 
     /** Parts of a replica that tests replace. */
-    public record Parts(KvStore machine, ReadRounds<Input.Read> reads, MemoryLimits limits) {
+    public record Parts(KvStore machine, PendingReads reads, MemoryLimits limits) {
         /** @param kept how many applied entries are always kept for slow followers */
-        public Parts(KvStore machine, ReadRounds<Input.Read> reads, int kept) {
+        public Parts(KvStore machine, PendingReads reads, int kept) {
             this(
                     machine,
                     reads,
@@ -99,7 +104,7 @@ public final class Replica implements AutoCloseable {
 
         /** The parts used in production. */
         public static Parts defaults() {
-            return new Parts(new KvStore(), new ReadRounds<>(), MemoryLimits.ofHeap());
+            return new Parts(new KvStore(), new PendingReads(), MemoryLimits.ofHeap());
         }
     }
 
@@ -115,10 +120,10 @@ public final class Replica implements AutoCloseable {
         machine.load(saved.applied(), saved.rows());
         reads = parts.reads();
         limits = parts.limits();
-        nodeWithOptions = NodeWithOptions.of(core);
+        promises = new Promises(core);
+        nodeWithOptions = NodeWithOptions.of(core, promises::stand);
         snapshots = new Snapshots(core, machine, trace, limits, notices::add);
         operator = new OperatorRequests(nodeWithOptions);
-        leases = new Leases(core);
         this.transport = transport;
         this.metrics = metrics;
         if (trace != null && store.traceTail() != null) {
@@ -176,16 +181,16 @@ public final class Replica implements AutoCloseable {
             handle(input);
         }
         List<Input.Read> done = new ArrayList<>();
-        if (reads.hasFresh() && leases.isHeld()) {
+        if (reads.hasFresh() && promises.holdsLease()) {
             done.addAll(reads.takeOlderThan(Long.MAX_VALUE));
             traceRead(TraceAction.LEASE_READ, core.id(), 0);
         }
-        boolean reading = reads.begin(core);
-        if (reading) {
-            traceRead(TraceAction.START_READ, core.id(), reads.number());
+        Guard.Round begun = reads.begin(core);
+        if (begun != null) {
+            traceRead(TraceAction.START_READ, core.id(), begun.number());
         }
-        if (reading || appended) {
-            collect(core.sendHeartbeats(), 0);
+        if (begun != null || appended) {
+            collect(core.sendHeartbeats(), null);
         }
         List<Input.PeerMessage> sent = takeAppends();
         // A leader may send entries while it writes them, because it counts its own copy only in later turns. There are
@@ -202,8 +207,9 @@ public final class Replica implements AutoCloseable {
             store.save(new Store.Changes(hardState, log, trace == null ? null : trace.prepare(), checkpoint));
             metrics.transactions.increment();
         }
-        if (core.isLeader()) {
-            done.addAll(reads.takeDone(core.voters(), round -> traceRead(TraceAction.ANSWER_READ, core.id(), round)));
+        if (reads.hasOpenRound()) {
+            done.addAll(
+                    reads.takeConfirmed(core, round -> traceRead(TraceAction.ANSWER_READ, core.id(), round.number())));
         }
         if (trace != null) {
             trace.write();
@@ -245,19 +251,16 @@ public final class Replica implements AutoCloseable {
             boolean ends = nodeWithOptions.tick(true, new CoreHost());
             send(snapshots.tick());
             if (ends) {
-                replaceCore(RaftNode.restart(core.config(), core.durableState()));
+                stepDown();
             }
             leaveLeadershipToBetterNode();
             writes.giveUp(tick - TIMEOUT_TICKS);
             reads.takeOlderThan(tick - TIMEOUT_TICKS)
                     .forEach(read -> read.reply().answer(CommandResult.unknown("not decided in time")));
         } else if (input instanceof Input.Time time) {
-            leases.advanceTo(time.ticks());
+            promises.advanceTo(time.ticks());
         } else if (input instanceof Input.RaftMessage raft) {
-            if (leases.allows(raft)) {
-                step(raft.message(), raft.round());
-                leases.handled(raft);
-            }
+            step(raft);
         } else if (input instanceof Input.SnapshotTransfer message
                 && message.message() instanceof StateRequest request) {
             answer(request);
@@ -270,9 +273,7 @@ public final class Replica implements AutoCloseable {
         } else if (input instanceof Input.PreVoteMessage message) {
             nodeWithOptions.step(message.message(), new CoreHost());
         } else if (input instanceof Input.LeadershipTransfer message) {
-            long term = core.currentTerm();
             nodeWithOptions.step(message.message(), new CoreHost());
-            leases.handled(message.message(), core.currentTerm() > term);
         } else if (input instanceof Input.ChangeVoters request) {
             operator.ask(request);
         } else if (input instanceof Input.TransferLeadership request) {
@@ -321,7 +322,7 @@ public final class Replica implements AutoCloseable {
         } else if (core.isLeader() && !snapshots.isAccepted(request, tick)) {
             // An entry that the node cannot have acknowledged before its disk was empty, see EmptyNode.
             String value = entryValue(Command.openSession());
-            handled(core.append(value), null, value, 0);
+            handled(core.append(value), null, value, null);
             appended = true;
             snapshots.accept(request, core.lastIndex(), tick);
         }
@@ -341,14 +342,14 @@ public final class Replica implements AutoCloseable {
         notices.add("hands leadership to " + better + ", because a majority of the voters has other keys or sessions");
     }
 
-    /** Continues with a new core: a leader without a quorum restarts as a follower, in the same process. */
-    private void replaceCore(RaftNode newCore) {
-        core = newCore;
-        nodeWithOptions = NodeWithOptions.of(core);
+    /** A leader without a quorum becomes a follower, which is a restart in the spec. */
+    private void stepDown() {
+        transport.stepsDown();
+        ServerCalls.stepDown(core);
+        nodeWithOptions = NodeWithOptions.of(core, promises::stand);
         snapshots = new Snapshots(core, machine, trace, limits, notices::add);
         operator.close();
         operator = new OperatorRequests(nodeWithOptions);
-        leases.replaceCore(core);
         if (trace != null) {
             trace.tracer().restarted(core);
         }
@@ -358,23 +359,29 @@ public final class Replica implements AutoCloseable {
     private final class CoreHost implements NodeWithOptions.Host {
         @Override
         public void did(Ready ready) {
-            handled(ready, null, null, 0);
+            handled(ready, null, null, null);
         }
 
         @Override
         public void sends(Object message, String to) {
             if (message instanceof TimeoutNow now) {
-                leases.giveUp();
-                responses.add(new Input.LeadershipTransfer(now));
+                if (Guard.release(core)) {
+                    responses.add(new Input.LeadershipTransfer(now));
+                }
             } else {
                 responses.add(new Input.PreVoteMessage((PreVoting.Message) message));
             }
         }
     }
 
-    private void step(Message message, long round) {
+    private void step(Input.RaftMessage raft) {
+        Message message = raft.message();
         try {
-            handled(core.step(message), message, null, round);
+            Ready ready = promises.step(raft);
+            if (ready == null) {
+                return;
+            }
+            handled(ready, message, null, promises.confirm(raft));
         } catch (InvalidInputException e) {
             if (message instanceof AppendEntries) {
                 throw e;
@@ -386,7 +393,6 @@ public final class Replica implements AutoCloseable {
         if (message instanceof AppendEntriesResponse response
                 && core.isLeader()
                 && response.term() == core.currentTerm()) {
-            reads.heard(response.from(), round);
             appended |= appends.answered(response, tick);
         }
     }
@@ -409,7 +415,7 @@ public final class Replica implements AutoCloseable {
             writes.replaced(1);
         }
         checkpoint = saved == null ? checkpoint : saved.after(checkpoint);
-        collect(snapshot.ready(), 0);
+        collect(snapshot.ready(), null);
     }
 
     private void propose(Command command, Reply reply) {
@@ -424,7 +430,7 @@ public final class Replica implements AutoCloseable {
                     507, "no memory for more values: delete keys, or restart all nodes with more memory"));
         } else {
             String value = entryValue(command);
-            handled(core.append(value), null, value, 0);
+            handled(core.append(value), null, value, null);
             appended = true;
             writes.add(core.lastIndex(), reply, tick);
         }
@@ -436,17 +442,16 @@ public final class Replica implements AutoCloseable {
         return machine.entryValue(command, SplitMix64.mix(run + SplitMix64.STEP * core.lastIndex()));
     }
 
-    private void handled(Ready ready, @Nullable Message message, @Nullable String value, long round) {
+    /** @param answer what the response to an AppendEntries carries; null if nothing */
+    private void handled(
+            Ready ready, @Nullable Message message, @Nullable String value, Guard.@Nullable ConfirmResponse answer) {
         if (trace != null && ready.action() != null) {
             trace.tracer().handled(core, message, value, withoutAppends(ready));
         }
-        // A response repeats the round's number only if it has the request's term: see ReadRounds.
-        long responseRound = message instanceof AppendEntries && message.term() == core.currentTerm() ? round : 0;
-        String leader = core.leader();
-        if (responseRound > 0 && leader != null) {
-            traceRead(TraceAction.CONFIRM_READ, leader, responseRound);
+        if (answer != null && answer.round() > 0) {
+            traceRead(TraceAction.CONFIRM_READ, answer.to(), answer.round());
         }
-        collect(ready, responseRound);
+        collect(ready, answer);
         LogChange change = ready.log();
         if (message instanceof AppendEntries && change != null) {
             writes.replaced(change.from());
@@ -461,7 +466,7 @@ public final class Replica implements AutoCloseable {
                 ready.action(), ready.hardState(), ready.log(), others, ready.committedFrom(), ready.committed());
     }
 
-    private void collect(Ready ready, long round) {
+    private void collect(Ready ready, Guard.@Nullable ConfirmResponse answer) {
         HardState changed = ready.hardState();
         hardState = changed == null ? hardState : changed;
         LogChange change = ready.log();
@@ -472,7 +477,7 @@ public final class Replica implements AutoCloseable {
             if (sent instanceof AppendEntries append) {
                 appends.add(append);
             } else {
-                responses.add(new Input.RaftMessage(sent, round));
+                responses.add(promises.carrying(sent, answer));
             }
         }
         if (!ready.committed().isEmpty()) {
@@ -488,13 +493,13 @@ public final class Replica implements AutoCloseable {
             trace.tracer().handled(core, null, null, new Ready(null, null, null, List.copyOf(sent), 1, List.of()));
         }
         List<Input.PeerMessage> messages = new ArrayList<>();
-        sent.forEach(append -> messages.add(new Input.RaftMessage(append, reads.openNumber())));
+        sent.forEach(append -> messages.add(promises.asking(append, reads.hasOpenRound())));
         return messages;
     }
 
     private void send(List<Input.PeerMessage> messages) {
         for (Input.PeerMessage message : messages) {
-            transport.send(leases.stamped(message));
+            transport.send(message);
             metrics.sent(message);
         }
     }
@@ -520,7 +525,7 @@ public final class Replica implements AutoCloseable {
     /** Traces a step of a read round. */
     private void traceRead(TraceAction action, String leader, long round) {
         if (trace != null) {
-            trace.tracer().read(action, ReadRounds.name(leader, core.currentTerm(), round));
+            trace.tracer().read(action, Tracer.roundName(leader, core.currentTerm(), round));
         }
     }
 
@@ -547,7 +552,7 @@ public final class Replica implements AutoCloseable {
         return taken;
     }
 
-    /** The current core, for reading only. */
+    /** The core, for reading only. */
     public RaftNode core() {
         return core;
     }

@@ -8,4 +8,7 @@ public interface Transport {
 
     /** Messages that are sent from now on are not traced. */
     default void untraced() {}
+
+    /** The node is about to step down for lack of a quorum. The simulator must see its state before that. */
+    default void stepsDown() {}
 }

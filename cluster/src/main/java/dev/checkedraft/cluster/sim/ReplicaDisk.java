@@ -13,6 +13,7 @@ import dev.checkedraft.cluster.disk.TraceOptions;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.cluster.replica.Input;
 import dev.checkedraft.cluster.replica.Metrics;
+import dev.checkedraft.cluster.replica.PendingReads;
 import dev.checkedraft.cluster.replica.Replica;
 import dev.checkedraft.cluster.replica.Transport;
 import dev.checkedraft.cluster.snapshot.MemoryLimits;
@@ -21,7 +22,6 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.RaftNode;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.sim.Milestone;
 import dev.checkedraft.sim.Server;
 import java.io.IOException;
@@ -175,7 +175,7 @@ final class ReplicaDisk implements Server.Disk {
         // In half of the runs, a snapshot has several parts, although the state machine is small.
         int partRows = (config.seed() >> 5 & 1) == 0 ? SnapshotMessage.MAX_ROWS : 2;
         MemoryLimits limits = new MemoryLimits(kept, (config.seed() >> 3 & 3) * 1_000, Long.MAX_VALUE, partRows);
-        Replica.Parts parts = new Replica.Parts(new KvStore(MAX_SESSIONS), new ReadRounds<>(), limits);
+        Replica.Parts parts = new Replica.Parts(new KvStore(MAX_SESSIONS), new PendingReads(), limits);
         ServerIo io = new ServerIo();
         Replica replica = new Replica(config, io, trace, parts, io, new Metrics());
         if (lost != null) {
@@ -229,6 +229,11 @@ final class ReplicaDisk implements Server.Disk {
         @Override
         public void send(Input.PeerMessage message) {
             server().onSend(message);
+        }
+
+        @Override
+        public void stepsDown() {
+            server().onStepDown();
         }
 
         @Override

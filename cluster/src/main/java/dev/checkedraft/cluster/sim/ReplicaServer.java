@@ -57,7 +57,7 @@ final class ReplicaServer implements Server {
     /** How many applied entries the node keeps; it compacts its log once there are twice as many. */
     private final int kept;
 
-    /** The core whose state is reported; the replica may already have replaced it. */
+    /** The core whose state is reported: the replica's, or a copy from before it stepped down in this turn. */
     private RaftNode core;
 
     /** Whether the node's disk was replaced, and it has no state yet. For the others, it is down. */
@@ -177,6 +177,7 @@ final class ReplicaServer implements Server {
                 && pendingInputs.hashCode() % 3 == 0;
     }
 
+    @SuppressWarnings("deprecation") // only the class around this message is deprecated
     private static Input toInput(Object message) {
         return message instanceof PreVoting.Message vote
                 ? new Input.PreVoteMessage(vote)
@@ -234,6 +235,11 @@ final class ReplicaServer implements Server {
         stopIfCrashed();
     }
 
+    /** Keeps the leader's state, since its turn is reported before its stepping down. */
+    void onStepDown() {
+        core = core.copy();
+    }
+
     private void stopIfCrashed() {
         if (!currentStep().isRunning()) {
             throw new CrashException();
@@ -263,7 +269,7 @@ final class ReplicaServer implements Server {
             clients.addCommitted(core);
         }
         if (!isWaiting && core != replica.core()) {
-            // A leader without a quorum has restarted its core.
+            // A leader without a quorum has stepped down.
             core = replica.core();
             notifiedIndex = 0;
             currentStep().reached(Milestone.QUORUM_LOST);

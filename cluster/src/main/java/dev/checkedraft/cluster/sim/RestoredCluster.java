@@ -10,10 +10,10 @@ import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.cluster.replica.Backup;
 import dev.checkedraft.cluster.replica.Input;
 import dev.checkedraft.cluster.replica.Metrics;
+import dev.checkedraft.cluster.replica.PendingReads;
 import dev.checkedraft.cluster.replica.Replica;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.SplitMix64;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
 import java.util.ArrayDeque;
@@ -113,7 +113,7 @@ final class RestoredCluster {
 
     private Replica start(String id, Store store) throws StoreException {
         KvStore machine = new KvStore();
-        Replica.Parts parts = new Replica.Parts(machine, new ReadRounds<>(), 4);
+        Replica.Parts parts = new Replica.Parts(machine, new PendingReads(), 4);
         Replica node =
                 new Replica(Config.of(id, ids, random.nextLong()), store, null, parts, network::add, new Metrics());
         node.awaitState(1 + random.nextInt(Integer.MAX_VALUE));

@@ -8,13 +8,13 @@ import dev.checkedraft.cluster.disk.Store;
 import dev.checkedraft.cluster.disk.StoreException;
 import dev.checkedraft.cluster.kv.Command;
 import dev.checkedraft.cluster.kv.KvStore;
-import dev.checkedraft.cluster.replica.Input;
+import dev.checkedraft.cluster.replica.PendingReads;
 import dev.checkedraft.cluster.replica.Replica;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.core.DurableState;
+import dev.checkedraft.core.Guard;
+import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Snapshot;
-import dev.checkedraft.core.Voters;
-import dev.checkedraft.options.ReadRounds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +22,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Option;
@@ -58,7 +57,7 @@ public final class FaultyNode extends NodeCommand {
 
     @Override
     public Replica.Parts parts(Store store) {
-        return parts(plant, new Replica.Parts(new KvStore(MAX_SESSIONS), new ReadRounds<>(), KEPT), store);
+        return parts(plant, new Replica.Parts(new KvStore(MAX_SESSIONS), new PendingReads(), KEPT), store);
     }
 
     /** Opens a node's store, with the planted fault if it concerns the store. */
@@ -85,9 +84,9 @@ public final class FaultyNode extends NodeCommand {
     /** Returns a node's other parts, with the planted fault if it concerns them. */
     static Replica.Parts parts(@Nullable PlantedFault plant, Replica.Parts defaults, Store store) {
         if (plant == PlantedFault.READ_AT_ONCE) {
-            ReadRounds<Input.Read> withoutQuorum = new ReadRounds<>() {
+            PendingReads withoutQuorum = new PendingReads() {
                 @Override
-                protected boolean isEnough(Set<String> heard, Voters voters) {
+                protected boolean isConfirmed(RaftNode core, Guard.Round round) {
                     return true;
                 }
             };

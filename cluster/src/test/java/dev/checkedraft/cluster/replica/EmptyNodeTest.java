@@ -12,7 +12,6 @@ import dev.checkedraft.cluster.kv.Command.Op;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.options.ReadRounds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -52,7 +51,7 @@ class EmptyNodeTest {
                     config,
                     disks.computeIfAbsent(id, name -> new MemoryStore()),
                     null,
-                    new Replica.Parts(machine, new ReadRounds<>(), 20),
+                    new Replica.Parts(machine, new PendingReads(), 20),
                     network::add,
                     new Metrics());
             replica.awaitState(++starts);

@@ -10,7 +10,6 @@ import dev.checkedraft.cluster.kv.Command.Op;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.cluster.snapshot.MemoryLimits;
 import dev.checkedraft.core.Config;
-import dev.checkedraft.options.ReadRounds;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ class MemoryLimitsTest {
                 new Config("n1", List.of("n1"), 10, 20, 3, 60, 1),
                 new MemoryStore(),
                 null,
-                new Replica.Parts(machine, new ReadRounds<>(), MemoryLimits.of(HEAP)),
+                new Replica.Parts(machine, new PendingReads(), MemoryLimits.of(HEAP)),
                 message -> {},
                 new Metrics());
     }

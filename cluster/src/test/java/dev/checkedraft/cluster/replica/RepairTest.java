@@ -13,7 +13,6 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.options.ReadRounds;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +66,7 @@ class RepairTest {
             machines.put(id, machine);
             Config config = new Config(id, IDS, 10, 20, 3, 60, 1);
             // So many entries are kept that nothing but a repair saves the state machine.
-            Replica.Parts parts = new Replica.Parts(machine, new ReadRounds<>(), 1_000);
+            Replica.Parts parts = new Replica.Parts(machine, new PendingReads(), 1_000);
             replicas.put(id, new Replica(config, stores.get(id), null, parts, network::add, new Metrics()));
         }
     }

@@ -17,7 +17,6 @@ import dev.checkedraft.cluster.kv.Command.Op;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.trace.TraceAction;
@@ -110,7 +109,7 @@ class ReplicasTest {
                     config,
                     store,
                     trace,
-                    new Replica.Parts(machine, new ReadRounds<>(), 20),
+                    new Replica.Parts(machine, new PendingReads(), 20),
                     transport(),
                     new Metrics());
         }

@@ -14,10 +14,10 @@ import dev.checkedraft.cluster.disk.StoreException;
 import dev.checkedraft.cluster.disk.TraceOptions;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.cluster.replica.Backup;
+import dev.checkedraft.cluster.replica.PendingReads;
 import dev.checkedraft.cluster.replica.Replica;
 import dev.checkedraft.cluster.snapshot.MemoryLimits;
 import dev.checkedraft.cluster.snapshot.SnapshotMessage;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -102,7 +102,7 @@ class OldDataTest {
                     public Replica.Parts parts(Store store) {
                         return new Replica.Parts(
                                 new KvStore(),
-                                new ReadRounds<>(),
+                                new PendingReads(),
                                 new MemoryLimits(2, 0, Long.MAX_VALUE, SnapshotMessage.MAX_ROWS));
                     }
                 }));

@@ -22,7 +22,10 @@ import java.util.TreeSet;
  *   <li>Until then, the state machine is ahead of the node. Send a follower the saved snapshot instead of the state
  *       machine's data: see {@link Compaction#snapshotFor}.
  * </ul>
+ *
+ * @deprecated {@code server.RaftServer} has CheckQuorum inside.
  */
+@Deprecated
 public final class CheckQuorum {
     private final RaftNode node;
     private final Map<String, Long> heard = new HashMap<>();

@@ -32,7 +32,10 @@ import java.util.TreeSet;
  *
  * <p>A successor also needs the votes of servers that are bound by a promise. For that, send {@link #isReleased} with
  * each RequestVote, and pass it to {@link #allows(Message, boolean)}.
+ *
+ * @deprecated Use {@code server.RaftServer} with {@code ServerBuilder.leases}, whose decisions are proved.
  */
+@Deprecated
 public final class Lease {
     private final RaftNode node;
     private final int length;

@@ -11,7 +11,12 @@ import dev.checkedraft.options.Transfer.TimeoutNow;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A node together with its optional features. Create a new one when the node restarts. */
+/**
+ * A node together with its optional features. Create a new one when the node restarts.
+ *
+ * @deprecated Use {@code server.RaftServer}, which also has reads, leases and flow control.
+ */
+@Deprecated
 public record NodeWithOptions(
         RaftNode node, PreVoting preVoting, CheckQuorum quorum, Transfer transfer, VoterChange voters) {
     /** Receives the results of each input immediately. */
@@ -27,9 +32,18 @@ public record NodeWithOptions(
 
     /** Creates all features, with a {@link CheckQuorum} that the transfer and voter changes consult. */
     public static NodeWithOptions of(RaftNode node) {
+        return of(node, released -> node.startElection());
+    }
+
+    /** Like {@link #of(RaftNode)}, for a node whose elections are started by another. */
+    public static NodeWithOptions of(RaftNode node, Candidacy candidacy) {
         CheckQuorum quorum = new CheckQuorum(node);
         return new NodeWithOptions(
-                node, new PreVoting(node), quorum, new Transfer(node, quorum), new VoterChange(node, quorum));
+                node,
+                new PreVoting(node, candidacy),
+                quorum,
+                new Transfer(node, quorum, null, candidacy),
+                new VoterChange(node, quorum));
     }
 
     /**

@@ -19,9 +19,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * <p>Call {@link #tick} instead of {@link RaftNode#tick}, and {@link #step} with the messages of this class. These
  * messages change no term or vote, so they may be lost, repeated or wrong, and nothing needs to be persisted. Use
  * PreVote on all servers of a cluster or on none.
+ *
+ * @deprecated {@code server.RaftServer} has PreVote inside. The messages of this class are not deprecated: {@code port.FullPort} uses them.
  */
+@Deprecated
 public final class PreVoting {
     private final RaftNode node;
+    private final Candidacy candidacy;
 
     /** The servers that granted a PreVote for the next term; null if none was requested. */
     private @Nullable Set<String> granted;
@@ -63,7 +67,12 @@ public final class PreVoting {
 
     /** Creates the PreVote state of a new or restarted node. */
     public PreVoting(RaftNode node) {
+        this(node, released -> node.startElection());
+    }
+
+    PreVoting(RaftNode node, Candidacy candidacy) {
         this.node = node;
+        this.candidacy = candidacy;
     }
 
     /** Advances the clock by one tick. Sends PreVote requests once the node's election timeout has elapsed. */
@@ -134,6 +143,6 @@ public final class PreVoting {
     private Step startElection() {
         granted = null;
         supportedTicks = 0;
-        return new Step(node.startElection(), List.of());
+        return new Step(candidacy.stand(false), List.of());
     }
 }

@@ -29,7 +29,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * also for {@link CheckQuorum}: the old node does not know that it was replaced.
  *
  * @param <R> the caller's representation of a read
+ * @deprecated Use {@code server.RaftServer} and its {@code readIndex}, whose decisions are proved.
  */
+@Deprecated
 public class ReadRounds<R> {
     private final List<PendingRead<R>> newReads = new ArrayList<>();
     private final Deque<Round<R>> rounds = new ArrayDeque<>();

@@ -10,11 +10,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>Propose nothing while {@link #successor} is not null, because each new entry delays the transfer. With
  * leases, use {@link #Transfer(RaftNode, CheckQuorum, Lease)} on all servers.
+ *
+ * @deprecated Use {@code server.RaftServer} and its {@code transferLeadership}. {@link TimeoutNow} is not deprecated: {@code port.FullPort} uses it.
  */
+@Deprecated
 public final class Transfer {
     private final RaftNode node;
     private final @Nullable CheckQuorum quorum;
     private final @Nullable Lease lease;
+    private final Candidacy candidacy;
     private @Nullable String successor;
     private long term = 0;
     private int ticksLeft = 0;
@@ -40,7 +44,12 @@ public final class Transfer {
      * requests for votes are {@linkplain Lease#isReleased released} from the promises.
      */
     public Transfer(RaftNode node, @Nullable CheckQuorum quorum, @Nullable Lease lease) {
+        this(node, quorum, lease, released -> node.startElection());
+    }
+
+    Transfer(RaftNode node, @Nullable CheckQuorum quorum, @Nullable Lease lease, Candidacy candidacy) {
         this.node = node;
+        this.candidacy = candidacy;
         this.quorum = quorum;
         this.lease = lease;
     }
@@ -103,7 +112,7 @@ public final class Transfer {
         if (!isCurrent || node.isLeader() || !node.voters().include(node.id())) {
             return null;
         }
-        Ready election = node.startElection();
+        Ready election = candidacy.stand(true);
         if (lease != null) {
             lease.release();
         }

@@ -20,7 +20,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>A request is valid only in the term in which it was made, because the next leader may receive a different one. If
  * the leader changes, repeat the request at the new leader; otherwise the cluster may remain in joint consensus.
+ *
+ * @deprecated Use {@code server.RaftServer} and its {@code changeVoters}, which any new leader finishes.
  */
+@Deprecated
 public final class VoterChange {
     private final RaftNode node;
     private final @Nullable CheckQuorum quorum;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Checks that a leader with a lease is the newest leader, in random runs whose clocks differ by no more than the drift.
  */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class LeaseTest {
     private static final List<String> SERVERS = List.of("a", "b", "c");
     private static final int DRIFT = 2;

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /** Tests each optional feature on a single node. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class OptionsTest {
     private static final List<String> SERVERS = List.of("a", "b", "c", "d", "e");
 

@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** Servers named by one letter each, driven only through public methods. A message arrives at once or never. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 final class Servers {
     final Map<String, RaftNode> nodes = new TreeMap<>();
 

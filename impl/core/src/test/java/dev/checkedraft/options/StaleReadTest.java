@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A caller that does what the comments of {@link ReadRounds} and {@link Lease} say answers no stale read. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class StaleReadTest {
     private final Servers servers = new Servers("abc", "abc", 1);
     private final ReadRounds<String> reads = new ReadRounds<>();

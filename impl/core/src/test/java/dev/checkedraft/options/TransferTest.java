@@ -18,6 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Transfers among five servers, together with leases and changes of the voters. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class TransferTest {
     private final Servers servers = new Servers("abcde", "abcde", 1);
     private final RaftNode a = servers.node("a");

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The voters are a, b, c and d. The leader c has not been restarted with a list of servers that has d. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class UnlistedVoterTest {
     private final Servers servers = new Servers("abcde", "abc", 1);
     private final RaftNode c =

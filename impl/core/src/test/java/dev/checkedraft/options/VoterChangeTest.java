@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of the voters at a deposed leader, with servers that are down, and under load. At first, a leads a, b, c. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class VoterChangeTest {
     private final Servers servers = new Servers("abcde", "abc", 1);
     private final RaftNode a = servers.node("a");

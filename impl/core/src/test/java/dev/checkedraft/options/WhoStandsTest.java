@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server without a vote is elected if no voter can win, and only then: with plain ticks, and with PreVote. */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 class WhoStandsTest {
     private static final int SEEDS = 30;
 

@@ -4,6 +4,7 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Compaction;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
+import dev.checkedraft.core.Guard;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.InvalidInputException;
@@ -17,13 +18,15 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.options.CheckQuorum;
 import dev.checkedraft.options.NodeWithOptions;
 import dev.checkedraft.options.PreVoting;
-import dev.checkedraft.options.ReadRounds;
 import dev.checkedraft.options.Transfer;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import dev.checkedraft.options.VoterChange;
 import dev.checkedraft.trace.StateFields;
+import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,7 +34,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The Java core as a port. It serves to test the driver with a known-good implementation, and to generate test vectors.
+ *
+ * <p>{@link Guard} decides its reads, as it does for {@code RaftServer}. It is not that server, because the protocol leaves
+ * to the driver what the server decides itself: each option can be off, a change of the voters and a transfer are begun
+ * whether or not the others respond, and joint consensus ends only by a further input.
  */
+@SuppressWarnings("deprecation") // the protocol needs each option on its own
 public final class JavaPort implements FullPort {
     private @Nullable RunningNode current;
 
@@ -40,7 +48,11 @@ public final class JavaPort implements FullPort {
         final RaftNode node;
         final Set<Extra> with;
         final NodeWithOptions full;
-        final ReadRounds<Long> reads = new ReadRounds<>();
+
+        /** The reads that are in no round yet, and those of each round that is not confirmed yet. */
+        final List<Long> freshReads = new ArrayList<>();
+
+        final Map<Guard.Round, List<Long>> rounds = new LinkedHashMap<>();
         Answer answer = Answer.did(Action.RESTART);
 
         RunningNode(RaftNode node, Set<Extra> with) {
@@ -88,20 +100,29 @@ public final class JavaPort implements FullPort {
         /** Asks all peers to confirm that there is no newer term, which pending reads wait for. */
         void requestConfirmation() {
             for (String peer : node.config().peers()) {
-                sends(new Confirm(node.currentTerm(), node.id(), peer, reads.number(), false), peer);
+                Guard.Confirm m = Guard.ask(node, peer, 0, 0);
+                if (m != null) {
+                    sends(new Confirm(m.term(), m.from(), peer, m.round(), false), peer);
+                }
             }
         }
 
         /** Starts a confirmation round if reads need one, and adds the confirmed reads and the state to the answer. */
         Answer completeAnswer() {
             if (!node.isLeader()) {
-                reads.takeOlderThan(Long.MAX_VALUE);
+                freshReads.clear();
+                rounds.clear();
             }
-            if (reads.begin(node)) {
+            Guard.Round begun = freshReads.isEmpty() ? null : Guard.begin(node);
+            if (begun != null) {
+                rounds.put(begun, List.copyOf(freshReads));
+                freshReads.clear();
                 requestConfirmation();
             }
-            return answer.reading(reads.takeDone(node.voters()))
-                    .state(StateFields.of(node, node.config().peers()));
+            List<Long> done = new ArrayList<>();
+            rounds.entrySet()
+                    .removeIf(round -> Guard.isConfirmed(node, round.getKey()) && done.addAll(round.getValue()));
+            return answer.reading(done).state(StateFields.of(node, node.config().peers()));
         }
     }
 
@@ -152,7 +173,8 @@ public final class JavaPort implements FullPort {
             if (stepsDown && running.with.contains(Extra.CHECK_QUORUM)) {
                 return run(RaftNode.restart(running.node.config(), running.node.durableState()), running.with);
             }
-            if (!running.answer.messages().isEmpty() && running.reads.isWaiting()) {
+            boolean hasReads = !running.freshReads.isEmpty() || !running.rounds.isEmpty();
+            if (hasReads && !running.answer.messages().isEmpty()) {
                 running.requestConfirmation();
             }
             return running.completeAnswer();
@@ -214,23 +236,23 @@ public final class JavaPort implements FullPort {
             if (!running.node.isLeader()) {
                 return Answer.refused(running.node.id() + " does not lead and answers no reads");
             }
-            running.reads.add(id, 0);
+            running.freshReads.add(id);
             return running.completeAnswer();
         });
     }
 
     @Override
-    public Answer receive(Confirm message) {
+    public Answer receive(Confirm m) {
         return update(running -> {
-            if (message.term() != running.node.currentTerm()) {
+            if (m.isAnswer()) {
+                Guard.confirmed(running.node, new Guard.ConfirmResponse(m.term(), m.from(), m.to(), m.round(), 0, 0));
                 return;
             }
-            if (message.isAnswer()) {
-                running.reads.heard(message.from(), message.round());
-            } else {
+            Guard.Confirm question = new Guard.Confirm(m.term(), m.from(), m.to(), m.round(), 0, 0);
+            Guard.ConfirmResponse response = Guard.confirm(running.node, question, 0, 0);
+            if (response != null) {
                 running.sends(
-                        new Confirm(message.term(), running.node.id(), message.from(), message.round(), true),
-                        message.from());
+                        new Confirm(response.term(), response.from(), m.from(), response.round(), true), m.from());
             }
         });
     }

@@ -233,6 +233,7 @@ class BrokenOptionsTest {
         }
 
         @Override
+        @SuppressWarnings("deprecation") // only the class around this message is deprecated
         public Answer receive(PreVoting.Message message) {
             return sentOptionMessages(core.receive(message));
         }

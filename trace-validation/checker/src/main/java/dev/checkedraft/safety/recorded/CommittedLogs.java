@@ -101,7 +101,8 @@ final class CommittedLogs {
             doubt = "the loss of committed entries at " + source.where() + ", which " + name
                     + " may have acknowledged before the trace begins";
         } else if (doubt == null && log != null && log.length() < server.own) {
-            doubt = "the loss of committed entries at " + source.where() + ", before which " + name + " may have restarted";
+            doubt = "the loss of committed entries at " + source.where() + ", before which " + name
+                    + " may have restarted";
         } else if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
             doubt = "the commit at " + source.where() + ", because the log of " + name + " ends before that index";
         }

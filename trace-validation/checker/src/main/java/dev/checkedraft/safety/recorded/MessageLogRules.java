@@ -118,7 +118,9 @@ public final class MessageLogRules {
                 complete,
                 changesVoters
                         ? "the voters change"
-                        : hasEnded ? "the header does not say that the log is \"complete\"" : "the log was not read to its end");
+                        : hasEnded
+                                ? "the header does not say that the log is \"complete\""
+                                : "the log was not read to its end");
         PromiseReplay replay = replay(coverage, false);
         List<Violation> violations = replay.violations();
         List<String> doubts = new ArrayList<>(replay.contradictions());

@@ -25,6 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * at times isolates one server, or cuts the link between two. The cluster can have one of six bugs that cause stale
  * reads.
  */
+@SuppressWarnings("deprecation") // the deprecated classes must keep working
 final class ReadRuns {
     enum Variant {
         ROUNDS,
