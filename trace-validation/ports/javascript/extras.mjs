@@ -44,10 +44,17 @@ class MembersRaft extends Raft {
     return this.log[this.votersIndex].voters;
   }
 
-  // A server is a voter until its removal is known to be committed: it may be the only one that can win.
+  isVoter(server) {
+    return this.voters.flat().includes(server);
+  }
+
+  // Whether this server is a voter, or its removal is not known to be committed.
   get hasVote() {
-    const committed = Math.max(this.commitIndex, this.snapshot.index);
-    return this.votersIndex > committed || this.voters.flat().includes(this.id);
+    if (this.isVoter(this.id)) return true;
+    const last = this.votersIndex;
+    if (last <= Math.max(this.commitIndex, this.snapshot.index)) return false;
+    const former = this.log.findLast((entry, index) => index < last && entry.voters);
+    return former.voters.flat().includes(this.id);
   }
 
   isMajority(servers) {
@@ -79,7 +86,7 @@ class MembersRaft extends Raft {
   }
 
   get leaves() {
-    return this.commitIndex > this.committed && !this.hasVote;
+    return this.commitIndex > this.committed && !this.isVoter(this.id) && this.votersIndex <= this.commitIndex;
   }
 
   // Sends the snapshot to a peer that lacks discarded entries (7).
@@ -152,11 +159,14 @@ export class ExtraNode extends Node {
     this.has = Object.fromEntries(EXTRAS.map((extra) => [extra, start.with?.includes(extra) ?? false]));
     this.clock = 0;
     this.question = null; // prevote: when it last asked, and who would vote for this server in its next term
+    this.supported = 0; // prevote: for how many ticks a quorum has supported this server without a vote
+    this.aheadSince = null; // members: when it first refused a candidate for its log
     this.ledSince = null; // checkquorum: when its leadership began
     this.heard = new Map(); // checkquorum: when the last response of each server arrived
     this.successor = null; // transfer: the next leader, the term of the request, and when it expires
     this.reads = []; // reads: those without an answer yet
     this.round = 0; // reads: the number of the last Confirm
+    this.raft.on("calm", () => (this.aheadSince = null));
     this.raft.on("snapshot", () => ((this.answer.persist ??= {}).snapshot = this.raft.snapshot));
   }
 
@@ -189,6 +199,7 @@ export class ExtraNode extends Node {
     if (m.type === "TimeoutNow") return this.timeoutNow(m);
     if (m.type === "Confirm") return this.confirm(m);
     if (m.type === "ConfirmResponse") return this.confirmResponse(m);
+    if (m.type === "RequestVote" && !this.raft.leads && !this.isUpToDate(m)) this.aheadSince ??= this.elapsed;
     if (m.type.endsWith("Response")) this.heard.set(m.from, this.clock);
     if (m.type !== "InstallSnapshot") return super.receive(m);
     this.raft.handleInstallSnapshot(m);
@@ -203,16 +214,33 @@ export class ExtraNode extends Node {
       return super.tick();
     }
     this.ledSince = null;
-    if (!this.raft.hasVote) {
-      this.elapsed += 1; // a nonvoter's election would only disturb the others
-      return null;
-    }
     if (this.has.prevote && this.electionDue) {
       this.elapsed += 1;
       return this.askForVotes();
     }
     this.question = null;
+    this.supported = 0;
+    if (!this.raft.isVoter(this.raft.id) && !this.isNeeded) {
+      this.elapsed += 1;
+      return null;
+    }
     return super.tick();
+  }
+
+  // members: a server without a vote may be the only one that can win, but the voters get their chance first
+
+  get learnerDelay() {
+    return 4 * this.start.maxElectionTimeout;
+  }
+
+  get isNeeded() {
+    const since = this.raft.hasVote ? 0 : this.aheadSince;
+    return since !== null && this.elapsed + 1 - since >= this.learnerDelay + this.electionTimeout();
+  }
+
+  isUpToDate(m) {
+    const { lastTerm, lastIndex } = this.raft;
+    return m.lastLogTerm === lastTerm ? m.lastLogIndex >= lastIndex : m.lastLogTerm > lastTerm;
   }
 
   // prevote: ask before an election, so that a server that was cut off deposes no leader when it returns
@@ -225,6 +253,7 @@ export class ExtraNode extends Node {
   askForVotes() {
     if (this.question && this.clock < this.question.asked + this.start.minElectionTimeout) return null;
     const { raft } = this;
+    if (this.question && raft.isMajority([...this.question.granted])) this.supported += this.start.minElectionTimeout;
     this.question = { asked: this.clock, granted: new Set([raft.id]) };
     if (raft.isMajority([raft.id])) return this.timeout();
     const last = { lastLogIndex: raft.lastIndex, lastLogTerm: raft.lastTerm };
@@ -236,8 +265,7 @@ export class ExtraNode extends Node {
   preVote(m) {
     const { raft } = this;
     const followed = raft.heardFrom.term === raft.currentTerm && this.elapsed < this.start.minElectionTimeout;
-    const upToDate =
-      m.lastLogTerm === raft.lastTerm ? m.lastLogIndex >= raft.lastIndex : m.lastLogTerm > raft.lastTerm;
+    const upToDate = this.isUpToDate(m);
     raft.send("PreVoteResponse", m.from, { term: m.term, voteGranted: upToDate && !raft.leads && !followed });
     return null;
   }
@@ -247,7 +275,8 @@ export class ExtraNode extends Node {
     // Not needed any more, or a response to an older PreVote.
     if (!question || !m.voteGranted || !this.electionDue || m.term !== raft.currentTerm + 1) return null;
     question.granted.add(m.from);
-    return raft.isMajority([...question.granted]) ? this.timeout() : null;
+    const mayStand = raft.isVoter(raft.id) || this.supported >= this.learnerDelay;
+    return mayStand && raft.isMajority([...question.granted]) ? this.timeout() : null;
   }
 
   // checkquorum: a leader that hears from no quorum steps down, so that its clients turn to another server
@@ -273,7 +302,7 @@ export class ExtraNode extends Node {
   transfer(to) {
     const { raft } = this;
     if (!raft.leads) throw new Refused(`${raft.id} does not lead and cannot transfer leadership`);
-    if (to === raft.id || !raft.voters.flat().includes(to)) throw new Refused(`${to} is not another voter`);
+    if (to === raft.id || !raft.isVoter(to)) throw new Refused(`${to} is not another voter`);
     this.successor = { id: to, term: raft.currentTerm, until: this.clock + this.start.maxElectionTimeout };
     return null;
   }
@@ -282,11 +311,13 @@ export class ExtraNode extends Node {
   sendTimeoutNow() {
     const { raft, successor } = this;
     if (!successor || this.clock > successor.until || successor.term !== raft.currentTerm) return;
+    if (!raft.isVoter(successor.id)) return;
     if (raft.role.followers.get(successor.id).match === raft.lastIndex) raft.send("TimeoutNow", successor.id, {});
   }
 
   // Starts an election, but only for the leader of the current term: a message of an older one may be late.
   timeoutNow(m) {
+    if (!this.raft.isVoter(this.raft.id)) return null;
     const { leads, heardFrom, currentTerm } = this.raft;
     const isMine = heardFrom.leader === m.from && heardFrom.term === currentTerm && m.term === currentTerm;
     return isMine && !leads ? this.timeout() : null;
