@@ -17,10 +17,9 @@
 
   <dependencies>
     <dependency>
-      <!-- The specs, as files: no class of it is used, nor the solver that its proof needs. -->
+      <!-- The specs, and the evaluation of formulas about them; not the solver that their proof needs. -->
       <groupId>dev.checkedraft</groupId>
       <artifactId>checked-raft-spec</artifactId>
-      <scope>runtime</scope>
       <exclusions>
         <exclusion>
           <groupId>tools.aqua</groupId>

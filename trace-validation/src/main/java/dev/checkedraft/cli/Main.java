@@ -37,6 +37,7 @@ public final class Main {
             VerifyCommand.class,
             CheckCommand.class,
             ProveCommand.class,
+            InvariantCommand.class,
             SimulateCommand.class,
             ValidateCommand.class,
             RenderCommand.class,

@@ -13,10 +13,12 @@ import dev.checkedraft.report.JUnitXml;
 import dev.checkedraft.report.LimitReached;
 import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
+import dev.checkedraft.report.invariant.TraceFormulas;
 import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.report.tlaexport.TraceModule;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -153,6 +155,13 @@ final class ValidateCommand implements Callable<Integer> {
             description = "ignore this server and its messages, and count quorums among the other servers")
     private Set<String> without = Set.of();
 
+    @Option(
+            names = "--invariant",
+            paramLabel = "FORMULA",
+            description = "also check this formula in TLA+, or those in this file, on what the trace reports after each"
+                    + " event (docs/INVARIANTS.md)")
+    private @Nullable String invariant;
+
     @Option(names = "--junit-xml", paramLabel = "FILE", description = "also write the verdicts as a JUnit report")
     private @Nullable Path junitXml;
 
@@ -212,6 +221,11 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--summary prints text: use --go-on for the divergences of each trace in --format json");
         }
+        if (invariant != null && (merge || isLive || byTheBook || html != null || !without.isEmpty())) {
+            throw new IllegalArgumentException(
+                    "--invariant takes complete files with all servers, and cannot be combined"
+                            + " with -, --merge, --follow, --by-the-book, --without or --html");
+        }
         AtomicFile.check(junitXml);
         AtomicFile.check(coverage);
         AtomicFile.check(html);
@@ -233,7 +247,7 @@ final class ValidateCommand implements Callable<Integer> {
         }
         CompleteTraces complete = new CompleteTraces(new Judge(options(), acceptance(), goOn), without);
         if (!merge && traces.size() > 1) {
-            return finish(complete.each(traces), false);
+            return finish(withInvariant(complete.each(traces)), false);
         }
         TraceReport report = complete.run(traces);
         singleVerdict = complete.decided();
@@ -241,7 +255,20 @@ final class ValidateCommand implements Callable<Integer> {
         if (html != null && isMessageLog) {
             throw new IllegalArgumentException("--html draws a trace, not a log of messages");
         }
-        return finish(List.of(report), false);
+        return finish(withInvariant(List.of(report)), false);
+    }
+
+    private List<TraceReport> withInvariant(List<TraceReport> reports) throws IOException {
+        if (invariant == null) {
+            return reports;
+        }
+        FormulaArgument argument = FormulaArgument.of(invariant);
+        TraceFormulas formulas = new TraceFormulas(isOfMembers -> argument.parse(SpecFiles.extract(), isOfMembers));
+        List<TraceReport> checked = new ArrayList<>();
+        for (TraceReport report : reports) {
+            checked.add(formulas.addTo(report));
+        }
+        return checked;
     }
 
     private Acceptance acceptance() {

@@ -45,7 +45,10 @@ class SessionsTest {
             "#!/bin/sh\nexec \"$JAVA\" -XX:TieredStopAtLevel=1 " + Main.class.getName() + " \"$@\"\n";
 
     /** The beginnings of the verdicts with exit code 1. */
-    private static final Pattern FAILS = Pattern.compile("does not conform|[^:]+:\\d+: ");
+    private static final Pattern FAILS = Pattern.compile("does not conform|[^:]+:\\d+: |\\w+: refuted");
+
+    /** The beginning of the answer with exit code 3. */
+    private static final Pattern IS_OPEN = Pattern.compile("\\w+: neither proved");
 
     private record Result(int exitCode, List<String> lines) {}
 
@@ -94,7 +97,10 @@ class SessionsTest {
             List<String> shown = part.lines().skip(1).toList();
             Result result = run(command);
             boolean fails = shown.stream().anyMatch(line -> FAILS.matcher(line).lookingAt());
-            assertEquals(fails ? 1 : 0, result.exitCode(), command + "\n" + String.join("\n", result.lines()));
+            boolean isOpen =
+                    shown.stream().anyMatch(line -> IS_OPEN.matcher(line).lookingAt());
+            assertEquals(
+                    fails ? 1 : isOpen ? 3 : 0, result.exitCode(), command + "\n" + String.join("\n", result.lines()));
             lines.add("$ " + command);
             lines.addAll(currentLines(shown, result.lines()));
         }

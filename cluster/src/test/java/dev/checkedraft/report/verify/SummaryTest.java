@@ -38,7 +38,7 @@ class SummaryTest {
 
     private static ProofVerdict proved(String claim, String action, ProofVerdict.Result result) {
         Obligation obligation = new Obligation(claim, action, List.of(), 1, 1, List.of(), "goal of " + claim, "");
-        return new ProofVerdict(obligation, result, 0.25, 1000, "", List.of());
+        return new ProofVerdict(obligation, result, 0.25, 1000, "");
     }
 
     private void add(ProofVerdict.Result result, @Nullable String difference) throws IOException, InterruptedException {

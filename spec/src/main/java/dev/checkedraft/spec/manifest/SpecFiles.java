@@ -73,6 +73,20 @@ public final class SpecFiles {
         }
     }
 
+    /** Copies these files to a new temporary directory, which is deleted when this JVM ends. */
+    public SpecFiles copy() throws IOException {
+        Path directory = Cleanup.temporaryDirectory("spec");
+        for (Path folder : folders()) {
+            Path target = Files.createDirectories(directory.resolve(root.relativize(folder)));
+            try (Stream<Path> files = Files.list(folder)) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    Files.copy(file, target.resolve(folder.relativize(file)));
+                }
+            }
+        }
+        return in(directory);
+    }
+
     /** The top directory. */
     public Path root() {
         return root;

@@ -10,6 +10,7 @@ import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.ActionPath;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,8 +34,28 @@ final class Claims {
     /** For each claim about steps that is taken from a module extended, the relation of whose steps it is proved. */
     private final Map<String, String> provedOf;
 
-    private Claims(Path file, Plan own, @Nullable Plan base, Map<String, Claim> taken, Map<String, String> provedOf) {
+    /** The claims whose entries have no sort, and are yet to be completed. */
+    private final Set<String> unplanned;
+
+    private Claims(Claims other, Plan plan) {
+        this.file = other.file;
+        this.plan = plan;
+        this.extended = other.extended;
+        this.instantiated = other.instantiated;
+        this.taken = other.taken;
+        this.provedOf = other.provedOf;
+        this.unplanned = other.unplanned;
+    }
+
+    private Claims(
+            Path file,
+            Plan own,
+            @Nullable Plan base,
+            Map<String, Claim> taken,
+            Map<String, String> provedOf,
+            Set<String> unplanned) {
         this.file = file;
+        this.unplanned = unplanned;
         boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
         this.extended = isExtension ? base : null;
         this.instantiated = isExtension ? null : base;
@@ -51,7 +72,10 @@ final class Claims {
      */
     static Claims read(Path folder, String name) throws IOException {
         Path file = folder.resolve(name + ".json");
-        Plan own = Plan.read(file);
+        Plan written = Plan.read(file);
+        Set<String> unplanned = new HashSet<>();
+        written.claims().stream().filter(claim -> claim.sort() == null).forEach(claim -> unplanned.add(claim.name()));
+        Plan own = unplanned.isEmpty() ? written : withSorts(written, folder.resolveSibling(""));
         if (own.inherits().size() > 1) {
             throw new IOException(file + ": inherits names more than one plan");
         }
@@ -71,8 +95,47 @@ final class Claims {
                 }
             }
         }
-        Claims claims = new Claims(file, own, base, taken, provedOf);
+        Claims claims = new Claims(file, own, base, taken, provedOf, unplanned);
         claims.check();
+        return claims;
+    }
+
+    /** A claim without a sort is about steps if it has a prime, and otherwise an invariant. */
+    private static Plan withSorts(Plan plan, Path spec) throws IOException {
+        SpecTree tree = SpecTree.read(spec, plan.module());
+        List<Claim> claims = new ArrayList<>();
+        for (Claim claim : plan.claims()) {
+            boolean isOfState = TemporalFormula.mismatch(tree.definition(claim.name()), Sort.INVARIANT) == null;
+            claims.add(claim.sort() != null ? claim : claim.as(isOfState ? Sort.INVARIANT : Sort.STEP));
+        }
+        return plan.with(plan.refinements(), claims);
+    }
+
+    /** The claims whose entries are left to {@link PlanSearch}. */
+    List<Claim> unplanned() {
+        return plan.claims().stream()
+                .filter(claim -> unplanned.contains(claim.name()))
+                .toList();
+    }
+
+    /** The same with another entry for a claim, which is checked like one that is read. */
+    Claims with(Claim entry) {
+        List<Claim> claims = new ArrayList<>(plan.claims());
+        claims.replaceAll(claim -> claim.name().equals(entry.name()) ? entry : claim);
+        return checked(plan.with(plan.refinements(), claims));
+    }
+
+    Claims with(Refinement entry) {
+        return checked(plan.with(List.of(entry), plan.claims()));
+    }
+
+    private Claims checked(Plan other) {
+        Claims claims = new Claims(this, other);
+        try {
+            claims.check();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
         return claims;
     }
 

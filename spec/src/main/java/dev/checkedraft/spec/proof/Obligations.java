@@ -128,6 +128,23 @@ final class Obligations {
         return all;
     }
 
+    /** Of these, only those of the chosen claims and refinements, and not those of the initial state. */
+    List<Obligation> ofClaims(List<ActionPath> steps, Predicate<String> actions) {
+        if (actions.test("")) {
+            consequences();
+        }
+        for (int k = 0; k < steps.size(); k++) {
+            ActionPath step = steps.get(k);
+            if (actions.test(step.action()) && !plan.impossible().contains(step.toString()) && !step.isUndefined()) {
+                step(step, k);
+                for (Refinement refinement : refinements) {
+                    refined(refinement, step, k);
+                }
+            }
+        }
+        return all;
+    }
+
     private void ofStep(ActionPath step, int number) {
         if (plan.impossible().contains(step.toString())) {
             impossible(IMPOSSIBLE, step, number);

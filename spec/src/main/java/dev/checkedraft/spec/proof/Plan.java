@@ -1,6 +1,8 @@
 package dev.checkedraft.spec.proof;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.proof.smt.Lists;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * What to prove of a spec, in which order, and with which hints for the solver. It is read from a file next to the
@@ -83,6 +86,27 @@ record Plan(
                 claims);
     }
 
+    /** The same plan with other entries. */
+    Plan with(List<Refinement> otherRefinements, List<Claim> otherClaims) {
+        return new Plan(
+                inherits,
+                module,
+                init,
+                next,
+                actions,
+                assumptions,
+                kinds,
+                named,
+                closed,
+                unreachable,
+                impossible,
+                defined,
+                definedAfter,
+                total,
+                otherRefinements,
+                otherClaims);
+    }
+
     private static Set<String> union(Set<String> a, Set<String> b) {
         Set<String> all = new LinkedHashSet<>(a);
         all.addAll(b);
@@ -100,7 +124,11 @@ record Plan(
      * @param steps for each action of this spec, the corresponding action of the other
      */
     record Refinement(
-            String name, String init, String next, List<String> assumptions, List<String> uses, List<Match> steps) {}
+            String name, String init, String next, List<String> assumptions, List<String> uses, List<Match> steps) {
+        Refinement using(List<String> facts) {
+            return new Refinement(name, init, next, assumptions, facts, steps);
+        }
+    }
 
     /**
      * The action of the other spec that corresponds to an action of this one.
@@ -147,6 +175,8 @@ record Plan(
      * A claim to prove.
      *
      * @param name the operator that defines it
+     * @param sort null in an entry that leaves its sort and its uses to {@link PlanSearch}; {@link Claims} has no such
+     *     entry
      * @param uses what its proof may use: invariants and consequences of the state before the step or, with a prime,
      *     after it; and claims about the step
      * @param hides variables whose change in the step is hidden from the solver, which knows only the claims used about
@@ -157,7 +187,7 @@ record Plan(
      */
     record Claim(
             String name,
-            Sort sort,
+            @JsonSetter(nulls = Nulls.SET) @Nullable Sort sort,
             List<String> uses,
             List<String> hides,
             List<String> opens,
@@ -176,6 +206,28 @@ record Plan(
                     own.hides.isEmpty() ? hides : own.hides,
                     own.hints,
                     own.cases);
+        }
+
+        Claim as(Sort other) {
+            return new Claim(name, other, uses, hides, opens, witnesses, help);
+        }
+
+        Claim using(List<String> facts) {
+            return new Claim(name, sort, facts, hides, opens, witnesses, help);
+        }
+
+        Claim opening(List<String> operators) {
+            return new Claim(name, sort, uses, hides, operators, witnesses, help);
+        }
+
+        /** The claim with this help instead of its own, which then alone says what is used and hidden. */
+        Claim helpedBy(List<Help> other) {
+            return new Claim(name, sort, List.of(), List.of(), opens, witnesses, other);
+        }
+
+        /** The claim without anything that helps the solver. */
+        Claim plain() {
+            return new Claim(name, sort, List.of(), List.of(), opens, Map.of(), List.of());
         }
 
         /** The claim as a module calls it that has an instance of this one's. */
@@ -201,7 +253,15 @@ record Plan(
             List<String> uses,
             List<String> hides,
             List<String> hints,
-            List<String> cases) {}
+            List<String> cases) {
+        Help using(List<String> facts) {
+            return new Help(action, because, facts, hides, hints, cases);
+        }
+
+        Help hiding(List<String> variables) {
+            return new Help(action, because, uses, variables, hints, cases);
+        }
+    }
 
     /** Reads a plan, without the one that it builds on, see {@link Claims}. */
     static Plan read(Path file) throws IOException {

@@ -1,22 +1,13 @@
 package dev.checkedraft.spec.proof;
 
-import java.util.List;
-
 /**
  * The solver's verdict on an obligation.
  *
  * @param seconds the time taken
  * @param effort the effort in the solver's resource units, which is reproducible
  * @param reason why it is not proved, in the solver's words; empty if it is
- * @param candidate if not proved, a possible counterexample, one value per line. It may be spurious, since the solver
- *     does not instantiate its axioms for all values
  */
-public record ProofVerdict(
-        Obligation obligation, Result result, double seconds, long effort, String reason, List<String> candidate) {
-    public ProofVerdict {
-        candidate = List.copyOf(candidate);
-    }
-
+public record ProofVerdict(Obligation obligation, Result result, double seconds, long effort, String reason) {
     /** The possible results. */
     public enum Result {
         /** The claim is proved. */

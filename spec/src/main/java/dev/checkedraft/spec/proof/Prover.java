@@ -232,7 +232,7 @@ public record Prover(int threads, int limit, int seed) {
             if (solver.check() == Status.UNSATISFIABLE) {
                 double seconds = (System.nanoTime() - start) / 1e9;
                 long effort = effort(solver) - before;
-                proved.put(k, new ProofVerdict(group.get(k), Result.PROVED, seconds, effort, "", List.of()));
+                proved.put(k, new ProofVerdict(group.get(k), Result.PROVED, seconds, effort, ""));
             }
             solver.pop();
         }
@@ -264,8 +264,7 @@ public record Prover(int threads, int limit, int seed) {
         long start = System.nanoTime();
         int most = obligation.isOfConsistency() ? Math.max(1, limit / CONTRADICTIONS) : limit;
         Solver solver = solver(context, most);
-        BoolExpr[] assertions = parse(commands(obligation.text()), context);
-        solver.add(assertions);
+        solver.add(parse(commands(obligation.text()), context));
         long before = effort(solver);
         Status status = solver.check();
         double seconds = (System.nanoTime() - start) / 1e9;
@@ -273,17 +272,16 @@ public record Prover(int threads, int limit, int seed) {
         boolean refuted = status == Status.UNSATISFIABLE;
         if (refuted && obligation.isOfConsistency()) {
             String reason = "no step can go this way, or the equations for the new values contradict each other";
-            return new ProofVerdict(obligation, Result.CONTRADICTION, seconds, effort, reason, List.of());
+            return new ProofVerdict(obligation, Result.CONTRADICTION, seconds, effort, reason);
         }
         if (refuted || obligation.isOfConsistency()) {
-            return new ProofVerdict(obligation, Result.PROVED, seconds, refuted ? effort : 0, "", List.of());
+            return new ProofVerdict(obligation, Result.PROVED, seconds, refuted ? effort : 0, "");
         }
         Result result = effort >= limit ? Result.LIMIT : Result.OPEN;
-        return new ProofVerdict(
-                obligation, result, seconds, effort, solver.getReasonUnknown(), candidate(solver, assertions));
+        return new ProofVerdict(obligation, result, seconds, effort, solver.getReasonUnknown());
     }
 
-    private Solver solver(Context context, int mostEffort) {
+    Solver solver(Context context, int mostEffort) {
         Solver solver = context.mkSimpleSolver();
         Params params = context.mkParams();
         // Instantiate quantifiers by triggers only, so that the solver gives up quickly when no trigger matches.
@@ -294,27 +292,18 @@ public record Prover(int threads, int limit, int seed) {
         return solver;
     }
 
-    private static BoolExpr[] parse(String commands, Context context) {
+    static BoolExpr[] parse(String commands, Context context) {
         return context.parseSMTLIB2String(commands, new Symbol[0], new Sort[0], new Symbol[0], new FuncDecl<?>[0]);
     }
 
     /** The effort that all solvers of the context have spent so far. */
-    private static long effort(Solver solver) {
+    static long effort(Solver solver) {
         Statistics.Entry count = solver.getStatistics().get("rlimit count");
         return count == null ? 0 : Integer.toUnsignedLong(count.getUIntValue());
     }
 
-    private static List<String> candidate(Solver solver, BoolExpr... assertions) {
-        try {
-            return Candidate.lines(solver.getModel(), assertions);
-        } catch (Z3Exception e) {
-            // There may be no model if the solver was stopped at its limit.
-            return List.of();
-        }
-    }
-
     /** Removes the commands that Z3's parser for a single solver rejects. */
-    private static String commands(String text) {
+    static String commands(String text) {
         return text.replace("(set-logic ALL)\n", "").replace("(check-sat)\n", "");
     }
 }

@@ -56,7 +56,7 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
      * in the initial state only, or in no state that has no next one; with a prime, an invariant would be assumed of the
      * step that it is to be shown of.
      */
-    static @Nullable String mismatch(OpDefNode definition, Sort sort) {
+    static @Nullable String mismatch(OpDefNode definition, @Nullable Sort sort) {
         if (sort != Sort.STEP) {
             return definition.getLevel() > LevelConstants.VariableLevel
                     ? "is said to be about one state, but it is about a step: is its sort \"step\"?"

@@ -8,7 +8,7 @@ import java.util.Map;
 /**
  * Sorts variables and message fields in the order in which Raft.tla declares them, since TLC's order depends on hashes.
  */
-final class ReadingOrder {
+public final class ReadingOrder {
     private static final List<String> VARIABLES = List.of(
             "currentTerm", "votedFor", "log", "role", "commitIndex", "votesGranted", "votesRefused", "matchIndex");
     private static final List<String> FIELDS = List.of(
@@ -32,12 +32,12 @@ final class ReadingOrder {
      * Returns a sorted, modifiable copy. Variables that Raft does not declare follow the others, and messages come
      * last.
      */
-    static Map<String, TlaValue> ofVariables(Map<String, TlaValue> state) {
+    public static Map<String, TlaValue> ofVariables(Map<String, TlaValue> state) {
         return sorted(state, VARIABLES);
     }
 
     /** Returns a sorted, modifiable copy. Unknown fields come last. */
-    static Map<String, TlaValue> ofFields(Map<String, TlaValue> message) {
+    public static Map<String, TlaValue> ofFields(Map<String, TlaValue> message) {
         return sorted(message, FIELDS);
     }
 

@@ -8,12 +8,21 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Finds the first error in the output of TLC's parser, which has no markers, and formats it as one line. */
-final class SyntaxErrorReader {
+public final class SyntaxErrorReader {
     private static final int MAX_LINES = 10_000;
     private static final Pattern PARSING = Pattern.compile("^Parsing file (?:\\S*[/\\\\])?(\\S+)");
     private static final Pattern AT = Pattern.compile(" at line (\\d+), col(?:umn)? (\\d+)\\.?");
 
     private final List<String> lines = new ArrayList<>();
+
+    SyntaxErrorReader() {}
+
+    /** The first error in the parser's whole output; empty if there is none. */
+    public static Optional<String> first(String output) {
+        SyntaxErrorReader reader = new SyntaxErrorReader();
+        output.lines().forEach(reader::line);
+        return reader.error();
+    }
 
     void line(String line) {
         if (lines.size() < MAX_LINES) {

@@ -107,8 +107,7 @@ public final class Summary {
             if (!verdict.isProved()) {
                 failure(
                         "The proof of " + spec + ": " + verdict.obligation(),
-                        "to prove: " + verdict.obligation().goal() + "\n" + verdict.reason() + "\n"
-                                + String.join("\n", verdict.candidate()),
+                        verdict.reason() + "\nraft prove --module " + spec + " says why",
                         "");
             }
         }

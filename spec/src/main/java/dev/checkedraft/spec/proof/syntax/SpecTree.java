@@ -294,16 +294,29 @@ public final class SpecTree {
         return "";
     }
 
-    /** The source text of a node, on one line. */
-    public String text(SemanticNode node) {
-        Location at = node.getLocation();
-        List<String> file = lines.computeIfAbsent(at.source(), name -> {
+    /** The lines of an operator's definition, as written. */
+    public List<String> lines(String operator) {
+        Location at = definition(operator).getSource().getLocation();
+        List<String> file = file(at);
+        return at.beginLine() < 1 || at.endLine() > file.size()
+                ? List.of()
+                : file.subList(at.beginLine() - 1, at.endLine());
+    }
+
+    private List<String> file(Location at) {
+        return lines.computeIfAbsent(at.source(), name -> {
             try {
                 return Files.readAllLines(folder.resolve(name + ".tla"));
             } catch (IOException e) {
                 return List.of();
             }
         });
+    }
+
+    /** The source text of a node, on one line. */
+    public String text(SemanticNode node) {
+        Location at = node.getLocation();
+        List<String> file = file(at);
         if (at.beginLine() < 1 || at.endLine() > file.size()) {
             return "";
         }

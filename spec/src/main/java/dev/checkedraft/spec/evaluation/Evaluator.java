@@ -1,0 +1,83 @@
+package dev.checkedraft.spec.evaluation;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.reflect.InvocationTargetException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * TLC's evaluator for one module. TLC keeps the variables of a module in global state, and the validator has its own
+ * module there. So each evaluator loads TLC's classes anew, which takes about a second.
+ */
+public interface Evaluator {
+    /** A state in which no constant and no variable has a value yet. */
+    State newState();
+
+    /**
+     * Loads a module.
+     *
+     * @param init its initial predicate, and {@code next} its next-state relation, without which TLC loads no module
+     * @param constants the names of its constants
+     * @throws IOException if TLC cannot load it
+     */
+    static Evaluator of(Path folder, String module, String init, String next, List<String> constants)
+            throws IOException {
+        Path config = Files.createTempFile("checked-raft-", ".cfg");
+        try {
+            // Each state has its own values for them.
+            Files.writeString(
+                    config,
+                    constants.stream()
+                            .map(name -> "CONSTANT " + name + " = " + name + "\n")
+                            .collect(Collectors.joining("", "INIT " + init + "\nNEXT " + next + "\n", "")));
+            return (Evaluator) new Loader()
+                    .loadClass(Loader.INSIDE + "Evaluator")
+                    .getConstructor(Path.class, String.class, Path.class)
+                    .newInstance(folder, module, config);
+        } catch (InvocationTargetException e) {
+            throw new IOException("TLC cannot load " + module + ".tla: " + e.getCause(), e);
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("TLC's evaluator is missing", e);
+        } finally {
+            Files.delete(config);
+        }
+    }
+
+    /** Defines its own copies of TLC's classes, and of those that use them. */
+    final class Loader extends ClassLoader {
+        private static final String INSIDE = "dev.checkedraft.spec.evaluation.Tlc";
+        private static final List<String> OWN =
+                List.of("tlc2.", "tla2sany.", "util.", "pcal.", INSIDE, "dev.checkedraft.spec.proof.syntax.");
+
+        private Loader() {
+            super(Evaluator.class.getClassLoader());
+        }
+
+        @Override
+        protected Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+            if (OWN.stream().noneMatch(name::startsWith)) {
+                return super.loadClass(name, resolve);
+            }
+            synchronized (getClassLoadingLock(name)) {
+                Class<?> loaded = findLoadedClass(name);
+                return loaded == null ? findClass(name) : loaded;
+            }
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            try (InputStream in = getResourceAsStream(name.replace('.', '/') + ".class")) {
+                if (in == null) {
+                    throw new ClassNotFoundException(name);
+                }
+                byte[] bytes = in.readAllBytes();
+                return defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,52 @@
+package dev.checkedraft.spec.evaluation;
+
+import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.spec.result.TlaValue;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The part of a formula because of which it does not hold.
+ *
+ * @param text the part, as written
+ * @param bound the values of the names that the quantifiers around it bind, from the outermost
+ * @param operands if the part is a comparison, the values of its sides, by their text
+ * @param error why the part has no truth value, in TLC's words; null if it is false
+ */
+public record Failure(
+        Place place,
+        String text,
+        Map<String, TlaValue> bound,
+        Map<String, TlaValue> operands,
+        @Nullable String error) {
+
+    /** Whether the formula is false, and not just without a value. */
+    public boolean isFalse() {
+        return error == null;
+    }
+
+    /** The failure in words: the part, and below it the values. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>(List.of((isFalse() ? "false: " : "no value: ") + text));
+        if (!bound.isEmpty()) {
+            lines.add("  for " + equations(bound));
+        }
+        if (!operands.isEmpty()) {
+            lines.add("  where " + equations(operands));
+        }
+        if (error != null) {
+            lines.add("  TLC: " + error);
+        }
+        return lines;
+    }
+
+    /** Values by name, as in {@code i = n1, k = 2}. */
+    public static String equations(Map<String, TlaValue> values) {
+        StringJoiner text = new StringJoiner(", ");
+        values.forEach((name, value) -> text.add(name + " = " + value));
+        return text.toString();
+    }
+}

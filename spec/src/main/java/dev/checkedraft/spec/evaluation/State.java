@@ -1,0 +1,45 @@
+package dev.checkedraft.spec.evaluation;
+
+import dev.checkedraft.spec.result.TlaValue;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Values for the constants and variables of an {@link Evaluator}'s module. A state is for one thread at a time; several
+ * states of one evaluator may be used concurrently.
+ */
+public interface State {
+    /** Gives a value to a variable or a constant, or replaces a definition without parameters, such as {@code Nat}. */
+    void set(String name, TlaValue value);
+
+    /** Changes the value of a function for one argument. */
+    void set(String variable, TlaValue argument, TlaValue value);
+
+    /** Keeps the first elements of the sequence {@code variable[argument]}, and appends others. */
+    void splice(String variable, TlaValue argument, int kept, List<TlaValue> appended);
+
+    /** Adds an element to a variable or constant that is a set; returns whether it is new. */
+    boolean add(String name, TlaValue element);
+
+    /** The values of the variables that have one. */
+    Map<String, TlaValue> variables();
+
+    /** Whether the ASSUMEs of the module hold of the constants. */
+    boolean isAssumed();
+
+    /** Why the formula with this name does not hold in this state; null if it does. */
+    @Nullable
+    Failure failure(String formula);
+
+    /** Why a formula such as {@code A} or {@code [][A]_v} does not hold of the step to another state; null if it does. */
+    @Nullable
+    Failure failure(String formula, State after);
+
+    /** The states after this one, by the relation with this name; none if TLC cannot enumerate them. */
+    List<State> successors(String next);
+
+    /** The arguments, by name, with which an action of this relation leads to another state; null if it does not. */
+    @Nullable
+    Map<String, TlaValue> arguments(String next, String action, State after);
+}

@@ -1,0 +1,228 @@
+package dev.checkedraft.spec.evaluation;
+
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.result.ReadingOrder;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.TlaValue;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SymbolNode;
+import tlc2.tool.Action;
+import tlc2.tool.StateVec;
+import tlc2.tool.TLCState;
+import tlc2.tool.impl.FastTool;
+import tlc2.util.Context;
+import tlc2.value.impl.FcnRcdValue;
+import tlc2.value.impl.SetEnumValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import util.ToolIO;
+import util.UniqueString;
+
+/**
+ * The implementation of {@link Evaluator}. It and the other classes whose names begin with "Tlc" run in the evaluator's
+ * class loader, and only there.
+ */
+public final class TlcEvaluator implements Evaluator {
+    private final FastTool tool;
+    private final SourceText sources;
+    private final Map<String, OpDeclNode> variables = new LinkedHashMap<>();
+
+    /** The state whose constants the tool has. */
+    private @Nullable TlcState current;
+
+    public TlcEvaluator(Path folder, String module, Path config) {
+        ToolIO.setMode(ToolIO.TOOL);
+        String withoutExtension = config.toString().replaceFirst("\\.cfg$", "");
+        tool = new FastTool(folder.toString(), module, withoutExtension, new SpecTree.InFolder(folder));
+        sources = new SourceText(List.of(folder));
+        for (OpDeclNode variable : tool.getRootModule().getVariableDecls()) {
+            variables.put(variable.getName().toString(), variable);
+        }
+        // TLC has evaluated the definitions without variables once, with the placeholders for the constants.
+        for (ModuleNode each : tool.getSpecProcessor().getModuleTbl().getModuleNodes()) {
+            for (OpDefNode definition : each.getOpDefs()) {
+                if (definition.getArity() == 0 && !SpecTree.isStandard(definition)) {
+                    definition.setToolObject(tool.getId(), definition);
+                }
+            }
+        }
+    }
+
+    @Override
+    public State newState() {
+        return new TlcState(TLCState.Empty.createEmpty(), new HashMap<>());
+    }
+
+    private OpDefNode definition(String name) {
+        OpDefNode definition = tool.getRootModule().getOpDef(name);
+        if (definition == null) {
+            throw new IllegalArgumentException(tool.getRootName() + " has no operator " + name);
+        }
+        return definition;
+    }
+
+    private SymbolNode symbol(String name) {
+        return Stream.<SymbolNode>of(tool.getRootModule().getConstantDecls())
+                .filter(constant -> constant.getName().equals(name))
+                .findFirst()
+                .orElseGet(() -> definition(name));
+    }
+
+    /** A state. Its methods lock the evaluator, because TLC's tables of names and the tool's constants are shared. */
+    private final class TlcState implements State {
+        private final TLCState state;
+        private final Map<String, Value> constants;
+
+        TlcState(TLCState state, Map<String, Value> constants) {
+            this.state = state;
+            this.constants = constants;
+        }
+
+        private Value get(String name) {
+            OpDeclNode variable = variables.get(name);
+            Value value = variable == null ? constants.get(name) : (Value) state.lookup(variable.getName());
+            if (value == null) {
+                throw new IllegalStateException(name + " has no value");
+            }
+            return value;
+        }
+
+        private void put(String name, Value value) {
+            OpDeclNode variable = variables.get(name);
+            if (variable == null) {
+                constants.put(name, value);
+                current = null;
+            } else {
+                state.bind(variable.getName(), value);
+            }
+        }
+
+        @Override
+        public void set(String name, TlaValue value) {
+            synchronized (tool) {
+                put(name, TlcValues.of(value));
+            }
+        }
+
+        @Override
+        public void set(String variable, TlaValue argument, TlaValue value) {
+            synchronized (tool) {
+                put(variable, TlcValues.of(argument), TlcValues.of(value));
+            }
+        }
+
+        private void put(String variable, Value argument, Value value) {
+            FcnRcdValue function = (FcnRcdValue) get(variable);
+            Value[] values = function.values.clone();
+            values[Arrays.asList(function.domain).indexOf(argument)] = value;
+            put(variable, new FcnRcdValue(function.domain, values, true));
+        }
+
+        @Override
+        public void splice(String variable, TlaValue argument, int kept, List<TlaValue> appended) {
+            synchronized (tool) {
+                Value at = TlcValues.of(argument);
+                Value[] old = ((TupleValue) ((FcnRcdValue) get(variable)).select(at)).elems;
+                Value[] elements = new Value[kept + appended.size()];
+                System.arraycopy(old, 0, elements, 0, kept);
+                System.arraycopy(TlcValues.of(appended), 0, elements, kept, appended.size());
+                put(variable, at, new TupleValue(elements));
+            }
+        }
+
+        @Override
+        public boolean add(String name, TlaValue element) {
+            synchronized (tool) {
+                SetEnumValue old = (SetEnumValue) get(name);
+                SetEnumValue more = TlcValues.with(old, TlcValues.of(element));
+                put(name, more);
+                return more.elems.size() > old.elems.size();
+            }
+        }
+
+        @Override
+        public Map<String, TlaValue> variables() {
+            synchronized (tool) {
+                Map<String, TlaValue> values = new TreeMap<>();
+                for (String name : variables.keySet()) {
+                    if (state.lookup(UniqueString.uniqueStringOf(name)) instanceof Value value) {
+                        values.put(name, TlcValues.from(value));
+                    }
+                }
+                return ReadingOrder.ofVariables(values);
+            }
+        }
+
+        /** Makes the tool use this state's constants. */
+        @SuppressWarnings("ReferenceEquality") // states have no equality but identity
+        private TlcFormulas formulas(TLCState after) {
+            if (current != this) {
+                constants.forEach((name, value) -> symbol(name).setToolObject(tool.getId(), value));
+                current = this;
+            }
+            return new TlcFormulas(tool, sources, state, after);
+        }
+
+        @Override
+        public boolean isAssumed() {
+            synchronized (tool) {
+                TlcFormulas formulas = formulas(TLCState.Empty);
+                return Stream.of(tool.getAssumptions()).allMatch(one -> formulas.failure(one) == null);
+            }
+        }
+
+        @Override
+        public @Nullable Failure failure(String formula) {
+            synchronized (tool) {
+                return formulas(TLCState.Empty).failure(definition(formula).getBody());
+            }
+        }
+
+        @Override
+        public @Nullable Failure failure(String formula, State after) {
+            synchronized (tool) {
+                return formulas(((TlcState) after).state)
+                        .failure(definition(formula).getBody());
+            }
+        }
+
+        @Override
+        public List<State> successors(String next) {
+            synchronized (tool) {
+                formulas(TLCState.Empty);
+                StateVec found;
+                try {
+                    found = tool.getNextStates(new Action(definition(next).getBody(), Context.Empty), state);
+                } catch (RuntimeException e) {
+                    // Some action has no value in this state.
+                    return List.of();
+                }
+                List<State> successors = new ArrayList<>();
+                for (int k = 0; k < found.size(); k++) {
+                    successors.add(new TlcState(found.elementAt(k), constants));
+                }
+                return successors;
+            }
+        }
+
+        @Override
+        public @Nullable Map<String, TlaValue> arguments(String next, String action, State after) {
+            synchronized (tool) {
+                return formulas(((TlcState) after).state)
+                        .arguments(definition(next).getBody(), Context.Empty, action);
+            }
+        }
+    }
+}

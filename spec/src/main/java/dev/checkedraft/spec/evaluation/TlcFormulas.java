@@ -1,0 +1,257 @@
+package dev.checkedraft.spec.evaluation;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.TlaValue;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.Subst;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.st.Location;
+import tlc2.tool.EvalControl;
+import tlc2.tool.IContextEnumerator;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
+import tlc2.tool.impl.FastTool;
+import tlc2.util.Context;
+import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.Value;
+
+/**
+ * Looks into formulas about a state or a step. TLC alone decides whether a formula holds; this class then asks it about
+ * the parts, to say why.
+ */
+final class TlcFormulas {
+    private static final Set<String> COMPARISONS =
+            Set.of("=", "/=", "<", ">", "\\leq", "\\geq", "\\in", "\\notin", "\\subseteq");
+
+    /** A longer value is not shown, and a longer error is cut. */
+    private static final int LONGEST = 200;
+
+    private final FastTool tool;
+    private final SourceText sources;
+    private final TLCState before;
+    private final TLCState after;
+
+    TlcFormulas(FastTool tool, SourceText sources, TLCState before, TLCState after) {
+        this.tool = tool;
+        this.sources = sources;
+        this.before = before;
+        this.after = after;
+    }
+
+    private Value value(SemanticNode node, Context context) {
+        return tool.eval(node, context, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD);
+    }
+
+    private boolean holds(SemanticNode node, Context context) {
+        try {
+            return value(node, context) instanceof BoolValue truth && truth.val;
+        } catch (RuntimeException | StackOverflowError e) {
+            return false;
+        }
+    }
+
+    // ------------------------------------------------------------------------------------- why a formula does not hold
+
+    @Nullable
+    Failure failure(SemanticNode formula) {
+        return failure(formula, Context.Empty, Map.of());
+    }
+
+    private @Nullable Failure failure(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+        if (!isTemporal(node) && holds(node, context)) {
+            return null;
+        }
+        Failure part = inPart(node, context, bound);
+        if (isTemporal(node)) {
+            return part;
+        }
+        Failure whole = here(node, context, bound);
+        // A long definition, such as a next-state relation, is better known by its name.
+        boolean isPartClearer = part != null
+                && part.text().length() <= Math.max(2 * LONGEST, whole.text().length());
+        return part != null && isPartClearer && part.isFalse() == whole.isFalse() ? part : whole;
+    }
+
+    private static boolean isTemporal(SemanticNode node) {
+        return node instanceof LevelNode formula && formula.getLevel() == LevelConstants.TemporalLevel;
+    }
+
+    /** The failure of the first part on which the formula depends; null if it has no such parts. */
+    private @Nullable Failure inPart(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+        if (node instanceof LetInNode let) {
+            return failure(let.getBody(), context, bound);
+        } else if (node instanceof SubstInNode instance) {
+            return failure(instance.getBody(), within(instance, context), bound);
+        }
+        if (!(node instanceof OpApplNode application)) {
+            return null;
+        }
+        SemanticNode[] args = application.getArgs();
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            // An operator with arguments says more by its name than by its parts.
+            return args.length == 0 ? failure(definition.getBody(), context, bound) : null;
+        }
+        return switch (Nodes.operator(node)) {
+            case "$ConjList", "\\land" -> inConjuncts(application, context, bound);
+            case "[]", "$SquareAct" -> failure(args[0], context, bound);
+            case "=>" -> holds(args[0], context) ? failure(args[1], context, bound) : null;
+            case "$IfThenElse" -> failure(args[holds(args[0], context) ? 1 : 2], context, bound);
+            case "$BoundedForall" -> inInstances(application, context, bound);
+            default -> null;
+        };
+    }
+
+    private @Nullable Failure inConjuncts(OpApplNode node, Context context, Map<String, TlaValue> bound) {
+        for (SemanticNode part : node.getArgs()) {
+            // In P /\ [][A]_v, P is only about the initial state.
+            Failure failure = isTemporal(node) && !isTemporal(part) ? null : failure(part, context, bound);
+            if (failure != null) {
+                return failure;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Failure inInstances(OpApplNode node, Context context, Map<String, TlaValue> bound) {
+        try {
+            IContextEnumerator instances = tool.contexts(node, context, before, after, EvalControl.Clear);
+            for (Context one = instances.nextElement(); one != null; one = instances.nextElement()) {
+                if (!holds(node.getArgs()[0], one)) {
+                    Map<String, TlaValue> more = new LinkedHashMap<>(bound);
+                    for (FormalParamNode[] group : node.getBdedQuantSymbolLists()) {
+                        for (FormalParamNode name : group) {
+                            if (one.lookup(name) instanceof Value value) {
+                                more.put(name.getName().toString(), TlcValues.from(value));
+                            }
+                        }
+                    }
+                    return failure(node.getArgs()[0], one, more);
+                }
+            }
+            return null;
+        } catch (RuntimeException e) {
+            // TLC cannot enumerate the set, which it says of the whole quantifier.
+            return null;
+        }
+    }
+
+    private Failure here(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+        String error = null;
+        Map<String, TlaValue> operands = new LinkedHashMap<>();
+        try {
+            Value value = value(node, context);
+            if (!(value instanceof BoolValue)) {
+                error = "It is neither TRUE nor FALSE, but " + brief(value.toString());
+            } else if (COMPARISONS.contains(Nodes.operator(node))) {
+                for (SemanticNode side : Nodes.arguments(node)) {
+                    TlaValue its = TlcValues.from(value(side, context));
+                    String text = text(side);
+                    if (!bound.containsKey(text) && isWorthShowing(its, text)) {
+                        operands.put(text, its);
+                    }
+                }
+            }
+        } catch (RuntimeException e) {
+            error = brief(String.valueOf(e.getMessage()));
+        } catch (StackOverflowError e) {
+            error = "The recursion does not end.";
+        }
+        return new Failure(place(node), text(node), bound, operands, error);
+    }
+
+    private static boolean isWorthShowing(TlaValue value, String text) {
+        return !(value instanceof TlaValue.Opaque)
+                && value.toString().length() <= LONGEST
+                && !value.toString().replace("\"", "").equals(text.replace("\"", ""));
+    }
+
+    private static String brief(String text) {
+        String line = TlcValues.plain(text)
+                .replaceAll("line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
+                .replaceAll("\\s+", " ")
+                .strip();
+        return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + " ...";
+    }
+
+    private static SourceText.Place place(SemanticNode node) {
+        Location at = node.getLocation();
+        return new SourceText.Place(at.source(), at.beginLine(), at.beginColumn(), at.endLine(), at.endColumn());
+    }
+
+    private String text(SemanticNode node) {
+        return sources.text(place(node))
+                .replaceAll("\\\\\\*.*", "")
+                .replaceAll("\\s+", " ")
+                .strip();
+    }
+
+    private Context within(SubstInNode instance, Context context) {
+        Context inner = context;
+        for (Subst substitution : instance.getSubsts()) {
+            inner = inner.cons(substitution.getOp(), tool.getVal(substitution.getExpr(), context, false));
+        }
+        return inner;
+    }
+
+    // ------------------------------------------------------------------------------------------- which step is taken
+
+    /** The arguments of an application of the action, within a formula, that holds of the step; null if none does. */
+    @Nullable
+    Map<String, TlaValue> arguments(SemanticNode node, Context context, String action) {
+        if (!(node instanceof LevelNode formula && formula.getLevel() == LevelConstants.ActionLevel)
+                || !holds(node, context)) {
+            return null;
+        } else if (node instanceof LetInNode let) {
+            return arguments(let.getBody(), context, action);
+        } else if (node instanceof SubstInNode instance) {
+            return arguments(instance.getBody(), within(instance, context), action);
+        }
+        OpApplNode application = (OpApplNode) node;
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && definition.getName().equals(action)) {
+            Map<String, TlaValue> arguments = new LinkedHashMap<>();
+            for (int k = 0; k < definition.getArity(); k++) {
+                arguments.put(
+                        definition.getParams()[k].getName().toString(),
+                        TlcValues.from(value(application.getArgs()[k], context)));
+            }
+            return arguments;
+        } else if (definition != null) {
+            Context inner = tool.getOpContext(definition, application.getArgs(), context, false);
+            return arguments(definition.getBody(), inner, action);
+        }
+        return argumentsInParts(application, context, action);
+    }
+
+    private @Nullable Map<String, TlaValue> argumentsInParts(OpApplNode node, Context context, String action) {
+        Map<String, TlaValue> found = null;
+        if (Nodes.operator(node).equals("$BoundedExists")) {
+            IContextEnumerator instances = tool.contexts(node, context, before, after, EvalControl.Clear);
+            for (Context one = instances.nextElement(); one != null && found == null; one = instances.nextElement()) {
+                found = arguments(node.getArgs()[0], one, action);
+            }
+            return found;
+        }
+        for (SemanticNode part : Nodes.children(node)) {
+            if (found == null && Nodes.operator(part).equals("$Pair")) {
+                SemanticNode[] arm = Nodes.arguments(part);
+                found = Nodes.isOther(arm[0]) || holds(arm[0], context) ? arguments(arm[1], context, action) : null;
+            } else if (found == null) {
+                found = arguments(part, context, action);
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,66 @@
+package dev.checkedraft.spec.invariant;
+
+import dev.checkedraft.spec.manifest.Model;
+import dev.checkedraft.spec.result.CheckResult;
+import dev.checkedraft.spec.run.CheckOptions;
+import dev.checkedraft.spec.run.ModelChecker;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The model in which TLC looks for a run that breaks a user's formula. It has a reduced network only if the formula does
+ * not read {@code messages}.
+ *
+ * @param module the module of the project that it extends
+ * @param with the changes to the configuration
+ * @param bounds its bounds, in words
+ */
+public record FormulaModel(String module, String config, List<String> with, String bounds) {
+    private static final String MODULE = "MCUser";
+
+    /** Far more than the models need. It ends the search for a formula that is slow to evaluate. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    private static final FormulaModel OF_SERVERS =
+            new FormulaModel("MCRaft", "small.cfg", List.of(), "3 servers, 2 terms and 2 entries");
+
+    /** With nothing early, `messages` has exactly what was sent. */
+    private static final FormulaModel OF_MESSAGES = new FormulaModel(
+            "MCHunt", "MCHunt.cfg", List.of("Early = {}", "MaxInputs = 3", "MaxSteps = 7"), "3 servers and 7 steps");
+
+    private static final FormulaModel OF_MEMBERS =
+            new FormulaModel("MCMembership", "MCMembership.cfg", List.of(), "2 servers, 2 terms and 3 entries");
+
+    /** The model for a formula; null if there is none, because all models of changing members have reduced networks. */
+    public static @Nullable FormulaModel of(Formulas formulas, String name) {
+        boolean readsMessages = formulas.reads(name).contains("messages");
+        if (formulas.isOfMembers()) {
+            return readsMessages ? null : OF_MEMBERS;
+        }
+        return readsMessages ? OF_MESSAGES : OF_SERVERS;
+    }
+
+    /** Checks formulas, until one is violated. The run that violates it is a shortest one. */
+    public CheckResult check(Formulas formulas, List<String> names) throws IOException, InterruptedException {
+        StringBuilder text = new StringBuilder(
+                "---- MODULE " + MODULE + " ----\nEXTENDS " + module + "\nUser == INSTANCE " + Formulas.MODULE + "\n");
+        names.forEach(name -> text.append(invariant(name) + " == User!" + name + "\n"));
+        Files.writeString(formulas.files().root().resolve("models").resolve(MODULE + ".tla"), text + "====\n");
+        List<String> changes = new ArrayList<>(with);
+        changes.addAll(List.of("Narrate = TRUE", "no PROPERTIES"));
+        changes.add("INVARIANTS "
+                + String.join(" ", names.stream().map(FormulaModel::invariant).toList()));
+        CheckOptions options = CheckOptions.defaults().withWorkers(1).withTimeout(TIMEOUT);
+        return new ModelChecker(formulas.files(), options)
+                .check(Model.of(MODULE, config, changes, Model.Expectation.ok()));
+    }
+
+    /** What TLC calls a formula. */
+    public static String invariant(String name) {
+        return "User_" + name;
+    }
+}

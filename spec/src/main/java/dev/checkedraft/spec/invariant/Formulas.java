@@ -1,0 +1,233 @@
+package dev.checkedraft.spec.invariant;
+
+import dev.checkedraft.spec.evaluation.Evaluator;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.run.SyntaxErrorReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+
+/**
+ * A user's formulas about the states of Raft, as a module beside the specs. The module extends only Raft.tla or
+ * RaftMembership.tla, so no name of a proof or a model is in the user's way; those have an instance of it.
+ */
+public final class Formulas {
+    static final String MODULE = "UserFormulas";
+
+    /** The name of a formula that is given without one. */
+    private static final String UNNAMED = "Formula";
+
+    /** Far beyond any real file, and little enough for the parser. */
+    private static final int MOST_CHARACTERS = 100_000;
+
+    /** With these, a formula about Raft.tla is also one about RaftMembership.tla. */
+    private static final List<String> OF_RAFT = List.of(
+            "Follower",
+            "Candidate",
+            "Leader",
+            "NoMatch",
+            "Init",
+            "Max(a_, b_)",
+            "Min(a_, b_)",
+            "TermAt(a_, b_)",
+            "LastTerm(a_)");
+
+    private static final Pattern COMMENT = Pattern.compile("(?s:\\(\\*.*?\\*\\))|\\\\\\*.*");
+    private static final Pattern DEFINITIONS =
+            Pattern.compile("\\s*(RECURSIVE\\b|\\w+\\s*(\\([^()]*\\)|\\[[^\\]]*])?\\s*==)");
+
+    private static final Pattern DECLARATION = Pattern.compile("\\b(VARIABLES?|CONSTANTS?|INSTANCE|LOCAL|ASSUME)\\s");
+
+    /** The lines by which a file is a module of its own, so that it opens in an editor. */
+    private static final Pattern FRAME =
+            Pattern.compile("(?m)^[ \\t]*(-{4,}[ \\t]*MODULE\\b.*|EXTENDS\\b.*|={4,}(?s:.*))");
+
+    private static final Pattern PLACE = Pattern.compile(MODULE + "\\.tla:(\\d+)");
+
+    private final SpecFiles files;
+    private final String source;
+    private final boolean isOfMembers;
+    private final List<String> constants;
+
+    /** By the name of each formula, the variables and constants that it reads. */
+    private final Map<String, Set<String>> reads = new LinkedHashMap<>();
+
+    private Formulas(SpecFiles files, String source, boolean isOfMembers, SpecTree tree) {
+        this.files = files;
+        this.source = source;
+        this.isOfMembers = isOfMembers;
+        this.constants = tree.constants();
+        for (OpDefNode formula : formulas(tree)) {
+            if (formula.getLevel() > LevelConstants.VariableLevel) {
+                throw wrong(Nodes.place(formula.getBody()) + ": " + formula.getName() + " is about steps or runs:"
+                        + " write what holds in each state, without primes, UNCHANGED, [] and <>");
+            }
+            Set<String> names = new TreeSet<>();
+            formula.getBody().getAllParams().stream()
+                    .filter(OpDeclNode.class::isInstance)
+                    .forEach(name -> names.add(name.getName().toString()));
+            reads.put(formula.getName().toString(), names);
+        }
+        if (reads.isEmpty()) {
+            throw wrong(source + ": no formula: write one, or definitions without parameters, such as"
+                    + " Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
+        }
+    }
+
+    /**
+     * Parses one formula, or definitions. Of these, the formulas are those without parameters that no other definition
+     * uses, except as a conjunct.
+     *
+     * @param spec the specs, which are not changed
+     * @param source the name of the text in messages
+     * @param isOfMembers whether the formulas are about RaftMembership.tla
+     * @throws IllegalArgumentException if the text is no such thing; the message has the place, and says what to write
+     */
+    public static Formulas parse(SpecFiles spec, String text, String source, boolean isOfMembers) throws IOException {
+        if (text.length() > MOST_CHARACTERS) {
+            throw new IllegalArgumentException(source + ": more than " + MOST_CHARACTERS + " characters of formulas");
+        }
+        String body =
+                FRAME.matcher(text.replace("\r\n", "\n").replace("\uFEFF", "")).replaceAll("");
+        String code = COMMENT.matcher(body).replaceAll(" ");
+        Matcher declaration = DECLARATION.matcher(code);
+        if (declaration.find()) {
+            throw new IllegalArgumentException(
+                    source + ": " + declaration.group().strip() + " is not supported: write only"
+                            + " definitions, over the variables and constants of the spec");
+        }
+        boolean hasNames = code.isBlank() || DEFINITIONS.matcher(code).lookingAt();
+        // All that is added is in the first line, so that the user's lines and columns are easy to tell.
+        String head = "---- MODULE " + MODULE + " ---- EXTENDS " + (isOfMembers ? membership() : "Raft")
+                + (hasNames ? "" : " " + UNNAMED + " ==");
+        SpecFiles files = spec.copy();
+        Files.writeString(files.root().resolve(MODULE + ".tla"), head + "\n" + body.stripTrailing() + "\n====\n");
+        try {
+            return new Formulas(files, source, isOfMembers, SpecTree.read(files.root(), MODULE));
+        } catch (IOException e) {
+            String error = SyntaxErrorReader.first(
+                            String.valueOf(e.getMessage()).replaceFirst("^.*?\\.tla: ", ""))
+                    .filter(first -> !first.startsWith("Could not"))
+                    .orElse(source + ": this cannot be parsed: close all comments and strings");
+            throw new IllegalArgumentException(located(advised(error, source, isOfMembers), source), e);
+        }
+    }
+
+    private static String membership() {
+        return OF_RAFT.stream()
+                .map(name -> name + " == Raft!" + name)
+                .collect(Collectors.joining(" ", "RaftMembership ", ""));
+    }
+
+    private static List<OpDefNode> formulas(SpecTree tree) {
+        List<OpDefNode> own = tree.definitions().stream()
+                .filter(one -> one.getLocation().source().equals(MODULE)
+                        && one.getBody().getLocation().endLine() > 1)
+                .sorted(Comparator.comparing(OpDefNode::getLocation))
+                .toList();
+        Set<String> helpers = new HashSet<>();
+        for (OpDefNode definition : own) {
+            for (SemanticNode conjunct : Nodes.conjuncts(definition.getBody())) {
+                if (definition.getArity() > 0) {
+                    collectOperators(conjunct, helpers);
+                } else {
+                    Nodes.children(conjunct).forEach(part -> collectOperators(part, helpers));
+                }
+            }
+        }
+        // What a helper is the conjunction of need not hold either.
+        for (int k = own.size() - 1; k >= 0; k--) {
+            if (helpers.contains(own.get(k).getName().toString())) {
+                collectOperators(own.get(k).getBody(), helpers);
+            }
+        }
+        return own.stream()
+                .filter(one ->
+                        one.getArity() == 0 && !helpers.contains(one.getName().toString()))
+                .toList();
+    }
+
+    private static void collectOperators(SemanticNode node, Set<String> names) {
+        names.add(Nodes.operator(node));
+        Nodes.children(node).forEach(part -> collectOperators(part, names));
+    }
+
+    /** The parser's error, with what to write instead. */
+    private static String advised(String error, String source, boolean isOfMembers) {
+        String plain = error.replaceAll(",? ?(at |in )?line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
+                .replaceFirst("[\\s.]*$", "");
+        if (error.contains("Unknown operator") || error.contains("Could not find declaration")) {
+            return plain + ": bind it, as in \\A i \\in Server : ..., or define it. A formula can use the variables"
+                    + " (currentTerm, votedFor, log, role, commitIndex, votesGranted, votesRefused, matchIndex,"
+                    + " messages) and operators of " + (isOfMembers ? "RaftMembership.tla" : "Raft.tla");
+        } else if (error.contains("already defined")
+                || error.contains("Multiply-defined")
+                || error.contains("duplicates")) {
+            return plain + ": choose another name";
+        } else if (error.contains("\"====\"") || error.contains("<EOF>")) {
+            return plain.replaceFirst(":\\d+:\\d+: .*", "").replace(MODULE + ".tla", source)
+                    + ": the text ends too early: complete the formula, and close all brackets";
+        } else if (error.contains("Encountered") || error.contains("Lexical error")) {
+            return plain.replaceFirst("Was expecting .*?Encountered", "Encountered")
+                            .replaceFirst(" and token .*", "")
+                    + ": write TLA+, such as \\A i \\in Server : commitIndex[i] <= Len(log[i]); in a shell, within"
+                    + " single quotes";
+        }
+        return plain;
+    }
+
+    private IllegalArgumentException wrong(String message) {
+        return new IllegalArgumentException(located(message));
+    }
+
+    /** A message in which places in the module are places in the user's text. */
+    public String located(String message) {
+        return located(message, source);
+    }
+
+    private static String located(String message, String source) {
+        return PLACE.matcher(message)
+                .replaceAll(place -> Matcher.quoteReplacement(source + ":"
+                        + Math.max(
+                                1, Integer.parseInt(place.group().substring(MODULE.length() + ".tla:".length())) - 1)));
+    }
+
+    /** The names of the formulas, in the order of the text. */
+    public List<String> names() {
+        return List.copyOf(reads.keySet());
+    }
+
+    /** The variables and constants on which a formula depends. */
+    public Set<String> reads(String name) {
+        return reads.getOrDefault(name, Set.of());
+    }
+
+    public boolean isOfMembers() {
+        return isOfMembers;
+    }
+
+    /** A copy of the specs, with the module of the formulas. */
+    public SpecFiles files() {
+        return files;
+    }
+
+    /** Loads the formulas into TLC. */
+    public Evaluator evaluator() throws IOException {
+        return Evaluator.of(files.root(), MODULE, "Init", "Next", constants);
+    }
+}

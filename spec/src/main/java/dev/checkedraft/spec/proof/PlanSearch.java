@@ -1,0 +1,202 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.Plan.Claim;
+import dev.checkedraft.spec.proof.Plan.Help;
+import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Completes the entries of a plan that have only a name: gives the solver every fact that the claim may use, and keeps
+ * those that its proof needs. Nothing here is trusted, since no entry of a plan can make a wrong proof pass.
+ */
+final class PlanSearch {
+    /**
+     * The result for one claim.
+     *
+     * @param open the first action for which no proof was found, and those after it, which were not tried
+     */
+    private record Attempt(Claim entry, List<String> open) {}
+
+    private final Trials trials;
+    private final UsedFacts solver;
+
+    /** The claims that no entry may use: they have no proof, or follow from the planned ones and so add nothing. */
+    private final Set<String> dropped = new LinkedHashSet<>();
+
+    private final Map<String, Claim> entries = new LinkedHashMap<>();
+    private final Map<String, FoundEntry> found = new LinkedHashMap<>();
+
+    private PlanSearch(Trials trials, UsedFacts solver) {
+        this.trials = trials;
+        this.solver = solver;
+    }
+
+    /** The plan with its entries completed, and by name what was found for each of them. */
+    record Result(Claims claims, Map<String, FoundEntry> found) {}
+
+    static Result complete(Trials trials) {
+        try (UsedFacts solver = new UsedFacts()) {
+            PlanSearch search = new PlanSearch(trials, solver);
+            search.run();
+            Claims claims = trials.known;
+            for (Claim entry : search.entries.values()) {
+                claims = claims.with(entry);
+            }
+            return new Result(claims, search.found);
+        }
+    }
+
+    /** Searches with all claims assumed, and then again for those that have used one without a proof. */
+    private void run() {
+        List<Claim> todo = new ArrayList<>(trials.known.unplanned());
+        todo.removeIf(claim -> isUnsupported(claim) || followsFromPlanned(claim));
+        boolean isFirst = true;
+        while (!todo.isEmpty()) {
+            Set<String> failed = new LinkedHashSet<>();
+            for (Claim claim : todo) {
+                Attempt attempt = attempt(claim);
+                if (attempt.open.isEmpty() || isFirst) {
+                    record(attempt, attempt.open.isEmpty());
+                } else {
+                    // The earlier entry stays, because it shows what the claim would follow from.
+                    record(new Attempt(entries.getOrDefault(claim.name(), claim), List.of()), false);
+                }
+                if (!attempt.open.isEmpty()) {
+                    failed.add(claim.name());
+                }
+            }
+            dropped.addAll(failed);
+            todo = trials.known.unplanned().stream()
+                    .filter(claim -> !dropped.contains(claim.name()))
+                    .filter(claim -> uses(entries.getOrDefault(claim.name(), claim)).stream()
+                            .anyMatch(use -> dropped.contains(Claims.stateOf(use))))
+                    .toList();
+            isFirst = false;
+        }
+    }
+
+    private boolean isUnsupported(Claim claim) {
+        try {
+            trials.of(claim.sort() == Sort.STEP ? claim : claim.as(Sort.CONSEQUENCE), action -> true, 0);
+            return false;
+        } catch (UntranslatableException e) {
+            dropped.add(claim.name());
+            found.put(claim.name(), new FoundEntry(false, false, List.of(), List.of(), e.getMessage()));
+            return true;
+        }
+    }
+
+    private boolean followsFromPlanned(Claim claim) {
+        Claim entry = claim.sort() == Sort.STEP
+                ? null
+                : asConsequence(claim, planned(trials.factsBefore(claim.name(), Sort.CONSEQUENCE)));
+        if (entry != null) {
+            record(new Attempt(entry, List.of()), true);
+            dropped.add(claim.name());
+        }
+        return entry != null;
+    }
+
+    private void record(Attempt attempt, boolean isComplete) {
+        Claim entry = attempt.entry;
+        entries.put(entry.name(), entry);
+        found.put(
+                entry.name(),
+                new FoundEntry(isComplete, entry.sort() != Sort.CONSEQUENCE, uses(entry), attempt.open, null));
+    }
+
+    private static List<String> uses(Claim entry) {
+        Set<String> uses = new LinkedHashSet<>(entry.uses());
+        entry.help().forEach(help -> uses.addAll(help.uses()));
+        return List.copyOf(uses);
+    }
+
+    /** Each attempt has the fewest facts first: with more, the solver may lose its way. */
+    private Attempt attempt(Claim claim) {
+        List<String> earlier = allowed(trials.factsBefore(claim.name(), Sort.CONSEQUENCE));
+        boolean hasMore = claim.sort() != Sort.STEP && !earlier.equals(planned(earlier));
+        Claim consequence = hasMore ? asConsequence(claim, earlier) : null;
+        return consequence != null ? new Attempt(consequence, List.of()) : byInduction(claim);
+    }
+
+    private @Nullable Claim asConsequence(Claim claim, List<String> facts) {
+        Claim closed = claim.as(Sort.CONSEQUENCE);
+        Set<Claim> choices = new LinkedHashSet<>(List.of(
+                closed.using(trials.withoutClosed(facts)),
+                closed.using(facts),
+                closed.using(facts).opening(trials.known.plan().closed())));
+        for (Claim trial : choices) {
+            List<String> needed = needed(trial, "");
+            if (needed != null) {
+                return trial.using(needed);
+            }
+        }
+        return null;
+    }
+
+    private Attempt byInduction(Claim claim) {
+        List<String> before = allowed(trials.factsBefore(claim.name(), claim.sort()));
+        List<String> itself = claim.sort() == Sort.STEP ? List.of() : List.of(claim.name());
+        List<String> types = trials.known.plan().kinds();
+        List<String> others = new ArrayList<>(before);
+        others.removeAll(planned(before));
+        List<List<String>> choices = distinct(List.of(
+                Lists.join(types, itself),
+                Lists.join(types, others),
+                Lists.join(trials.withoutClosed(planned(before)), itself),
+                Lists.join(planned(before), itself),
+                before,
+                Lists.join(before, allowed(trials.factsOfStep(claim.name())))));
+        List<Help> help = new ArrayList<>();
+        List<String> open = new ArrayList<>();
+        for (String action : trials.actions()) {
+            List<String> needed = null;
+            for (int k = 0; k < choices.size() && needed == null && open.isEmpty(); k++) {
+                needed = needed(claim.using(choices.get(k)), action);
+            }
+            if (needed == null) {
+                open.add(action);
+            }
+            help.add(claim.helpFor(action).using(needed == null ? choices.get(0) : needed));
+        }
+        return new Attempt(claim.helpedBy(help), open);
+    }
+
+    private static List<List<String>> distinct(List<List<String>> lists) {
+        Set<Set<String>> seen = new HashSet<>();
+        return lists.stream().filter(list -> seen.add(Set.copyOf(list))).toList();
+    }
+
+    /** Those of the facts whose entries were written out. */
+    private List<String> planned(List<String> facts) {
+        List<String> planned = new ArrayList<>(facts);
+        trials.known.unplanned().forEach(claim -> planned.remove(claim.name()));
+        return planned;
+    }
+
+    private List<String> allowed(List<String> facts) {
+        return facts.stream()
+                .filter(fact -> !dropped.contains(Claims.stateOf(fact)))
+                .toList();
+    }
+
+    /** The facts of an entry that the proof for an action needs; null if they give no proof. */
+    private @Nullable List<String> needed(Claim trial, String action) {
+        Set<String> core = solver.ofAll(trials.of(trial, action::equals, 0));
+        if (core == null) {
+            return null;
+        }
+        // A fact that the proof does not use may yet have led the solver to the terms that it needed.
+        List<String> few = trial.uses().stream().filter(core::contains).toList();
+        return solver.ofAll(trials.of(trial.using(few), action::equals, 0)) != null ? few : trial.uses();
+    }
+}

@@ -1,0 +1,105 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.Plan.Claim;
+import dev.checkedraft.spec.proof.Plan.Refinement;
+import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.translation.ActionPath;
+import dev.checkedraft.spec.proof.translation.TranslatedSpec;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+
+/**
+ * Generates the obligations that a claim would have with another entry in the plan. They serve searches and reports only:
+ * what is proved is decided by {@link Proof#obligations}.
+ */
+final class Trials {
+    final Claims known;
+    final TranslatedSpec spec;
+    private final Expressions expressions;
+    private final List<ActionPath> steps;
+
+    Trials(Claims known, Expressions expressions, TranslatedSpec spec) {
+        this.known = known;
+        this.expressions = expressions;
+        this.spec = spec;
+        Plan plan = known.plan();
+        this.steps = spec.steps(new ActionPath.Relation(plan.next(), plan.actions(), known.defined()));
+    }
+
+    List<String> actions() {
+        return steps.stream()
+                .filter(step -> !step.isUndefined())
+                .map(ActionPath::action)
+                .distinct()
+                .toList();
+    }
+
+    /**
+     * The obligations of an entry for some actions, without those of the initial state.
+     *
+     * @param servers the number of servers; 0 for any
+     */
+    List<Obligation> of(Claim entry, Predicate<String> actions, int servers) {
+        return of(known.with(entry), entry.name(), actions, servers);
+    }
+
+    List<Obligation> of(Refinement entry, Predicate<String> actions, int servers) {
+        return of(known.with(entry), entry.name(), actions, servers);
+    }
+
+    private List<Obligation> of(Claims trial, String name, Predicate<String> actions, int servers) {
+        return new Obligations(trial, expressions, spec, spec.theory(servers), name::equals, true)
+                .ofClaims(steps, actions);
+    }
+
+    /** The claims about one state that the proof of a claim of this sort may use of the state before a step. */
+    List<String> factsBefore(String name, @Nullable Sort sort) {
+        return (sort == Sort.CONSEQUENCE ? earlier(name) : known.all())
+                .stream()
+                        .filter(claim -> claim.sort() != Sort.STEP)
+                        .map(Claim::name)
+                        .toList();
+    }
+
+    /** What else it may use of a step: the claims before it, those about one state with a prime. */
+    List<String> factsOfStep(String name) {
+        return earlier(name).stream()
+                .map(claim -> claim.name() + (claim.sort() == Sort.STEP ? "" : "'"))
+                .toList();
+    }
+
+    /** Those of the facts that do not use a closed operator. A plan closes those that lead the solver astray. */
+    List<String> withoutClosed(List<String> facts) {
+        return facts.stream()
+                .filter(fact -> !usesClosed(spec.tree.definition(fact), new HashSet<>()))
+                .toList();
+    }
+
+    private boolean usesClosed(SemanticNode node, Set<Integer> seen) {
+        if (!seen.add(node.getUid())) {
+            return false;
+        }
+        OpDefNode definition = Nodes.ownDefinition(node);
+        return known.plan().closed().contains(Nodes.operator(node))
+                || (definition != null && usesClosed(definition, seen))
+                || Nodes.children(node).stream().anyMatch(child -> usesClosed(child, seen));
+    }
+
+    private List<Claim> earlier(String name) {
+        List<Claim> earlier = new ArrayList<>();
+        for (Claim claim : known.all()) {
+            if (claim.name().equals(name)) {
+                break;
+            }
+            earlier.add(claim);
+        }
+        return earlier;
+    }
+}

@@ -1,0 +1,72 @@
+package dev.checkedraft.spec.proof;
+
+import com.microsoft.z3.BoolExpr;
+import com.microsoft.z3.Context;
+import com.microsoft.z3.Solver;
+import com.microsoft.z3.Status;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Finds which of an obligation's facts its proof needs, from the solver's unsatisfiable core. */
+final class UsedFacts implements AutoCloseable {
+    /** A proof that needs no hint is easy. With all facts assumed, a failure often takes all the effort that it gets. */
+    private static final Prover EASY = new Prover(1, Prover.LIMIT / 16, 0);
+
+    private static final String ASSERT = "(assert ";
+    private static final String ORIGIN = ") ; ";
+    private static final String USE = "use ";
+
+    private final Context context = new Context();
+
+    /** The facts that the proofs of all these obligations use; null if one of them is not proved. */
+    @Nullable
+    Set<String> ofAll(List<Obligation> obligations) {
+        Set<String> all = new LinkedHashSet<>();
+        for (Obligation obligation : obligations) {
+            Set<String> used = of(obligation);
+            if (used == null) {
+                return null;
+            }
+            all.addAll(used);
+        }
+        return all;
+    }
+
+    /** The facts that the proof uses; null if there is no proof. */
+    @Nullable
+    Set<String> of(Obligation obligation) {
+        StringBuilder text = new StringBuilder();
+        Set<String> facts = new LinkedHashSet<>();
+        for (String line : Prover.commands(obligation.text()).split("\n", -1)) {
+            int end = line.lastIndexOf(ORIGIN);
+            String origin = end < 0 ? "" : line.substring(end + ORIGIN.length());
+            if (!obligation.uses().contains(origin)) {
+                text.append(line).append('\n');
+                continue;
+            }
+            if (facts.add(origin)) {
+                text.append("(declare-const |" + USE + origin + "| Bool)\n");
+            }
+            text.append("(assert (=> |" + USE + origin + "| " + line.substring(ASSERT.length(), end) + "))\n");
+        }
+        Solver solver = EASY.solver(context, EASY.limit());
+        solver.add(Prover.parse(text.toString(), context));
+        BoolExpr[] assumed =
+                facts.stream().map(fact -> context.mkBoolConst(USE + fact)).toArray(BoolExpr[]::new);
+        if (solver.check(assumed) != Status.UNSATISFIABLE) {
+            return null;
+        }
+        Set<String> used = new LinkedHashSet<>();
+        for (BoolExpr fact : solver.getUnsatCore()) {
+            used.add(fact.getFuncDecl().getName().toString().substring(USE.length()));
+        }
+        return used;
+    }
+
+    @Override
+    public void close() {
+        context.close();
+    }
+}

@@ -1,0 +1,102 @@
+package dev.checkedraft.spec.invariant;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FormulasTest {
+    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+
+    private static Formulas parse(String text) throws IOException {
+        return Formulas.parse(SPEC, text, "mine.tla", false);
+    }
+
+    @Test
+    void formulaNeedsNoNameAndMayUseTheNamesOfTheProof() throws IOException {
+        Formulas formulas =
+                parse("LET Led == {i \\in Server : role[i] = Leader}\nIN \\A elected \\in Led : log[elected] # <<>>");
+        assertEquals(List.of("Formula"), formulas.names());
+        assertEquals(Set.of("Server", "role", "log"), formulas.reads("Formula"));
+    }
+
+    @Test
+    void definitionsThatOthersUseAreNoFormulas() throws IOException {
+        Formulas formulas = parse("""
+                ---- MODULE Mine ----
+                EXTENDS Raft
+                \\* A comment == with signs
+                Sent(type) == {m \\in messages : m.type = type}
+                Asked == Sent("RequestVote") # {}
+                Leads == \\E i \\in Server : role[i] = Leader
+                Busy == Asked /\\ Leads
+                First == Busy => Asked
+                Second == TRUE
+                Both == First /\\ Second
+                ====
+                not a part of it
+                """);
+        assertEquals(List.of("First", "Second", "Both"), formulas.names());
+        assertTrue(formulas.reads("Both").contains("messages"));
+    }
+
+    @Test
+    void formulaAboutRaftIsOneAboutMembership() throws IOException {
+        String text = "\\A i \\in Server : role[i] = Leader => LastTerm(log[i]) > 0 /\\ Config(log[i]) # {}";
+        assertEquals(
+                List.of("Formula"), Formulas.parse(SPEC, text, "formula", true).names());
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+            "A == TRUE\\nB == term[1] = 0"                     | mine.tla:2:6:  | bind it
+            "\\A i \\in Server : role[i] ="                    | mine.tla:      | complete the formula
+            "A i in Server : role[i] = Leader"                 | mine.tla:1:    | single quotes
+            "\\A log \\in Server : TRUE"                       | mine.tla:1:4:  | another name
+            "\\A i \\in Server : currentTerm'[i] >= 0"         | mine.tla:1:    | without primes
+            "[]TypeOK"                                         | mine.tla:1:    | without primes
+            "A == TRUE\\nASSUME FALSE"                         | mine.tla:      | only definitions
+            "Helper(i) == TRUE"                                | mine.tla:      | no formula
+            " "                                                | mine.tla:      | no formula
+            """)
+    void errorHasItsPlaceAndAdvice(String text, String place, String advice) {
+        String message = assertThrows(IllegalArgumentException.class, () -> parse(text.replace("\\n", "\n")))
+                .getMessage();
+        assertTrue(message.startsWith(place) && message.contains(advice), message);
+        assertEquals(1, message.lines().count(), message);
+    }
+
+    @Test
+    @Tag("long") // parses the spec for each text
+    void damagedTextIsParsedOrRefusedInOneLine() throws IOException {
+        String text =
+                "A == \\A i \\in Server : (* c *) LET n == Len(log[i]) IN {n} # {} \\* d\nB == A /\\ \"x\" = \"x\"";
+        for (long seed = 0; seed < 100; seed++) {
+            Random random = new Random(seed);
+            StringBuilder damaged = new StringBuilder(text);
+            int at = random.nextInt(text.length());
+            int from = random.nextInt(text.length());
+            damaged.replace(
+                    at,
+                    at + random.nextInt(4),
+                    text.substring(from, Math.min(text.length(), from + random.nextInt(6))));
+            try {
+                assertTrue(!parse(damaged.toString()).names().isEmpty(), "seed " + seed);
+            } catch (IllegalArgumentException e) {
+                assertTrue(
+                        String.valueOf(e.getMessage()).matches("mine\\.tla:.*"),
+                        "seed " + seed + ": " + e.getMessage());
+            }
+        }
+    }
+}

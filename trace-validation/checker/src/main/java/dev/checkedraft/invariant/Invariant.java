@@ -1,0 +1,90 @@
+package dev.checkedraft.invariant;
+
+import dev.checkedraft.invariant.RunSearch.FailingRun;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+
+/**
+ * An invariant in TLA+, to check after every step of a simulated run of the core:
+ *
+ * <pre>{@code
+ * static final Invariant MATCH = Invariant.of(
+ *         "\\A i, j \\in Server : role[i] = Leader => matchIndex[i][j] <= Len(log[i])");
+ *
+ * @Property(shrinking = ShrinkingMode.OFF)
+ * void matchIndexIsInTheLog(@ForAll long seed) {
+ *     MATCH.mustHoldInRandomRun(seed);
+ * }
+ * }</pre>
+ *
+ * <p>Creating one takes about a second, so keep it in a field. It is thread-safe.
+ */
+public final class Invariant {
+    private final Formulas formulas;
+    private final RunSearch runs;
+
+    private Invariant(String text, boolean isOfMembers) {
+        try {
+            formulas = Formulas.parse(SpecFiles.extract(), text, "formula", isOfMembers);
+            runs = new RunSearch(formulas);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /**
+     * Parses a formula over the variables of {@code Raft.tla}, or several definitions, as {@code raft invariant} takes
+     * them.
+     *
+     * @throws IllegalArgumentException if it is no such text; the message has the line and the column
+     */
+    public static Invariant of(String formula) {
+        return new Invariant(formula, false);
+    }
+
+    /** The same for {@code RaftMembership.tla}. In its random runs, the voters change. */
+    public static Invariant ofMembers(String formula) {
+        return new Invariant(formula, true);
+    }
+
+    /**
+     * Makes a random run of 1 to 7 servers with all faults. The same seed gives the same run.
+     *
+     * @throws AssertionError if a formula is false after some step, or has no value there. The message has a shortened
+     *     run, in words and as text for {@link Schedule#parse}
+     */
+    public void mustHoldInRandomRun(long seed) {
+        runs.randomRun(seed, formulas.names()).values().forEach(Invariant::fail);
+    }
+
+    /**
+     * Runs a schedule, such as one that {@code Schedules} of the test kit generates.
+     *
+     * @throws AssertionError as {@link #mustHoldInRandomRun} does; and if the run does not show what a formula reads, like
+     *     the entries of a log after a snapshot
+     * @throws IllegalArgumentException if the schedule changes voters, and this invariant is not {@link #ofMembers}
+     */
+    public void mustHold(Schedule schedule) {
+        if (schedule.setup().voters() > 0 && !formulas.isOfMembers()) {
+            throw new IllegalArgumentException("the voters of this schedule change: use Invariant.ofMembers");
+        }
+        for (String name : formulas.names()) {
+            FailingRun failing = runs.shortest(schedule, name);
+            if (failing != null) {
+                fail(failing);
+            }
+            String omitted = runs.omitted(schedule, name);
+            if (omitted != null) {
+                throw new AssertionError(name + " cannot be checked after each step: " + omitted);
+            }
+        }
+    }
+
+    private static void fail(FailingRun run) {
+        throw new AssertionError(run.formula() + " does not hold:\n" + String.join("\n", run.lines()) + "\n\n"
+                + run.schedule().text());
+    }
+}

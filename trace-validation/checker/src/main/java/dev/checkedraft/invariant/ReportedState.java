@@ -1,0 +1,302 @@
+package dev.checkedraft.invariant;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.LogChange;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.spec.evaluation.State;
+import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.trace.Membership;
+import dev.checkedraft.trace.StateField;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceMessage;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The variables of the spec, as a trace has reported them so far. Nothing is derived from the spec: a variable that the
+ * trace omits is unknown.
+ */
+final class ReportedState {
+    static final String MESSAGES = "messages";
+
+    /** A formula looks at all messages after each step, so the time would grow with the square of a longer trace. */
+    private static final int MOST_MESSAGES = 5_000;
+
+    private static final TlaValue NIL = new TlaValue.Atom("Nil");
+    private static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
+    private static final TlaValue NONE = new TlaValue.Set(Set.of());
+
+    private final TraceHeader header;
+    private final State state;
+
+    /** The variables and constants that some formula reads. The others are not kept. */
+    private final Set<String> wanted;
+
+    /** For each variable, the servers of which it is unknown, and why. */
+    private final Map<String, Map<String, String>> unknown = new HashMap<>();
+
+    private final Map<String, Map<String, TlaValue>> matchIndex = new HashMap<>();
+    private final Map<String, Long> logLengths = new HashMap<>();
+    private final Set<String> changed = new HashSet<>();
+    private int messages;
+
+    ReportedState(TraceHeader header, State state, Set<String> wanted, boolean isOfMembers) {
+        this.header = header;
+        this.state = state;
+        this.wanted = wanted;
+        TlaValue servers = set(header.servers().stream().map(TlaValue.Atom::new).toList());
+        state.set("Server", servers);
+        state.set("Value", NONE);
+        state.set("NoOp", NO_OP);
+        state.set("Nil", NIL);
+        if (isOfMembers) {
+            Membership membership = header.membership();
+            state.set("Initial", membership == null ? set(List.of(servers)) : configuration(membership.voters()));
+            state.set("Configurations", NONE);
+        }
+        state.set("currentTerm", forAll(number(0L)));
+        state.set("votedFor", forAll(NIL));
+        state.set("log", forAll(new TlaValue.Tuple(List.of())));
+        state.set("role", forAll(new TlaValue.Str("Follower")));
+        state.set("commitIndex", forAll(number(0L)));
+        state.set("votesGranted", forAll(NONE));
+        state.set("votesRefused", forAll(NONE));
+        state.set("matchIndex", forAll(forAll(number(0L))));
+        state.set(MESSAGES, NONE);
+        header.initial().forEach((server, fields) -> fields.forEach((name, value) -> report(server, name, value)));
+        // In the initial state, an index that is not given is 0.
+        header.initial().keySet().forEach(server -> remember("matchIndex", server));
+        header.witnesses().forEach(server -> forget("log", server, server + " is a witness, whose log has no values"));
+        if (!header.initial().isEmpty()) {
+            forgetMessages("the trace begins in the middle of a run, without the messages sent before");
+        } else if (header.omits().contains("SendAppendEntries")
+                || header.omits().contains("Heartbeat")) {
+            forgetMessages("the trace omits messages that leaders send");
+        }
+    }
+
+    /** Why one of these variables is unknown; null if all are known. */
+    @Nullable
+    String whyUnknown(Set<String> variables) {
+        for (String variable : variables) {
+            Map<String, String> reasons = unknown.getOrDefault(variable, Map.of());
+            if (!reasons.isEmpty()) {
+                return reasons.values().iterator().next();
+            }
+        }
+        return null;
+    }
+
+    /** Applies an event; returns the variables and constants that it may have changed. */
+    Set<String> apply(TraceEvent event) {
+        changed.clear();
+        String server = event.node();
+        event.state().forEach((name, value) -> report(server, name, value));
+        boolean changesNothing = event.action().isRead() || event.action().isSend();
+        for (String field : wanted) {
+            boolean isUnchanged = changesNothing
+                    || (header.observes().contains(field) && !event.unknown().contains(field));
+            if (StateField.named(field) != null
+                    && !isUnchanged
+                    && !event.state().containsKey(field)) {
+                forget(field, server, "the trace does not report " + field);
+            }
+        }
+        if (wanted.contains(MESSAGES) && whyUnknown(Set.of(MESSAGES)) == null) {
+            send(event);
+        }
+        return changed;
+    }
+
+    // --------------------------------------------------------------------------------------------------------- servers
+
+    private void report(String server, String field, Object value) {
+        if (!wanted.contains(field)) {
+            return;
+        }
+        changed.add(field);
+        TlaValue at = new TlaValue.Atom(server);
+        if (header.late().contains(field)) {
+            forget(field, server, "the trace reports " + field + " late");
+        } else if (field.equals("log")) {
+            reportLog(server, value);
+        } else if (value instanceof Map<?, ?> indexes) {
+            reportMatchIndex(server, indexes);
+        } else {
+            state.set(field, at, field.equals("role") ? new TlaValue.Str(value.toString()) : value(value));
+            remember(field, server);
+        }
+    }
+
+    private void reportLog(String server, Object value) {
+        if (!(value instanceof LogChange change)) {
+            forget("log", server, "the trace reports only the length of a log, not its entries");
+            return;
+        }
+        boolean continues = change.from() <= logLengths.getOrDefault(server, 0L) + 1
+                && !unknown.getOrDefault("log", Map.of()).containsKey(server);
+        if (header.witnesses().contains(server) || (change.from() > 1 && !continues)) {
+            forget("log", server, "the trace does not report all entries of a log");
+            return;
+        }
+        List<TlaValue> entries = change.entries().stream().map(this::entry).toList();
+        state.splice("log", new TlaValue.Atom(server), (int) change.from() - 1, entries);
+        logLengths.put(server, change.from() - 1 + entries.size());
+        remember("log", server);
+    }
+
+    /** An event has the indexes that have changed. */
+    private void reportMatchIndex(String server, Map<?, ?> indexes) {
+        Map<String, TlaValue> own = matchIndex.computeIfAbsent(server, first -> new HashMap<>());
+        indexes.forEach((peer, index) -> own.put(String.valueOf(peer), number(index)));
+        Map<TlaValue, TlaValue> values = new LinkedHashMap<>();
+        header.servers().forEach(peer -> values.put(new TlaValue.Atom(peer), own.getOrDefault(peer, number(0L))));
+        state.set("matchIndex", new TlaValue.Atom(server), new TlaValue.Function(values));
+        if (header.servers().stream().allMatch(peer -> peer.equals(server) || indexes.containsKey(peer))) {
+            remember("matchIndex", server);
+        } else if (!header.observes().contains("matchIndex")) {
+            forget("matchIndex", server, "the trace does not report all of matchIndex");
+        }
+    }
+
+    private void forget(String variable, String server, String why) {
+        unknown.computeIfAbsent(variable, first -> new LinkedHashMap<>()).putIfAbsent(server, why);
+    }
+
+    private void remember(String variable, String server) {
+        Map<String, String> reasons = unknown.get(variable);
+        if (reasons != null) {
+            reasons.remove(server);
+        }
+    }
+
+    // -------------------------------------------------------------------------------------------------------- messages
+
+    private void send(TraceEvent event) {
+        TraceMessage kind =
+                event.action().isSend() ? event.action().told() : event.action().sends();
+        if (kind == null) {
+            return;
+        }
+        Map<String, Object> told = event.action().isSend() ? event.msg() : event.sent();
+        Map<String, Object> handled = event.msg();
+        List<?> receivers = event.action() == TraceAction.START_ELECTION
+                ? header.servers().stream()
+                        .filter(peer -> !peer.equals(event.node()))
+                        .toList()
+                : List.of(
+                        handled == null
+                                ? ""
+                                : handled.getOrDefault(event.action().isSend() ? "to" : "from", ""));
+        for (Object receiver : receivers) {
+            Map<String, Object> fields = new HashMap<>(told == null ? Map.of() : told);
+            fields.put("from", event.node());
+            if (receiver != null && !receiver.equals("")) {
+                fields.put("to", receiver);
+            }
+            add(kind, fields);
+        }
+    }
+
+    private void add(TraceMessage kind, Map<String, Object> fields) {
+        Map<String, TlaValue> message = new LinkedHashMap<>();
+        for (String name : kind.fields()) {
+            Object value = fields.get(name);
+            if (name.equals("type")) {
+                message.put(name, new TlaValue.Str(kind.label()));
+            } else if (name.equals("entries") && value instanceof List<?> entries) {
+                List<TlaValue> values = new ArrayList<>();
+                for (Object each : entries) {
+                    if (each instanceof Entry entry) {
+                        values.add(entry(entry));
+                    }
+                }
+                message.put(name, new TlaValue.Tuple(values));
+            } else if (value == null || name.equals("entries")) {
+                forgetMessages("the trace does not report " + name + " of each " + kind.label() + " sent");
+                return;
+            } else {
+                message.put(name, value(value));
+            }
+        }
+        if (state.add(MESSAGES, new TlaValue.Struct(message))) {
+            changed.add(MESSAGES);
+            if (++messages > MOST_MESSAGES) {
+                forgetMessages("the trace has more than " + MOST_MESSAGES + " different messages");
+            }
+        }
+    }
+
+    private void forgetMessages(String why) {
+        forget(MESSAGES, "", why);
+    }
+
+    // ---------------------------------------------------------------------------------------------------------- values
+
+    /** The constants Value and Configurations have what has occurred so far. */
+    private TlaValue entry(Entry entry) {
+        Voters voters = entry.voters();
+        TlaValue value = NO_OP;
+        if (voters != null) {
+            value = configuration(voters);
+            grow("Configurations", value);
+        } else if (!entry.isNoOp()) {
+            // A model value, since TLC cannot compare a string with a configuration.
+            value = new TlaValue.Atom(new TlaValue.Str(entry.value()).toString());
+            grow("Value", value);
+        }
+        return new TlaValue.Struct(Map.of("term", number(entry.term()), "value", value));
+    }
+
+    private void grow(String constant, TlaValue value) {
+        if (wanted.contains(constant) && state.add(constant, value)) {
+            changed.add(constant);
+        }
+    }
+
+    private static TlaValue configuration(Voters voters) {
+        return set(voters.sets().stream().map(ReportedState::value).toList());
+    }
+
+    /** A number, a flag, a server, a vote, or a set of servers. */
+    private static TlaValue value(@Nullable Object value) {
+        if (value instanceof Boolean flag) {
+            return new TlaValue.Bool(flag);
+        } else if (value instanceof String server) {
+            return new TlaValue.Atom(server);
+        } else if (value instanceof Optional<?> vote) {
+            return vote.isPresent() ? value(vote.get()) : NIL;
+        } else if (value instanceof List<?> servers) {
+            return set(servers.stream().map(ReportedState::value).toList());
+        }
+        return number(value);
+    }
+
+    private static TlaValue number(@Nullable Object value) {
+        if (value instanceof Long number) {
+            return new TlaValue.Int(Math.toIntExact(number));
+        }
+        throw new IllegalArgumentException("expected a number, not " + value);
+    }
+
+    private static TlaValue set(Collection<? extends TlaValue> elements) {
+        return new TlaValue.Set(new LinkedHashSet<>(elements));
+    }
+
+    private TlaValue forAll(TlaValue value) {
+        Map<TlaValue, TlaValue> values = new LinkedHashMap<>();
+        header.servers().forEach(server -> values.put(new TlaValue.Atom(server), value));
+        return new TlaValue.Function(values);
+    }
+}

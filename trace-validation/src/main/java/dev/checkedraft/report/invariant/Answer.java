@@ -1,0 +1,31 @@
+package dev.checkedraft.report.invariant;
+
+import dev.checkedraft.schedule.Schedule;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The answer on one formula.
+ *
+ * @param exit its exit code
+ * @param headline the answer in one line
+ * @param details the reasons
+ * @param schedule a run of the core that refutes it; null if none is known
+ */
+public record Answer(
+        int exit,
+        String headline,
+        List<String> details,
+        @Nullable Schedule schedule) {
+
+    Answer(int exit, String headline, List<String> details) {
+        this(exit, headline, details, null);
+    }
+
+    /** The headline, with the details indented below it. */
+    public String text() {
+        StringBuilder text = new StringBuilder(headline);
+        details.forEach(line -> text.append(line.isEmpty() ? "\n" : "\n  " + line));
+        return text.toString();
+    }
+}

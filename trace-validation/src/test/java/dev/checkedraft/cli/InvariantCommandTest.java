@@ -1,0 +1,100 @@
+package dev.checkedraft.cli;
+
+import static dev.checkedraft.cli.CommandRun.raft;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.schedule.Schedule;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The four answers of {@code raft invariant}. */
+class InvariantCommandTest {
+    private static final String COMMIT_WITHIN_MESSAGE =
+            "\\A m \\in messages : m.type = \"AppendEntries\" => m.leaderCommit <= m.prevLogIndex + Len(m.entries)";
+
+    @TempDir
+    Path dir;
+
+    private static void assertAnswer(int exit, String text, CommandRun run) {
+        assertEquals(exit, run.exit(), run.out() + run.err());
+        assertTrue((run.out() + run.err()).contains(text), run.out() + run.err());
+    }
+
+    @Test
+    void coreRefutesWithASchedule() throws IOException {
+        Path saved = dir.resolve("run.schedule");
+        CommandRun run = raft("invariant", "\\A i \\in Server : currentTerm[i] < 2", "--save=" + saved);
+        assertAnswer(1, "where currentTerm[i] = 2", run);
+        assertEquals(2, Schedule.load(saved).size());
+    }
+
+    @Test
+    void wrongTextHasItsPlace() {
+        assertAnswer(2, "formula:1:19: Unknown operator", raft("invariant", "\\A i \\in Server : term[i] > 0"));
+        assertAnswer(2, "none.tla", raft("invariant", dir.resolve("none.tla").toString()));
+    }
+
+    @Test
+    @Tag("prover")
+    void provesEachFormulaOfAFile() throws IOException {
+        Path file = Files.writeString(dir.resolve("mine.tla"), """
+                CommitTermBound == \\A i \\in Server : \\A k \\in 1..commitIndex[i] : log[i][k].term <= currentTerm[i]
+                MatchInOwnLog == \\A i, j \\in Server : role[i] = Leader => matchIndex[i][j] <= Len(log[i])
+                VotedForItself == \\A i \\in Server : role[i] = Leader => votedFor[i] = i
+                NoneToItself == \\A i \\in Server : matchIndex[i][i] < 1
+                NotForTlc == \\A t \\in Nat : \\A i \\in Server : currentTerm[i] < t => LastTerm(log[i]) < t
+                """);
+        CommandRun run = raft("invariant", file.toString(), "--runs=10");
+        assertAnswer(0, "MatchAcked", run);
+        assertEquals(
+                5,
+                run.outLines().stream()
+                        .filter(line -> line.contains(": proved"))
+                        .count(),
+                run.out());
+    }
+
+    @Test
+    @Tag("prover")
+    void tlcRefutesOnTheRealMessages() {
+        CommandRun run = raft("invariant", COMMIT_WITHIN_MESSAGE, "--runs=0");
+        assertAnswer(1, "the schedule:", run);
+    }
+
+    /** With fixed voters, a leader is always a voter. */
+    @Test
+    @Tag("prover")
+    void membersHaveOtherInvariants() throws IOException {
+        Path file = Files.writeString(dir.resolve("mine.tla"), """
+                LeaderVotes == \\A i \\in Server : role[i] = Leader => IsVoter(i, log[i])
+                MatchInOwnLog == \\A i, j \\in Server : role[i] = Leader => matchIndex[i][j] <= Len(log[i])
+                """);
+        CommandRun run = raft("invariant", "--members", file.toString(), "--runs=100");
+        assertAnswer(1, "LeaderVotes: refuted", run);
+        assertAnswer(1, "MatchInOwnLog: proved", run);
+    }
+
+    @Test
+    @Tag("prover")
+    void formulaWithoutValueIsWrong() {
+        CommandRun run = raft("invariant", "\\A i \\in Server : log[i][1].term > 0");
+        assertAnswer(2, "formula:1:19: no value in the initial state", run);
+        assertAnswer(2, "Test the index first", run);
+    }
+
+    /** The facts of an edited spec may be false, so they are not taken on trust. */
+    @Test
+    @Tag("prover")
+    void editedSpecIsProvedFirst() throws IOException {
+        Path spec = EditedSpecs.with("voted \\in {Nil, m.from} /\\ ", "");
+        CommandRun run = raft("invariant", "--spec=" + spec, "OneLeaderPerTerm");
+        assertFalse(run.out().contains("proved for"), run.out());
+        assertTrue(run.exit() == 1 || run.exit() == 3, run.out() + run.err());
+    }
+}
