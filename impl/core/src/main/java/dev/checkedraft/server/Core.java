@@ -143,19 +143,22 @@ final class Core {
 
     // Replication -----------------------------------------------------------------------------------------------------
 
-    void step(AppendEntries m, long attempt) {
+    /** Returns whether the log matches. */
+    boolean step(AppendEntries m, long attempt) {
         Ready ready = node.step(m);
         stepped(m, ready);
-        respond(ready, m.term() == term() ? attempt : 0);
+        return respond(ready, m.term() == term() ? attempt : 0);
     }
 
     void step(AppendEntriesResponse m) {
         stepped(m, node.step(m));
     }
 
-    private void respond(Ready ready, long attempt) {
-        outbox.send(
-                new Body.AppendResponse((AppendEntriesResponse) ready.messages().get(0), attempt));
+    private boolean respond(Ready ready, long attempt) {
+        AppendEntriesResponse response =
+                (AppendEntriesResponse) ready.messages().get(0);
+        outbox.send(new Body.AppendResponse(response, attempt));
+        return response.success();
     }
 
     void append(String value) {
@@ -320,7 +323,12 @@ final class Core {
         LogChange change = logFrom(hasNewBase ? snapshotIndex() + 1 : Math.min(logChangedFrom, lastIndex() + 1));
         SavedRecord.Base base = hasNewBase
                 ? new SavedRecord.Base(
-                        id(), settings.firstVoters(), node.snapshot(), configurations.targetOfSnapshot(), snapshotName)
+                        id(),
+                        settings.clusterName(),
+                        settings.firstVoters(),
+                        node.snapshot(),
+                        configurations.targetOfSnapshot(),
+                        snapshotName)
                 : null;
         hasNewBase = false;
         hasNewHardState = false;

@@ -29,6 +29,13 @@ final class Follower {
 
     private final Deque<Batch> inFlight = new ArrayDeque<>();
     private long bytesInFlight = 0;
+
+    /** The limit of bytes in flight. It is halved by a loss, after which all of them are sent again, and then regrows. */
+    private long window;
+
+    /** The index of the snapshot that the follower was sent; 0 once it has caught up. */
+    private long snapshotSent = 0;
+
     private boolean isProbing = false;
     private boolean needsSnapshot = false;
     private boolean isHeartbeatDue = true;
@@ -52,6 +59,7 @@ final class Follower {
         this.core = core;
         sent = core.nextIndex(name) - 1;
         matchIndex = core.matchIndex(name);
+        window = settings.maxBytesInFlight();
         heardAt = tick;
         roundGoal = core.lastIndex();
         roundBegan = tick;
@@ -80,6 +88,20 @@ final class Follower {
                 || (wasRoundQuick && tick - roundBegan <= settings.minElectionTimeout());
     }
 
+    void sentSnapshot() {
+        snapshotSent = core.snapshotIndex();
+    }
+
+    /**
+     * Whether compaction should wait for this follower. One that was sent the snapshot may be silent for long while it
+     * restores that, and would then need the next.
+     */
+    boolean isAwaited(long tick) {
+        boolean mayRestore = snapshotSent > 0 && snapshotSent == core.snapshotIndex();
+        long silence = tick - heardAt;
+        return silence <= settings.maxElectionTimeout() || (mayRestore && silence <= settings.requestTimeout());
+    }
+
     void heartbeat() {
         isHeartbeatDue = true;
     }
@@ -91,14 +113,18 @@ final class Follower {
         matchIndex = core.matchIndex(name);
         if (m.success()) {
             while (!inFlight.isEmpty() && inFlight.getFirst().last() <= matchIndex) {
-                bytesInFlight -= inFlight.removeFirst().bytes();
+                long bytes = inFlight.removeFirst().bytes();
+                bytesInFlight -= bytes;
+                window = Math.min(window + bytes, settings.maxBytesInFlight());
             }
+            snapshotSent = matchIndex >= core.commitIndex() ? 0 : snapshotSent;
             if (matchIndex >= roundGoal) {
                 wasRoundQuick = tick - roundBegan <= settings.minElectionTimeout();
                 roundGoal = core.lastIndex();
                 roundBegan = tick;
             }
         } else if (ofAttempt == attempt && m.matchIndex() > matchIndex) {
+            window = Math.min(window, Math.max(bytesInFlight / 2, settings.maxPacketBytes()));
             beginAttempt();
             needsSnapshot = m.matchIndex() <= core.snapshotIndex();
             isHeartbeatDue = !needsSnapshot;
@@ -125,7 +151,7 @@ final class Follower {
     }
 
     private boolean hasRoom() {
-        return sent < core.lastIndex() && bytesInFlight < settings.maxBytesInFlight();
+        return sent < core.lastIndex() && bytesInFlight < window;
     }
 
     boolean hasOutput() {
@@ -159,7 +185,7 @@ final class Follower {
 
     /** Sends as many entries as the limits allow, but at least one. */
     private void sendBatch() {
-        long limit = Math.min(settings.maxPacketBytes(), settings.maxBytesInFlight() - bytesInFlight);
+        long limit = Math.min(settings.maxPacketBytes(), window - bytesInFlight);
         long last = sent + 1;
         long bytes = core.sizeAt(last);
         for (; last < core.lastIndex(); last++) {

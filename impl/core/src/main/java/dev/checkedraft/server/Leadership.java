@@ -115,11 +115,11 @@ final class Leadership {
         changes.giveUp(Reason.NOT_LEADER, leader);
     }
 
-    /** The lowest index that a follower has acknowledged, of those that respond; the last index if there is none. */
+    /** The lowest index that a follower has acknowledged, of those that are awaited; the last index if there is none. */
     long lowestMatch(long tick) {
         long lowest = core.lastIndex();
         for (Follower follower : followers.all()) {
-            if (follower.heardAt() >= tick - settings.maxElectionTimeout() || snapshots.isSending(follower.name())) {
+            if (follower.isAwaited(tick)) {
                 lowest = Math.min(lowest, follower.matchIndex());
             }
         }
@@ -145,6 +145,7 @@ final class Leadership {
             Follower follower = all.get(k);
             follower.send();
             if (follower.takeNeedsSnapshot()) {
+                follower.sentSnapshot();
                 snapshots.send(follower.name(), tick);
             }
             if (asks && core.voters().include(follower.name())) {

@@ -5,7 +5,6 @@ import dev.checkedraft.server.Answer.Outcome;
 import dev.checkedraft.server.Answer.Reason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects the packets, commands and answers of the next {@link Output}. */
@@ -28,8 +27,11 @@ final class Outbox {
     /** The size of all commands that were committed since the start. */
     private long committedBytes = 0;
 
-    Outbox(Set<String> firstVoters, long appliedIndex) {
-        byte[] names = new Encoder(0).names(firstVoters).finish();
+    Outbox(Settings settings, long appliedIndex) {
+        byte[] names = new Encoder(0)
+                .text(settings.clusterName())
+                .names(settings.firstVoters())
+                .finish();
         this.cluster = Encoder.checksum(names, names.length - Integer.BYTES);
         this.appliedIndex = appliedIndex;
         this.committedIndex = appliedIndex;

@@ -7,7 +7,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * {@link #to} names, or within one JVM the object itself.
  */
 public final class Packet {
-    /** A checksum of the first voters, by which servers notice that they were set up differently. */
+    /** A checksum of the cluster's name and first voters, by which servers notice that they were set up differently. */
     final int cluster;
 
     final Body body;

@@ -28,6 +28,7 @@ public final class RaftServer {
     private final Core core;
     private final Elections elections;
     private final Snapshots snapshots;
+    private final EarlyAppends early;
 
     /** Not null exactly while the core leads. */
     private @Nullable Leadership leadership = null;
@@ -38,10 +39,11 @@ public final class RaftServer {
 
     RaftServer(Settings settings, SavedState saved, long appliedIndex) {
         this.settings = settings;
-        outbox = new Outbox(settings.firstVoters(), appliedIndex);
+        outbox = new Outbox(settings, appliedIndex);
         core = new Core(settings, saved, outbox);
         elections = new Elections(settings, core, outbox);
         snapshots = new Snapshots(settings, core, outbox);
+        early = new EarlyAppends(settings, core);
     }
 
     /**
@@ -76,13 +78,14 @@ public final class RaftServer {
         } else {
             core.stepDown();
         }
+        stepEarlyAppends();
         settle();
     }
 
     /**
      * Handles a packet from another server, whether this one has heard of it or not.
      *
-     * @throws IllegalArgumentException if the packet is for another server, comes from one with other first voters, or
+     * @throws IllegalArgumentException if the packet is for another server, comes from another cluster, or
      *     has a {@link Packet#snapshot}
      * @throws IllegalStateException if it shows that this or another server has lost saved data
      */
@@ -124,7 +127,8 @@ public final class RaftServer {
     }
 
     /**
-     * Reports that sending a packet with a {@link Packet#snapshot} has ended, whether it arrived or not. Until then, the
+     * Reports that sending a packet with a {@link Packet#snapshot} has ended, whether it arrived or not. A restart
+     * ends all copies without a report. Until then, the
      * snapshot is not unused, and its recipient gets no other, so that a slow copy is not begun again and again. Without
      * a report, the server tries again after 100 election timeouts, and waits twice as long each further time.
      */
@@ -231,7 +235,7 @@ public final class RaftServer {
 
     /**
      * Like {@link #changeVoters(Collection)}, but refused if the voters are neither the expected nor the new ones. A
-     * late repetition of this request then does not undo a later change.
+     * late repetition of this request then does not undo a later change, unless that has led back to the expected voters.
      */
     public long changeVoters(Collection<String> expected, Collection<String> voters) {
         return change(Names.voters(expected), Names.voters(voters));
@@ -337,8 +341,9 @@ public final class RaftServer {
             throw new IllegalArgumentException("a packet for " + packet.to() + " came to " + core.id());
         }
         if (packet.cluster != outbox.cluster()) {
-            throw new IllegalArgumentException(packet.from() + " was not started with the first voters of " + core.id()
-                    + ", " + settings.firstVoters() + ": give all servers of a cluster the same ones");
+            throw new IllegalArgumentException(
+                    packet.from() + " was not started with the cluster name and first voters of " + core.id() + ", "
+                            + settings.firstVoters() + ": give all servers of a cluster the same ones");
         }
         core.meet(packet.from());
     }
@@ -379,8 +384,27 @@ public final class RaftServer {
                     + ", so it has lost saved records: stop it, "
                     + "and replace it by a server with a new name");
         }
-        core.step(m, append.attempt());
+        if (!early.hold(append, tick)) {
+            step(append);
+            stepEarlyAppends();
+        }
         heardFromLeader(m.term());
+    }
+
+    private void stepEarlyAppends() {
+        for (Body.Append next = early.take(tick); next != null; next = early.take(tick)) {
+            step(next);
+        }
+    }
+
+    private void step(Body.Append append) {
+        try {
+            if (core.step(append.message(), append.attempt())) {
+                early.accepted(append.term());
+            }
+        } catch (InvalidInputException e) {
+            throw lostData(e);
+        }
     }
 
     private void heardFromLeader(long term) {

@@ -16,7 +16,10 @@ final class RecordCodec {
         SavedRecord.Base base = record.base();
         Encoder out = new Encoder(FORMAT).number(record.number()).flag(base != null);
         if (base != null) {
-            out.text(base.id()).names(base.firstVoters()).snapshot(base.snapshot());
+            out.text(base.id())
+                    .text(base.clusterName())
+                    .names(base.firstVoters())
+                    .snapshot(base.snapshot());
             out.names(base.target());
             String name = base.snapshotName();
             if (name != null) {
@@ -46,9 +49,11 @@ final class RecordCodec {
 
     private static SavedRecord.Base base(Decoder in) {
         String id = in.text();
+        String clusterName = in.text();
         Set<String> firstVoters = Names.voters(in.names());
         Snapshot snapshot = in.snapshot();
         Set<String> target = Names.voters(in.names());
-        return new SavedRecord.Base(id, firstVoters, snapshot, target, snapshot.index() == 0 ? null : in.text());
+        return new SavedRecord.Base(
+                id, clusterName, firstVoters, snapshot, target, snapshot.index() == 0 ? null : in.text());
     }
 }

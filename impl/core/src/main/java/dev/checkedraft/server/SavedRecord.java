@@ -23,6 +23,7 @@ record SavedRecord(long number, @Nullable Base base, HardState hardState, long p
      */
     record Base(
             String id,
+            String clusterName,
             Set<String> firstVoters,
             Snapshot snapshot,
             Set<String> target,

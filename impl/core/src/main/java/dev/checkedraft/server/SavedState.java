@@ -16,7 +16,7 @@ import java.util.Set;
  */
 record SavedState(long records, SavedRecord.Base base, DurableState durable, long promise) {
     /** Reads the records, and checks that they are whole and those of this server. */
-    static SavedState read(String id, Set<String> firstVoters, Iterable<byte[]> records) {
+    static SavedState read(String id, String clusterName, Set<String> firstVoters, Iterable<byte[]> records) {
         // The last record with the whole state, and those after it. The caller may not have deleted all earlier ones.
         List<SavedRecord> needed = new ArrayList<>();
         long position = 0;
@@ -31,7 +31,7 @@ record SavedState(long records, SavedRecord.Base base, DurableState durable, lon
                 }
                 SavedRecord.Base base = record.base();
                 if (base != null) {
-                    checkOwner(id, firstVoters, base);
+                    checkOwner(id, clusterName, firstVoters, base);
                     needed.clear();
                 }
                 needed.add(record);
@@ -43,7 +43,10 @@ record SavedState(long records, SavedRecord.Base base, DurableState durable, lon
         if (needed.isEmpty()) {
             Snapshot none = new Snapshot(0, 0, Voters.of(firstVoters));
             return new SavedState(
-                    0, new SavedRecord.Base(id, firstVoters, none, firstVoters, null), DurableState.INITIAL, 0);
+                    0,
+                    new SavedRecord.Base(id, clusterName, firstVoters, none, firstVoters, null),
+                    DurableState.INITIAL,
+                    0);
         }
         return sum(id, needed);
     }
@@ -77,7 +80,11 @@ record SavedState(long records, SavedRecord.Base base, DurableState durable, lon
                 + ": delete records only after one that replaces them is durable");
     }
 
-    private static void checkOwner(String id, Set<String> firstVoters, SavedRecord.Base base) {
+    private static void checkOwner(String id, String clusterName, Set<String> firstVoters, SavedRecord.Base base) {
+        if (!base.clusterName().equals(clusterName)) {
+            throw new IllegalArgumentException("it was saved in the cluster \"" + base.clusterName() + "\", not \""
+                    + clusterName + "\": keep a cluster's name, and give each its own records");
+        }
         if (!base.id().equals(id)) {
             throw new IllegalArgumentException("it was saved by " + base.id() + ": give each server its own records");
         }

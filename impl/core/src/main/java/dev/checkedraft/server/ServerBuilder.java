@@ -9,8 +9,8 @@ import java.util.function.LongSupplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The settings of a {@link RaftServer}, from {@link RaftServer#builder}. Each has a default, may differ between servers,
- * and may change at a restart. Only {@link #leases} affects safety.
+ * The settings of a {@link RaftServer}, from {@link RaftServer#builder}. Each has a default. All but the cluster's
+ * name may differ between servers, and change at a restart. Only {@link #leases} affects safety.
  *
  * <p>Timeouts are counted in calls of {@link RaftServer#tick}. Choose a tick so that a round trip, with a write to disk
  * on each side, takes well under the shortest election timeout: 50 to 100 ms suit the defaults in one data center.
@@ -23,6 +23,8 @@ public final class ServerBuilder {
 
     private final String id;
     private final Set<String> firstVoters;
+    private String clusterName = "";
+    private boolean waitsForOvertaken = true;
     private int heartbeatInterval = 3;
     private int minElectionTimeout = 10;
     private int maxElectionTimeout = 20;
@@ -40,7 +42,16 @@ public final class ServerBuilder {
         this.firstVoters = Names.voters(firstVoters);
     }
 
-    /** The ticks between a leader's heartbeats: fewer than the shortest election timeout, and 3 by default. */
+    /**
+     * A name that all servers of the cluster share, and keep for ever; by default none. With it, they notice the packets
+     * and records of another cluster whose servers have the same names.
+     */
+    public ServerBuilder clusterName(String name) {
+        clusterName = Names.checked(name);
+        return this;
+    }
+
+    /** The ticks between a leader's heartbeats: well below every server's shortest election timeout, and 3 by default. */
     public ServerBuilder heartbeatInterval(int ticks) {
         heartbeatInterval = (int) checked("heartbeatInterval", ticks, 1, MIB);
         return this;
@@ -60,7 +71,8 @@ public final class ServerBuilder {
 
     /**
      * The ticks after which a write, a read or a change of the voters is answered even if it is not decided. By default,
-     * 50 times the longest election timeout: a new voter may need that long to catch up.
+     * 50 times the longest election timeout: a new voter may need that long to catch up. A leader also keeps its log for
+     * so long for a follower that has fallen silent after it was sent a snapshot.
      */
     public ServerBuilder requestTimeout(int ticks) {
         requestTimeout = checked("requestTimeout", ticks, 1, Integer.MAX_VALUE);
@@ -97,7 +109,7 @@ public final class ServerBuilder {
     /**
      * By how many bytes the log may grow while a leader puts off a compaction for a follower that responds but lags, 64
      * MiB by default. Beyond that, the follower gets a snapshot. Allow for all that is written while a snapshot is
-     * copied: otherwise the follower needs the next one as soon as it has one.
+     * copied and restored: otherwise the follower needs the next one as soon as it has one.
      */
     public ServerBuilder maxKeptBytes(long bytes) {
         maxKeptBytes = checked("maxKeptBytes", bytes, 0, Decoder.LIMIT);
@@ -137,6 +149,7 @@ public final class ServerBuilder {
         heartbeatInterval = config.heartbeatInterval();
         minElectionTimeout = config.minElectionTimeout();
         maxElectionTimeout = config.maxElectionTimeout();
+        waitsForOvertaken = false;
         return seed(config.seed());
     }
 
@@ -152,8 +165,8 @@ public final class ServerBuilder {
      * <p>Give no records only the first time. A server that has lost its records has forgotten its votes and
      * acknowledgements: remove it from the voters, and add a server with a new name.
      *
-     * @param records the {@link Output#record}s that were saved and not replaced, in their order. Leave out a last one
-     *     that a crash cut short
+     * @param records the {@link Output#record}s that were saved and not replaced, in their order. Leave out a tail
+     *     that a crash left incomplete
      * @param appliedIndex the index up to which the state machine has applied the log: 0 if it starts empty, as one in
      *     memory does. One on disk saves the index of each command together with its effect, or {@link
      *     Output#appliedIndex} after a restore
@@ -162,7 +175,7 @@ public final class ServerBuilder {
      */
     public RaftServer start(Iterable<byte[]> records, long appliedIndex) {
         checked("heartbeatInterval", heartbeatInterval, 1, minElectionTimeout - 1L);
-        SavedState saved = SavedState.read(id, firstVoters, records);
+        SavedState saved = SavedState.read(id, clusterName, firstVoters, records);
         long lastIndex = saved.base().snapshot().index() + saved.durable().log().size();
         if (appliedIndex < 0 || appliedIndex > lastIndex) {
             throw new IllegalArgumentException("the state machine of " + id + " is at index " + appliedIndex
@@ -175,11 +188,13 @@ public final class ServerBuilder {
         }
         Settings settings = new Settings(
                 id,
+                clusterName,
                 firstVoters,
                 heartbeatInterval,
                 minElectionTimeout,
                 maxElectionTimeout,
                 requestTimeout == 0 ? 50L * maxElectionTimeout : requestTimeout,
+                waitsForOvertaken ? Math.max(1, Math.min(heartbeatInterval, minElectionTimeout / 3)) : 0,
                 seed,
                 maxPacketBytes,
                 maxBytesInFlight,

@@ -17,7 +17,9 @@ import java.util.Set;
 public final class ServerInternals {
     private ServerInternals() {}
 
-    /** A builder with the name, first voters, timeouts and seed of a Config. Its timeouts may all be equal. */
+    /** A builder with the name, first voters, timeouts and seed of a Config. Its timeouts may all be equal, and its
+     * server handles each packet in the step in which it arrives.
+     */
     public static ServerBuilder builder(Config config) {
         return new ServerBuilder(config.id(), firstVoters(config)).timing(config);
     }
@@ -26,7 +28,7 @@ public final class ServerInternals {
     public static byte[] record(Config config, DurableState state) {
         Set<String> voters = firstVoters(config);
         SavedRecord.Base base =
-                new SavedRecord.Base(config.id(), voters, new Snapshot(0, 0, config.voters()), voters, null);
+                new SavedRecord.Base(config.id(), "", voters, new Snapshot(0, 0, config.voters()), voters, null);
         return RecordCodec.encode(new SavedRecord(1, base, state.hardState(), 0, new LogChange(1, state.log())));
     }
 

@@ -103,7 +103,7 @@ final class Snapshots {
         }
     }
 
-    boolean isSending(String peer) {
+    private boolean isSending(String peer) {
         Pause pause = pauses.get(peer);
         return pause != null && pause.awaited() != null;
     }

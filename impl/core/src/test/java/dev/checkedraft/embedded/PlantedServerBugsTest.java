@@ -33,7 +33,8 @@ class PlantedServerBugsTest {
         return Arrays.stream(Files.readString(Path.of("src/test/resources/server-bugs.txt"))
                         .split("\n\n", -1))
                 .skip(1)
-                .map(block -> block.lines().map(line -> line.replace("\\n", "\n")).toList())
+                .map(block ->
+                        block.lines().map(line -> line.replace("\\n", "\n")).toList())
                 .map(lines -> new Bug(lines.get(0), lines.get(1), lines.get(2), lines.get(3)));
     }
 

@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,7 +98,36 @@ class ReplicationTest {
         long write = lab.propose("a", "x");
         lab.settle();
         lab.heal();
-        assertTrue(lab.runUntil(() -> lab.answer("a", write) != null) <= 3);
+        assertTrue(lab.runUntil(() -> lab.answer("a", write) != null) <= 3 + 3);
+    }
+
+    @Test
+    void packetsThatOvertakeOthersAreNotSentAgain() {
+        Lab lab = new Lab("abc", builder -> builder.maxPacketBytes(1));
+        Random random = new Random(1);
+        lab.delay = packet -> 1 + random.nextInt(3);
+        for (int tick = 0; tick < 100; tick++) {
+            for (int k = 0; k < 5; k++) {
+                lab.propose("a", "value");
+            }
+            lab.run(1);
+        }
+        lab.run(6);
+        assertEquals(500, lab.host("a").machine.count());
+        assertEquals(2 * 500, lab.timesSent("value"));
+    }
+
+    @Test
+    void lossDoesNotSendWholeBacklogAgainEachTime() {
+        Lab lab = new Lab("ab", builder -> builder.maxPacketBytes(1));
+        Random random = new Random(1);
+        lab.passes = packet -> random.nextInt(10) > 0;
+        lab.delay = packet -> 1;
+        for (int k = 0; k < 1000; k++) {
+            lab.propose("a", "value");
+        }
+        lab.runUntil(() -> lab.host("b").machine.count() == 1000);
+        assertTrue(lab.timesSent("value") < 8000, () -> "sent " + lab.timesSent("value"));
     }
 
     @Test
@@ -170,7 +200,7 @@ class ReplicationTest {
         assertAnswer(REFUSED, Reason.TIMEOUT, lab.answer("a", read));
         assertAnswer(REFUSED, Reason.BUSY, lab.await("a", lab.propose("a", "")));
         lab.heal();
-        lab.run(3);
+        lab.run(6);
         assertDone(lab.await("a", lab.server("a").propose(new byte[16])));
     }
 

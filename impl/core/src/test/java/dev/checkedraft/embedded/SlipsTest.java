@@ -45,8 +45,16 @@ class SlipsTest {
         d.campaign();
         Packet request = d.takeOutput().packets().get(0);
         assertRefused(
-                "d was not started with the first voters of a",
+                "d was not started with the cluster name and first voters of a",
                 () -> lab.server("a").receive(request));
+    }
+
+    @Test
+    void otherClusterWithSameServers() {
+        Lab one = new Lab("abc", builder -> builder.clusterName("one"));
+        Lab two = new Lab("abc", builder -> builder.clusterName("two"));
+        assertRefused("cluster name", () -> two.server("b").receive(one.sent.get(0)));
+        assertRefused("in the cluster \"one\"", () -> two.builder("a").start(one.host("a").records, 0));
     }
 
     @Test

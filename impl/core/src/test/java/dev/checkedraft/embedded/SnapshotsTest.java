@@ -81,6 +81,23 @@ class SnapshotsTest {
     }
 
     @Test
+    void followerThatIsSilentWhileItRestoresNeedsNoSecondSnapshot() {
+        Lab lab = withFollowerBehindSnapshot();
+        lab.propose("a", "after the snapshot");
+        lab.passes =
+                packet -> lab.host("c").machine.count() == 0 || !packet.to().equals("c");
+        lab.runUntil(() -> lab.host("c").machine.count() > 0);
+        lab.heal();
+        lab.host("c").crash();
+        write(lab, 60);
+        lab.host("a").compact();
+        lab.host("c").start();
+        lab.runUntil(() -> lab.host("c").machine.count() == 91);
+        assertEquals(1, lab.snapshotsSent());
+        assertEquals(92, lab.server("a").status().snapshotIndex());
+    }
+
+    @Test
     void failedSnapshotIsSentAgainAfterElectionTimeout() {
         Lab lab = withFollowerBehindSnapshot();
         lab.passes = packet -> packet.snapshot() == null;
