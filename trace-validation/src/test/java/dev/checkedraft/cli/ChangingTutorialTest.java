@@ -11,6 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -72,6 +73,11 @@ class ChangingTutorialTest {
                 .toList();
         EditedSpecs.edit(core.resolve("Raft.java"), java.get(0), java.get(1));
         CommandRun run = prove("Appended");
+        // The command saves the failing schedule in the current directory.
+        Matcher saved = Pattern.compile("failure-\\w+\\.schedule").matcher(run.out());
+        if (saved.find()) {
+            Files.deleteIfExists(Path.of(saved.group()));
+        }
         assertEquals(1, run.exit(), run.out() + run.err());
         assertTrue(run.out().matches("(?s).*not proved.*shows a bug.*matchIndex.*"), run.out());
     }

@@ -238,6 +238,7 @@ class CommandsTest {
             strings = {
                 "verify",
                 "check",
+                "invariant",
                 "simulate",
                 "validate",
                 "render",

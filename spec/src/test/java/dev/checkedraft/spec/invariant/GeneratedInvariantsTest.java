@@ -76,6 +76,8 @@ class GeneratedInvariantsTest {
             Formulas some = parse(all, from, from + TOGETHER);
             FormulaProof proof = FormulaProof.withoutSimpleFacts(some, some.names());
             some.names().stream().filter(proof::isProved).forEach(proved::add);
+            System.out.println("proved of the first " + (from + TOGETHER) + ": " + proved + "; refuted of these: "
+                    + proved.stream().filter(refuted::contains).toList());
         }
         System.out.println("seed " + SEED + ": " + refuted.size() + " refuted, " + proved.size() + " proved");
         assertEquals(
