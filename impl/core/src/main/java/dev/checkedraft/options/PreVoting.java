@@ -86,7 +86,8 @@ public final class PreVoting {
         if (granted != null && ticksToRetry > 0) {
             return new Step(null, List.of());
         }
-        if (granted != null && node.voters().isQuorum(granted)) {
+        Set<String> last = granted;
+        if (last != null && node.voters().isQuorum(last)) {
             supportedTicks += node.config().minElectionTimeout();
         }
         ticksToRetry = node.config().minElectionTimeout();

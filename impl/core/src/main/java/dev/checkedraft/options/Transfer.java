@@ -80,7 +80,8 @@ public final class Transfer {
 
     /** The next leader; null if there is no transfer. */
     public @Nullable String successor() {
-        boolean hasVote = successor != null && node.voters().include(successor);
+        String to = successor;
+        boolean hasVote = to != null && node.voters().include(to);
         if (!hasVote || !node.isLeader() || term != node.currentTerm() || ticksLeft <= 0) {
             successor = null;
         }

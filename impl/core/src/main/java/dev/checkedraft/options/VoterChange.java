@@ -6,6 +6,7 @@ import dev.checkedraft.core.Ready;
 import dev.checkedraft.core.Reconfiguration;
 import dev.checkedraft.core.Voters;
 import java.util.Collection;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -95,7 +96,7 @@ public final class VoterChange {
         isCommitted |= targetIndex > 0
                 && targetIndex <= node.commitIndex()
                 && (node.currentTerm() == term || node.termAt(targetIndex) == term);
-        return isCommitted && node.voters().equals(target);
+        return isCommitted && Objects.equals(node.voters(), target);
     }
 
     /** Cancels the request if no configuration has been proposed for it yet. Returns whether it was cancelled. */
@@ -116,7 +117,7 @@ public final class VoterChange {
         }
         hasProposed = true;
         Ready ready = Reconfiguration.changeVoters(node, next);
-        targetIndex = next.equals(target) ? node.lastIndex() : 0;
+        targetIndex = Objects.equals(next, target) ? node.lastIndex() : 0;
         return ready;
     }
 
