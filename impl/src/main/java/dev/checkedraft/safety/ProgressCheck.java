@@ -120,7 +120,7 @@ public final class ProgressCheck {
             return null;
         }
         Packet<?> packet = cluster.links().inFlight().get(more / 2);
-        return "messages multiply without end after the last fault: more than " + MAX_IN_FLIGHT
+        return "messages multiply after the last fault: more than " + MAX_IN_FLIGHT
                 + " are in flight, such as " + packet.kind().label() + " from " + NodeIds.name(packet.from()) + " to "
                 + NodeIds.name(packet.to());
     }

@@ -59,11 +59,11 @@ public record ReportedMessage(
     }
 
     @SuppressWarnings("unchecked") // TraceEvent specifies the types of the fields
-    static List<Entry> entriesIn(@Nullable Object field) {
+    private static List<Entry> entriesIn(@Nullable Object field) {
         return field instanceof List<?> ? (List<Entry>) field : List.of();
     }
 
-    static @Nullable LogSize sizeOf(@Nullable Object field) {
+    private static @Nullable LogSize sizeOf(@Nullable Object field) {
         if (!(field instanceof List<?>)) {
             return field instanceof LogSize size ? size : null;
         }

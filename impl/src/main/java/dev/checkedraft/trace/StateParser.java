@@ -78,16 +78,12 @@ abstract class StateParser extends LineParser {
     }
 
     private String server(String what) throws IOException {
-        return servers.get(serverNumber(what));
-    }
 
-    /** Reads a server's name, and returns its position in the header. */
-    int serverNumber(String what) throws IOException {
         int position = indexIn(servers, what);
         if (position < 0) {
             throw expected("one of " + allServers());
         }
-        return position;
+        return servers.get(position);
     }
 
     private String allServers() {

@@ -1,13 +1,26 @@
 package dev.checkedraft.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** The exit code, standard output and standard error of a command that was run in this JVM. */
-record CommandRun(int exit, String out, String err) {
-    static synchronized CommandRun raft(String... args) {
+public record CommandRun(int exit, String out, String err) {
+    /** Runs a command with this text as its standard input. */
+    public static synchronized CommandRun withInput(String input, String... args) {
+        InputStream before = System.in;
+        System.setIn(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)));
+        try {
+            return raft(args);
+        } finally {
+            System.setIn(before);
+        }
+    }
+
+    public static synchronized CommandRun raft(String... args) {
         PrintStream out = System.out;
         PrintStream err = System.err;
         ByteArrayOutputStream newOut = new ByteArrayOutputStream();

@@ -1,15 +1,13 @@
 package dev.checkedraft.cli;
 
 import static dev.checkedraft.cli.CommandRun.raft;
-import static java.nio.charset.StandardCharsets.UTF_8;
+import static dev.checkedraft.cli.CommandRun.withInput;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,16 +59,6 @@ class ValidateGradesTest {
     private static void assertHas(int exit, String text, CommandRun run) {
         assertEquals(exit, run.exit(), run::toString);
         assertTrue((run.out() + run.err()).contains(text), run::toString);
-    }
-
-    private static CommandRun withInput(String input, String... args) {
-        InputStream before = System.in;
-        System.setIn(new ByteArrayInputStream(input.getBytes(UTF_8)));
-        try {
-            return raft(args);
-        } finally {
-            System.setIn(before);
-        }
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.checkedraft.truth;
 import dev.checkedraft.truth.LabRaft.Applied;
 import dev.checkedraft.truth.LabRaft.Wire;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
@@ -16,7 +17,9 @@ final class Harm {
         TWO_VOTES,
         TWO_LEADERS,
         TWO_VALUES,
-        SKIPPED_VALUE
+        SKIPPED_VALUE,
+        COMMIT_BY_FEW,
+        STALE_READ
     }
 
     final Set<Kind> kinds = EnumSet.noneOf(Kind.class);
@@ -182,42 +185,48 @@ final class Harm {
         return harm.kinds;
     }
 
-    /** Whether a trace handles a message of a kind and term of which it has no sending, and that is not from before it. */
-    static boolean hasGapInTrace(Map<String, Object> header, List<Map<String, Object>> lines) {
-        List<Object> sent = new ArrayList<>();
-        List<Object> handled = new ArrayList<>();
-        boolean hasSent = lines.stream().anyMatch(line -> line.containsKey("sent"));
-        for (Map<String, Object> line : lines) {
-            Map<?, ?> msg = part(line, "msg");
-            Map<?, ?> out = line.get("event").equals("SendAppendEntries") ? msg : part(line, "sent");
-            if (!out.isEmpty()) {
-                sent.add(List.of(
-                        line.get("node"),
-                        out.get("type"),
-                        out.get("term"),
-                        number(out, "leaderCommit"),
-                        Boolean.TRUE.equals(out.get("success")) ? number(out, "matchIndex") : 0));
-            }
-            int firstTerm = number(part(part(header, "initial"), String.valueOf(msg.get("from"))), "currentTerm");
-            if (!msg.isEmpty() && number(msg, "term") > firstTerm && (hasSent || msg.containsKey("entries"))) {
-                handled.add(List.of(
-                        msg.get("from"),
-                        msg.get("type"),
-                        msg.get("term"),
-                        number(msg, "leaderCommit"),
-                        Boolean.TRUE.equals(msg.get("success")) ? number(msg, "matchIndex") : 0));
+    /** Whether a leader commits an index that fewer than half of the servers have ever been offered. */
+    static boolean commitsByFew(Map<String, Object> header, List<Map<String, Object>> events) {
+        Map<Object, Integer> offered = new HashMap<>();
+        part(header, "initial")
+                .forEach((node, state) -> offered.put(
+                        node, ((List<?>) part((Map<?, ?>) state, "log").get("entries")).size()));
+        for (Map<String, Object> event : events) {
+            Map<?, ?> msg = part(event, "msg");
+            int entries =
+                    msg.get("entries") instanceof List<?> all ? all.size() : number(part(msg, "entries"), "length");
+            for (Object server : msg.containsKey("entries") ? List.of(msg.get("from"), msg.get("to")) : List.of()) {
+                offered.merge(server, number(msg, "prevLogIndex") + entries, Math::max);
             }
         }
-        return !sent.containsAll(handled);
+        return !header.containsKey("voters")
+                && events.stream().anyMatch(event -> {
+                    Map<?, ?> state = part(event, "state");
+                    long others = offered.entrySet().stream()
+                            .filter(its -> !its.getKey().equals(event.get("node"))
+                                    && its.getValue() >= number(state, "commitIndex"))
+                            .count();
+                    return "Leader".equals(state.get("role"))
+                            && number(state, "commitIndex") > 0
+                            && 2 * (others + 1) < ((List<?>) header.get("servers")).size();
+                });
     }
 
-    /** Whether a log has a vote for a candidate, but not its request. */
-    static boolean hasGapInMessages(List<Map<String, Object>> lines) {
-        return lines.stream()
-                .filter(vote -> Boolean.TRUE.equals(vote.get("voteGranted")))
-                .anyMatch(vote -> lines.stream()
-                        .noneMatch(request -> request.containsKey("lastLogIndex")
-                                && request.get("from").equals(vote.get("to"))
-                                && request.get("term").equals(vote.get("term"))));
+    /** Whether a server answers a read although it never reports a commit index that another had when the read began. */
+    static boolean answersStaleRead(List<Map<String, Object>> events) {
+        Map<Object, Integer> commits = new HashMap<>();
+        Map<List<Object>, Integer> needed = new HashMap<>();
+        Map<Object, Integer> mustReach = new HashMap<>();
+        for (Map<String, Object> event : events) {
+            Object node = event.get("node");
+            commits.merge(node, number(part(event, "state"), "commitIndex"), Math::max);
+            if (event.get("event").equals("StartRead")) {
+                needed.put(List.of(node, event.get("value")), Collections.max(commits.values()));
+            } else if (event.get("event").equals("AnswerRead")) {
+                mustReach.merge(node, needed.getOrDefault(List.of(node, event.get("value")), 0), Math::max);
+            }
+        }
+        return mustReach.entrySet().stream()
+                .anyMatch(its -> commits.get(its.getKey()) > 0 && commits.get(its.getKey()) < its.getValue());
     }
 }

@@ -62,7 +62,7 @@ final class LabRun {
             traits.add(bugs.get(random.nextInt(bugs.size())));
         }
         LabRun run = new LabRun(traits, random);
-        for (int k = 0; k < 30 && !run.isSafe() && run.harm.kinds.isEmpty(); k++) {
+        for (int k = 0; k < 30 && !run.lab().isSafe() && run.harm.kinds.isEmpty(); k++) {
             run = new LabRun(traits, random);
         }
         return run;
@@ -83,8 +83,8 @@ final class LabRun {
         }
     }
 
-    boolean isSafe() {
-        return traits.stream().allMatch(trait -> trait.isHarmless);
+    Lab lab() {
+        return new Lab(traits, servers, firstVoters.sets().get(0), options);
     }
 
     boolean changesVoters() {
@@ -201,10 +201,5 @@ final class LabRun {
                 List.copyOf(node.sent),
                 List.copyOf(node.readEvents),
                 new State(node.term, node.vote, node.role, node.commit, List.copyOf(node.log))));
-    }
-
-    @Override
-    public String toString() {
-        return traits + " " + options;
     }
 }

@@ -44,7 +44,7 @@ final class LabServer implements RaftServer {
         private int running = 0;
     }
 
-    private final LabRun run;
+    private final Lab lab;
     private final Description description;
     private final Observer observer;
     private LabRaft raft;
@@ -52,17 +52,17 @@ final class LabServer implements RaftServer {
     private Disk written = new Disk(0, null, List.of(), 0, 0);
     private boolean isSynced = true;
 
-    LabServer(LabRun run, Description description, Observer observer) {
-        this.run = run;
+    LabServer(Lab lab, Description description, Observer observer) {
+        this.lab = lab;
         this.description = description;
         this.observer = observer;
-        raft = new LabRaft("n1", run.servers, run.firstVoters, run.traits, null);
+        raft = new LabRaft("n1", lab.servers(), Voters.of(lab.firstVoters()), lab.traits(), null);
     }
 
     @Override
     public List<String> abilities() {
-        List<String> all = new ArrayList<>(run.options);
-        all.addAll(run.changesVoters() ? List.of("members") : List.of());
+        List<String> all = new ArrayList<>(lab.options());
+        all.addAll(lab.changesVoters() ? List.of("members") : List.of());
         return all;
     }
 
@@ -71,8 +71,8 @@ final class LabServer implements RaftServer {
         observer.harm = observer.running++ == 0 ? new Harm() : observer.harm;
         did = deeds;
         Disk last = disk.isEmpty() ? null : (Disk) disk.get(disk.size() - 1);
-        written = last == null ? LabRaft.firstDisk(config.id(), run.traits) : last;
-        raft = new LabRaft(config.id(), run.servers, run.firstVoters, run.traits, last);
+        written = last == null ? LabRaft.firstDisk(config.id(), lab.traits()) : last;
+        raft = new LabRaft(config.id(), lab.servers(), Voters.of(lab.firstVoters()), lab.traits(), last);
     }
 
     @Override
@@ -82,7 +82,7 @@ final class LabServer implements RaftServer {
 
     @Override
     public List<Entry> firstLog() {
-        return description.hasWrites ? LabRaft.firstDisk(raft.id, run.traits).log() : List.of();
+        return description.hasWrites ? LabRaft.firstDisk(raft.id, lab.traits()).log() : List.of();
     }
 
     private void handle(Consumer<LabRaft> input) {
@@ -159,7 +159,7 @@ final class LabServer implements RaftServer {
         if (description == Description.STATES) {
             state.currentTerm(raft.term).votedFor(raft.vote).role(raft.role).commitIndex(raft.commit);
         }
-        return run.changesVoters() ? state.voters(raft.voters()) : state;
+        return lab.changesVoters() ? state.voters(raft.voters()) : state;
     }
 
     @Override

@@ -55,6 +55,16 @@ class StatedHarmTest {
         late-send-of-replaced-entries      | 1 | UpToDateRule
         send-before-write-without-roles    | 1 | UpToDateRule
         stale-read-at-an-initial-candidate | 1 | ReadsAreCurrent
+        all-restart-without-committed-entries | 1 | so that a quorum lacks it
+        one-restarts-without-committed-entries | 3 | may have acknowledged before
+        leader-lacks-an-initial-commit     | 1 | a leads term 2 without that entry
+        log-shrinks-below-its-commit-index | 1 | has committed 2 entries
+        role-one-step-too-long             | 3 | list role under "late"
+        current-read-without-confirmation  | 0 | list ConfirmRead under "omits"
+        stale-read-after-a-deviation       | 1 | StaleRead
+        stale-read-with-late-commit-index  | 1 | the log of a ends at index 1
+        read-by-a-deposed-leader-unreported | 3 | may be stale
+        candidate-asks-with-two-logs       | 1 | :9: unsafe: c asks for votes
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
         TraceReport report = files(new Acceptance(Set.of(), Grade.UNSAFE), false)

@@ -1,28 +1,27 @@
 package dev.checkedraft.truth;
 
+import static dev.checkedraft.truth.Sample.any;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
-import dev.checkedraft.explain.Finding;
-import dev.checkedraft.explain.Judge;
-import dev.checkedraft.replay.ValidatorOptions;
-import dev.checkedraft.report.CompleteTraces;
-import dev.checkedraft.report.ExitCode;
-import dev.checkedraft.report.TraceReport;
-import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.truth.LabServer.Description;
+import dev.checkedraft.truth.Sample.Damage;
+import dev.checkedraft.truth.Sample.Input;
+import dev.checkedraft.truth.WaysIn.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -37,83 +36,119 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
 import net.jqwik.api.Tag;
-import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Judges the whole way from a run to its exit code by the truth. A safe run is never unsafe, unless its input breaks what
- * the header promises without showing that. An input that shows harm never passes, unless exactly that is accepted.
+ * Judges every way from a run to its exit code by the truth. A safe run is never unsafe, unless lines are missing or
+ * repeated, and the verdict says so. An input that shows harm never passes, unless exactly that is accepted.
+ *
+ * <p>A failure names a file with its {@link Sample}. To keep it as a regression test, add it to the folder {@code truth}.
  */
 class TruthTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Path SAVED = Path.of("src/test/resources/truth");
 
     /** The names by which a user accepts each kind of harm. */
     private static final Map<Harm.Kind, Set<String>> RULES = Map.of(
             Harm.Kind.TWO_VOTES, Set.of("VoteRule"),
             Harm.Kind.TWO_LEADERS, Set.of("LeaderRule"),
-            Harm.Kind.TWO_VALUES, Set.of("CommitRule", "LogRule"));
+            Harm.Kind.TWO_VALUES, Set.of("CommitRule", "LogRule"),
+            Harm.Kind.COMMIT_BY_FEW, Set.of("CommitRule"),
+            Harm.Kind.STALE_READ, Set.of());
 
-    /** The divergences that are themselves a second vote, in a response or in a state. */
-    private static final String SECOND_VOTE = "HandleRequestVote: .*|Handle.*votedFor.*";
+    private static final List<String> ALL_RULES =
+            List.of("VoteRule", "LeaderRule", "LogRule", "UpToDateRule", "CommitRule");
 
-    private static final Set<String> ALL_RULES =
-            Set.of("VoteRule", "LeaderRule", "LogRule", "UpToDateRule", "CommitRule");
+    private static final String FAIL_ON_UNSAFE = "--fail-on=unsafe";
 
-    private enum Damage {
-        NONE,
-        END_CUT_OFF,
-        BEGINNING_CUT_OFF,
-        LINES_LOST,
-        LINES_REPEATED
-    }
+    /** The number of lines that are appended to an unsafe trace, each alone. */
+    private static final int APPENDED = 4;
 
     @Provide
     Arbitrary<Long> seeds() {
         return Arbitraries.randomValue(Random::nextLong);
     }
 
-    @Property(tries = 40, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 15, shrinking = ShrinkingMode.OFF)
     void verdictsAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
-        Random random = new Random(seed);
-        LabRun run = LabRun.of(random);
-        checkAdapter(run, random);
-        checkTrace(run, random);
-        checkMessages(run, random);
+        check(Sample.of(new Random(seed)), new Random(seed));
     }
 
-    /** Runs that once got a wrong verdict. */
-    @Example
-    void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
-        for (long run : List.of(
-                118, 366, 384, 830, 1058, 1721, 100109, 100496, 100862, 102114, 103541, 203094, 205389, 218164, 222001,
-                300392, 320287, 320716, 400952, 405926, 411812, 413443, 415313, 415694, 417219, 608906, 614644, 707690,
-                718928, 801196, 906965, 911559, 1001061, 1007982, 1014693, 1017883, 1206868, 1307500)) {
-            verdictsAgreeWithTheTruth(run * 0x9E3779B97F4A7C15L);
-        }
-        verdictsAgreeWithTheTruth(1137321225370405069L);
-    }
-
-    @Property(tries = 3000, shrinking = ShrinkingMode.OFF)
+    @Property(tries = 2000, shrinking = ShrinkingMode.OFF)
     @Tag("long") // thousands of runs
     void verdictsOfManyRunsAgreeWithTheTruth(@ForAll("seeds") long seed) throws IOException {
         verdictsAgreeWithTheTruth(seed);
     }
 
-    private static <T> T any(T[] some, Random random) {
-        return some[random.nextInt(some.length)];
+    /** Runs that once got a wrong verdict. */
+    @Example
+    @Tag("saved") // dozens of runs
+    void verdictsOfSavedRunsAgreeWithTheTruth() throws IOException {
+        try (Stream<Path> files = Files.list(SAVED)) {
+            for (Path file : files.sorted().toList()) {
+                check(Sample.read(file), new Random(1));
+            }
+        }
+    }
+
+    @Example
+    @Tag("saved") // a hundred traces
+    void tracesOfTheProjectPassOrFailAlikeInEveryWayIn() throws IOException {
+        Path page = Files.createTempFile("truth", ".html");
+        int count = 0;
+        for (String folder : List.of("src/test/resources", "checker/src/test/resources", "rafts")) {
+            try (Stream<Path> files = Files.walk(Path.of(folder))) {
+                for (Path file : files.filter(TruthTest::isTrace).sorted().toList()) {
+                    WaysIn.assertAlike(file, page);
+                    count++;
+                }
+            }
+        }
+        Files.delete(page);
+        assertTrue(count > 80, count + " traces");
+    }
+
+    private static boolean isTrace(Path file) {
+        if (!file.toString().endsWith(".ndjson")) {
+            return false;
+        }
+        try (TraceReader reader = TraceReader.open(file)) {
+            return reader.next() != null;
+        } catch (IOException e) {
+            return false; // a log of messages, or a test of a refusal
+        }
+    }
+
+    static void check(Sample sample, Random random) throws IOException {
+        Path folder = Files.createTempDirectory("truth");
+        Path saved = folder.resolve("sample.json.gz");
+        sample.write(saved);
+        try {
+            checkAdapter(sample, random);
+            for (Input input : sample.inputs()) {
+                checkFiles(sample.lab(), input, folder, random);
+            }
+        } catch (AssertionError e) {
+            throw new AssertionError(saved + ", " + sample.lab() + ": " + e.getMessage(), e);
+        }
+        try (Stream<Path> files = Files.list(folder)) {
+            for (Path file : files.toList()) {
+                Files.delete(file); // they stay after a failure
+            }
+        }
+        Files.delete(folder);
     }
 
     // Adapters --------------------------------------------------------------------------------------------------------
 
-    static void checkAdapter(LabRun run, Random random) {
-        Description description = run.changesVoters() ? Description.STATES : any(Description.values(), random);
-        Schedule schedule = Schedule.parse(run.schedule());
+    private static void checkAdapter(Sample sample, Random random) {
+        Lab lab = sample.lab();
+        Schedule schedule = Schedule.parse(sample.schedule());
         LabServer.Observer observer = new LabServer.Observer();
-        ConformOptions options =
-                ConformOptions.DEFAULT.withFailOn(random.nextBoolean() ? Grade.UNSAFE : Grade.LOSES_DATA);
-        ConformReport report = Conformance.redrive(() -> new LabServer(run, description, observer), options, schedule);
-        String text = run + ", " + description + ": " + report.text() + " "
+        Supplier<LabServer> servers = () -> new LabServer(lab, sample.description(), observer);
+        ConformOptions options = ConformOptions.DEFAULT.withFailOn(sample.failOn());
+        ConformReport report = Conformance.redrive(servers, options, schedule);
+        String text = sample.description() + ": " + report.text() + " "
                 + report.findings().stream().map(ConformReport.Finding::text).toList();
-        if (run.isSafe()) {
+        if (lab.isSafe()) {
             assertFalse(
                     report.findings().stream()
                             .anyMatch(finding -> finding.grade().isAtLeast(Grade.UNSAFE)),
@@ -122,147 +157,132 @@ class TruthTest {
             return;
         }
         Set<Harm.Kind> shown = new HashSet<>(observer.harm.kinds);
-        shown.removeIf(kind -> !shows(description, kind, run)
+        shown.removeIf(kind -> !shows(sample.description(), kind, lab)
                 || (options.failOn() == Grade.LOSES_DATA && RULES.containsKey(kind) && kind != Harm.Kind.TWO_VALUES));
         if (!shown.isEmpty()) {
             assertNotEquals(ConformReport.Verdict.CONFORMS, report.verdict(), shown + " in " + text);
             // Accept all other findings by name.
-            Harm.Kind kind = any(shown.stream().sorted().toArray(Harm.Kind[]::new), random);
+            Harm.Kind kind = any(shown.stream().sorted().toList(), random);
             Set<String> known = new HashSet<>(ALL_RULES);
             known.addAll(List.of("applied", "StaleRead"));
             report.findings().stream()
                     .filter(finding -> finding.grade() == Grade.DEVIATES)
                     .forEach(finding -> known.add(finding.name()));
             known.removeAll(kind == Harm.Kind.TWO_VOTES || kind == Harm.Kind.TWO_LEADERS ? RULES.get(kind) : Set.of());
-            ConformReport accepting = Conformance.redrive(
-                    () -> new LabServer(run, description, observer), options.withKnown(known), schedule);
+            ConformReport accepting = Conformance.redrive(servers, options.withKnown(known), schedule);
             assertNotEquals(
                     ConformReport.Verdict.CONFORMS, accepting.verdict(), kind + " with " + known + " in " + text);
         }
     }
 
-    private static boolean shows(Description description, Harm.Kind kind, LabRun run) {
+    private static boolean shows(Description description, Harm.Kind kind, Lab lab) {
         return switch (kind) {
             case TWO_VOTES -> description.hasVotes;
             case TWO_LEADERS -> description.hasEntries;
-            case TWO_VALUES -> true;
             // Any message without a description may be a snapshot.
             case SKIPPED_VALUE ->
-                !run.options.contains("snapshots")
-                        || (description.hasVotes && description.hasEntries && !run.options.contains("reads"));
+                !lab.options().contains("snapshots")
+                        || (description.hasVotes
+                                && description.hasEntries
+                                && !lab.options().contains("reads"));
+            default -> true;
         };
     }
 
     // Files -----------------------------------------------------------------------------------------------------------
 
-    static void checkTrace(LabRun run, Random random) throws IOException {
-        Recording whole = Recording.trace(run, random);
-        Damage damage = random.nextInt(3) == 0 ? Damage.NONE : any(Damage.values(), random);
-        List<Map<String, Object>> lines = damaged(whole.lines(), damage, random);
-        boolean keepsPromise = damage != Damage.LINES_LOST || Harm.hasGapInTrace(whole.header(), lines);
-        check(
-                run,
-                new Recording(whole.header(), lines),
-                damage,
-                keepsPromise,
-                Harm.inTrace(whole.header(), lines),
-                random);
+    private static void checkFiles(Lab lab, Input input, Path folder, Random random) throws IOException {
+        List<String> files = input.write(lab.servers(), folder);
+        Result graded = WaysIn.validate(files, List.of(FAIL_ON_UNSAFE));
+        Supplier<String> text = () -> input.damage() + ": " + graded;
+        if (lab.isSafe() && graded.isUnsafe() && !isMisdescribed(lab, input)) {
+            assertTrue(lacksLines(input) && graded.needsWholeRecord(), text);
+        }
+        if (lab.isSafe() && input.damage() == Damage.NONE) {
+            // A gap that is not there would switch checks off.
+            assertFalse(graded.json().path("unchecked").toString().contains("missing or repeated"), text);
+        }
+        for (Harm.Kind kind : harm(input)) {
+            assertNotEquals(0, graded.exit(), () -> kind + " in " + text.get());
+            List<String> others = ALL_RULES.stream()
+                    .filter(rule -> !RULES.get(kind).contains(rule) && random.nextBoolean())
+                    .toList();
+            assertDoesNotPass(files, others, kind.toString(), random);
+        }
+        if (input.hasEvents() && !input.isSplit()) {
+            WaysIn.assertAlike(Path.of(files.get(0)), folder.resolve("page.html"));
+            for (int k = 0; k < APPENDED && graded.isUnsafe() && !input.lines().isEmpty(); k++) {
+                Map<String, Object> line = furtherLine(input, random);
+                assertDoesNotPass(input.with(line).write(lab.servers(), folder), List.of(), "appended " + line, random);
+            }
+        }
     }
 
-    static void checkMessages(LabRun run, Random random) throws IOException {
-        String complete = run.changesVoters() ? "" : any(new String[] {"run", "run", "tail", ""}, random);
-        Recording whole = Recording.messages(run, complete, random);
-        Damage damage = any(Damage.values(), random);
-        List<Map<String, Object>> lines = damaged(whole.lines(), damage, random);
-        boolean keepsPromise = complete.isEmpty()
-                || (damage != Damage.LINES_LOST && (damage != Damage.BEGINNING_CUT_OFF || complete.equals("tail")))
-                || (complete.equals("run") && Harm.hasGapInMessages(lines));
-        check(run, new Recording(whole.header(), lines), damage, keepsPromise, Harm.inMessages(lines), random);
+    private static Set<Harm.Kind> harm(Input input) {
+        if (!input.hasEvents()) {
+            return Harm.inMessages(input.lines());
+        }
+        Set<Harm.Kind> kinds = Harm.inTrace(input.header(), input.lines());
+        if (!lacksLines(input) && Harm.commitsByFew(input.header(), input.lines())) {
+            kinds.add(Harm.Kind.COMMIT_BY_FEW);
+        }
+        if (!lacksLines(input) && Harm.answersStaleRead(input.lines())) {
+            kinds.add(Harm.Kind.STALE_READ);
+        }
+        return kinds;
     }
 
-    private static <T> List<T> damaged(List<T> lines, Damage damage, Random random) {
-        int from = random.nextInt(lines.size() + 1);
-        int to = Math.min(lines.size(), from + any(new Integer[] {1, 3, 10, 40}, random));
-        return switch (damage) {
-            case NONE -> lines;
-            case END_CUT_OFF -> lines.subList(0, to);
-            case BEGINNING_CUT_OFF -> lines.subList(from / 2, lines.size());
-            case LINES_LOST ->
-                Stream.concat(lines.stream().limit(from), lines.stream().skip(to))
-                        .toList();
-            // One line that is there twice cannot be told from a message that arrives twice.
-            case LINES_REPEATED ->
-                to - from < 3
-                        ? lines
-                        : Stream.concat(lines.stream().limit(to), lines.stream().skip(from))
-                                .toList();
-        };
+    /** Whether an input is not as whole as its header says. */
+    private static boolean lacksLines(Input input) {
+        return input.damage() == Damage.LINES_LOST
+                || input.damage() == Damage.LINES_REPEATED
+                || (input.damage() == Damage.BEGINNING_CUT_OFF
+                        && (input.hasEvents() || "run".equals(input.header().get("complete"))));
     }
 
-    /** @param keepsPromise whether the input has what its header promises, or shows that it has not */
-    private static void check(
-            LabRun run, Recording input, Damage damage, boolean keepsPromise, Set<Harm.Kind> shown, Random random)
-            throws IOException {
-        Path folder = Files.createTempDirectory("truth");
-        List<String> files = write(input, random.nextInt(4) == 0 ? run.servers : List.of(""), folder);
-        TraceReport report = validate(files, null, true);
-        Supplier<String> text = () -> run + ", " + damage + ", " + shown + ": " + report.explanation();
-        assertNotEquals(ExitCode.USAGE, report.exit(), text);
-        // Requests that count in a way of their own break the format. Only an empty or a reported log shows that.
-        boolean beginsWithEntries = run.traits.contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY)
+    /** Requests that count in a way of their own break the format. Only an empty or a reported log shows that. */
+    private static boolean isMisdescribed(Lab lab, Input input) {
+        boolean beginsWithEntries = lab.traits().contains(Trait.FIRST_SERVER_STARTS_WITH_ENTRY)
                 || String.valueOf(input.header().get("initial")).contains("value=")
                 || !input.lines().toString().contains("lastLogTerm=0");
-        boolean isMisdescribed = run.traits.contains(Trait.ADVERTISES_NEXT_INDEX)
-                && (damage != Damage.NONE
+        return lab.traits().contains(Trait.ADVERTISES_NEXT_INDEX)
+                && (input.damage() != Damage.NONE
                         || (beginsWithEntries && !Harm.observes(input.header(), "log", "currentTerm")));
-        if (run.isSafe() && keepsPromise && !isMisdescribed) {
-            assertNotEquals(Grade.UNSAFE.label(), report.grade(), text);
-        }
-        if (run.isSafe() && damage == Damage.NONE) {
-            // A gap that is not there would switch checks off.
-            assertFalse(report.explanation().contains("missing or repeated"), text);
-        }
-        if (!shown.isEmpty()) {
-            assertNotEquals(ExitCode.OK, report.exit(), text);
-            Harm.Kind kind = any(shown.stream().sorted().toArray(Harm.Kind[]::new), random);
-            Set<String> known = new HashSet<>(random.nextBoolean() ? ALL_RULES : Set.of());
-            known.removeAll(RULES.get(kind));
-            validate(files, Set.of(), false).found().stream()
-                    .map(Finding::name)
-                    .filter(name -> kind != Harm.Kind.TWO_VOTES || !name.matches(SECOND_VOTE))
-                    .forEach(known::add);
-            TraceReport accepting = validate(files, known, random.nextBoolean());
-            assertNotEquals(
-                    ExitCode.OK,
-                    accepting.exit(),
-                    () -> kind + " with " + known + " in " + run + ", " + damage + ": " + accepting.explanation());
-        }
-        for (String file : files) {
-            Files.delete(Path.of(file)); // they stay after a failure
-        }
-        Files.delete(folder);
     }
 
-    /** Writes a file for each of these servers, or one for the name "". */
-    private static List<String> write(Recording input, List<String> servers, Path folder) throws IOException {
-        List<String> files = new ArrayList<>();
-        for (String server : servers) {
-            List<String> text = new ArrayList<>(List.of(JSON.writeValueAsString(input.header())));
-            for (Map<String, Object> line : input.lines()) {
-                if (server.isEmpty() || server.equals(line.getOrDefault("node", line.get("from")))) {
-                    text.add(JSON.writeValueAsString(line));
-                }
+    /** Accepts all divergences and some rules, with and without {@code --fail-on}. */
+    private static void assertDoesNotPass(List<String> files, List<String> rules, String why, Random random)
+            throws IOException {
+        List<String> options =
+                new ArrayList<>(WaysIn.validate(files, List.of("--go-on")).acceptingDivergences());
+        rules.forEach(rule -> options.add("--known=" + rule));
+        options.addAll(random.nextBoolean() ? List.of(FAIL_ON_UNSAFE) : List.of());
+        Result result = WaysIn.validate(files, options);
+        assertNotEquals(0, result.exit(), () -> why + " passes with " + options + ": " + result);
+    }
+
+    /** A line of the trace again, also of another server or in a later term, or one that reports nothing. */
+    private static Map<String, Object> furtherLine(Input input, Random random) {
+        Map<String, Object> line = new LinkedHashMap<>(any(input.lines(), random));
+        Object other = any((List<?>) input.header().get("servers"), random);
+        return switch (random.nextInt(5)) {
+            case 0 -> line;
+            case 1 -> Recording.object("event", "Restart", "node", other);
+            case 2 ->
+                Recording.object(
+                        "event", "Ignore", "node", other, "state", Map.of("currentTerm", 1 + random.nextInt(9)));
+            case 3 ->
+                Recording.object(
+                        "event",
+                        "Lead",
+                        "node",
+                        other,
+                        "state",
+                        Map.of("currentTerm", 1 + random.nextInt(9), "role", "Leader"));
+            default -> {
+                line.put("node", other);
+                yield line;
             }
-            files.add(Files.write(folder.resolve("t" + server), text).toString());
-        }
-        return files;
-    }
-
-    private static TraceReport validate(List<String> files, @Nullable Set<String> known, boolean failsOnlyIfUnsafe) {
-        ValidatorOptions all = ValidatorOptions.DEFAULT;
-        ValidatorOptions options = new ValidatorOptions(50, all.messages(), all.bytes(), false);
-        Acceptance acceptance =
-                new Acceptance(known == null ? Set.of() : known, failsOnlyIfUnsafe ? Grade.UNSAFE : Grade.DEVIATES);
-        return new CompleteTraces(new Judge(options, acceptance, known != null), Set.of()).run(files);
+        };
     }
 }

@@ -2,8 +2,14 @@ package dev.checkedraft.cause;
 
 import dev.checkedraft.drive.RunHistory.Moment;
 import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Rule;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -18,26 +24,29 @@ public record Cause(int node, int step, String text, String rule, int shown) {
     /** A longer run is not examined, since the time grows with the square of its length. */
     private static final int MOST_MOMENTS = 20_000;
 
+    private record Found(Topic topic, Misstep misstep) {}
+
     /**
-     * Finds the first misstep that endangers a lost value; without such a value, the first of all.
+     * Finds the misstep behind a finding.
      *
-     * @param step the step of the finding
      * @param loss null if the finding is no loss of an applied value
-     * @return null if the servers describe too little, or have done nothing that is known to lose data
+     * @return null if the servers describe too little, or have done nothing that is known to lead to this finding
      */
-    public static @Nullable Cause find(RunResult run, int step, @Nullable Loss loss) {
+    public static @Nullable Cause find(RunResult run, Failure finding, @Nullable Loss loss) {
+        int step = finding.step();
         List<Moment> moments = run.history().upTo(step);
         if (moments.size() > MOST_MOMENTS) {
             return null;
         }
         boolean knowsLogs = moments.stream().anyMatch(moment -> moment.step() > 0 && moment.log() != null);
         Past past = new Past(run.setup(), knowsLogs);
-        List<Misstep> missteps = new ArrayList<>();
-        ElectionMissteps elections = new ElectionMissteps(past, missteps::add);
-        LogMissteps logs = new LogMissteps(past, missteps::add);
-        CommitMissteps commits = new CommitMissteps(past, missteps::add);
-        MemberMissteps members = new MemberMissteps(past, missteps::add);
-        Skips skips = new Skips(past, missteps::add);
+        List<Found> missteps = new ArrayList<>();
+        Misstep.Sink sink = (topic, misstep) -> missteps.add(new Found(topic, misstep));
+        ElectionMissteps elections = new ElectionMissteps(past, sink);
+        LogMissteps logs = new LogMissteps(past, sink);
+        CommitMissteps commits = new CommitMissteps(past, sink);
+        MemberMissteps members = new MemberMissteps(past, sink);
+        Skips skips = new Skips(past, sink);
         for (Moment moment : moments) {
             Event event = past.add(moment);
             elections.examine(event);
@@ -48,15 +57,40 @@ public record Cause(int node, int step, String text, String rule, int shown) {
             }
             skips.examine(event);
         }
-        return missteps.stream()
-                .filter(misstep -> loss == null || misstep.endangers().test(loss.index()))
-                .findFirst()
-                .map(misstep -> new Cause(
+        Optional<Misstep> cause = loss == null
+                ? ofRule(missteps, finding, past)
+                : missteps.stream()
+                        .map(Found::misstep)
+                        .filter(misstep -> misstep.endangers().test(loss.index()))
+                        .findFirst();
+        return cause.map(misstep -> new Cause(
                         misstep.event().node,
                         misstep.event().step(),
                         misstep.event().name + " " + misstep.text(),
                         misstep.rule(),
                         misstep.shown().step()))
                 .orElse(null);
+    }
+
+    /**
+     * A wrong commit may follow from the first misstep of any server. The other rules are broken as soon as their misstep
+     * shows, and all but that of leaders by the server that has made it.
+     */
+    private static Optional<Misstep> ofRule(List<Found> missteps, Failure finding, Past past) {
+        Rule rule = Stream.of(Rule.values())
+                .filter(its -> finding.isAmong(Set.of(its.label())))
+                .findFirst()
+                .orElse(null);
+        Stream<Misstep> fitting = missteps.stream()
+                .filter(found -> rule != null && found.topic.canBreak(rule))
+                .map(Found::misstep);
+        if (rule == Rule.COMMIT || rule == Rule.LEADER) {
+            long end = past.longestLog() + 1;
+            fitting = fitting.filter(misstep -> LongStream.rangeClosed(1, end).anyMatch(misstep.endangers()));
+        } else {
+            String blamed = finding.text().split("[ ,]", 2)[0];
+            fitting = fitting.filter(misstep -> misstep.event().name.equals(blamed));
+        }
+        return rule == Rule.COMMIT ? fitting.findFirst() : fitting.reduce((earlier, later) -> later);
     }
 }

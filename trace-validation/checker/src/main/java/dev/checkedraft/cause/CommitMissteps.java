@@ -10,9 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Finds the missteps in acknowledging, committing and applying entries. It needs the descriptions of the logs. */
@@ -22,7 +22,7 @@ final class CommitMissteps {
                     + " last entry of that request, whatever its own log has (figure 2).";
 
     private final Past past;
-    private final Consumer<Misstep> found;
+    private final Misstep.Sink found;
 
     /** The highest index that a leader has committed, or with which the servers have started. */
     private long committed = 0;
@@ -30,7 +30,7 @@ final class CommitMissteps {
     /** For each server, the last index that it has applied since its start. */
     private final Map<Integer, Long> applied = new HashMap<>();
 
-    CommitMissteps(Past past, Consumer<Misstep> found) {
+    CommitMissteps(Past past, Misstep.Sink found) {
         this.past = past;
         this.found = found;
     }
@@ -70,7 +70,8 @@ final class CommitMissteps {
         // Half of an even number of servers overlaps every majority.
         if (past.hasMembers ? !Past.isQuorum(event, holders) : 2 * holders.size() < past.servers) {
             Misstep ofFollower = falseSuccess(event, ledTerm, holders);
-            found.accept(
+            found.add(
+                    Topic.COMMIT,
                     ofFollower != null
                             ? ofFollower
                             : new Misstep(
@@ -83,12 +84,14 @@ final class CommitMissteps {
                                     committed + 1,
                                     index));
         } else if (event.after.isReported() && term < ledTerm && holders.size() < past.servers) {
-            found.accept(new Misstep(
-                    event,
-                    commits + " by counting replicas, although it leads term " + ledTerm,
-                    "A leader commits only entries of its own term by counting replicas (5.4.2, figure 8).",
-                    committed + 1,
-                    index));
+            found.add(
+                    Topic.COMMIT,
+                    new Misstep(
+                            event,
+                            commits + " by counting replicas, although it leads term " + ledTerm,
+                            "A leader commits only entries of its own term by counting replicas (5.4.2, figure 8).",
+                            committed + 1,
+                            index));
         }
     }
 
@@ -181,28 +184,32 @@ final class CommitMissteps {
                 String covers = request == null || isHeartbeat
                         ? ""
                         : ". The message only vouches for its log up to index " + request.lastIndex();
-                found.accept(new Misstep(
-                        event,
-                        "commits " + event.log.describe(index) + on + ", although " + leader.name + " has "
-                                + leader.log.describe(index)
-                                + (request != null && request.lastIndex() >= index ? "" : covers),
-                        isHeartbeat
-                                ? "A heartbeat does not show that the logs match. So its commit index must be at most the"
-                                        + " follower's matchIndex, or the follower must ignore it (5.3)."
-                                : WITHIN_REQUEST,
-                        index,
-                        event.commit));
+                found.add(
+                        Topic.COMMIT,
+                        new Misstep(
+                                event,
+                                "commits " + event.log.describe(index) + on + ", although " + leader.name + " has "
+                                        + leader.log.describe(index)
+                                        + (request != null && request.lastIndex() >= index ? "" : covers),
+                                isHeartbeat
+                                        ? "A heartbeat does not show that the logs match. So its commit index must be at most the"
+                                                + " follower's matchIndex, or the follower must ignore it (5.3)."
+                                        : WITHIN_REQUEST,
+                                index,
+                                event.commit));
                 return;
             }
         }
         if (event.commit > committed && event.after.isReported()) {
-            found.accept(new Misstep(
-                    event,
-                    "commits index " + event.commit + on + ", although no leader has committed more than index "
-                            + committed,
-                    "A server that does not lead commits at most what a leader has announced (5.3).",
-                    committed + 1,
-                    event.commit));
+            found.add(
+                    Topic.COMMIT,
+                    new Misstep(
+                            event,
+                            "commits index " + event.commit + on + ", although no leader has committed more than index "
+                                    + committed,
+                            "A server that does not lead commits at most what a leader has announced (5.3).",
+                            committed + 1,
+                            event.commit));
         }
     }
 
@@ -215,22 +222,29 @@ final class CommitMissteps {
         } else if (index > event.log.snapshotEnd()
                 && event.log.knows(index)
                 && !event.log.entries().get((int) index - 1).value().equals(value.value())) {
-            found.accept(new Misstep(
-                    event,
-                    "applies " + value.text() + ", although its log has " + event.log.describe(index)
-                            + past.background(event),
-                    rule,
-                    index,
-                    index));
+            found.add(
+                    Topic.COMMIT,
+                    new Misstep(
+                            event,
+                            "applies " + value.text() + ", although its log has " + event.log.describe(index)
+                                    + past.background(event),
+                            rule,
+                            index,
+                            index));
         } else if (last != null && index > Math.max(last, event.log.snapshotEnd()) + 1) {
             // Many Rafts apply neither no-ops nor changes of voters.
             long before = last;
             LongPredicate isSkipped = lost -> before < lost && lost < index && event.log.hasValue(lost);
+            if (LongStream.range(before + 1, Math.min(index, event.log.last() + 1))
+                    .noneMatch(isSkipped)) {
+                return;
+            }
             Event ahead = past.last(
                     event.node,
                     earlier -> earlier.commit > Math.max(earlier.commitBefore, earlier.log.last())
                             && earlier.commit > before);
-            found.accept(
+            found.add(
+                    Topic.SKIP,
                     ahead == null
                             ? new Misstep(
                                     event,
@@ -245,12 +259,14 @@ final class CommitMissteps {
                                     WITHIN_REQUEST,
                                     isSkipped));
         } else if (event.after.commitIndex() >= 0 && index > event.after.commitIndex()) {
-            found.accept(new Misstep(
-                    event,
-                    "applies index " + index + ", although its commitIndex is " + event.after.commitIndex(),
-                    rule,
-                    index,
-                    index));
+            found.add(
+                    Topic.COMMIT,
+                    new Misstep(
+                            event,
+                            "applies index " + index + ", although its commitIndex is " + event.after.commitIndex(),
+                            rule,
+                            index,
+                            index));
         }
     }
 }

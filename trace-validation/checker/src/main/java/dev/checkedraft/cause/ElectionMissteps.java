@@ -19,18 +19,28 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class ElectionMissteps {
     private static final String ONE_VOTE = "A server votes for one candidate in a term (5.2).";
 
+    private static final String LAST_ENTRY =
+            "A RequestVote has the index and the term of the candidate's last entry, also if a snapshot has"
+                    + " replaced that entry (5.4.1, 7).";
+
     private record InTerm(String server, long term) {}
 
     private record Vote(Event event, String candidate) {}
 
+    private record Request(Event event, Position last) {}
+
     private final Past past;
-    private final Consumer<Misstep> found;
+    private final Misstep.Sink found;
     private final Map<InTerm, Vote> votes = new HashMap<>();
+    /** The last request of each server, with its term, and the servers that have voted for each candidate. */
+    private final Map<String, Map.Entry<Long, Request>> requests = new HashMap<>();
+
+    private final Map<InTerm, Set<String>> granted = new HashMap<>();
     private final Set<InTerm> leaders = new HashSet<>();
     /** For each server, the event in which it has sent a message of its highest term, and that term. */
     private final Map<Integer, Map.Entry<Event, Long>> highestSent = new HashMap<>();
 
-    ElectionMissteps(Past past, Consumer<Misstep> found) {
+    ElectionMissteps(Past past, Misstep.Sink found) {
         this.past = past;
         this.found = found;
     }
@@ -66,33 +76,89 @@ final class ElectionMissteps {
 
     private void asks(Event event, ReportedMessage request) {
         votes(event, request.term(), event.name);
-        Position own = end(event.log);
-        if (past.knowsLogs && !event.crashes() && !own.isAtLeast(new Position(request.logTerm(), request.logIndex()))) {
-            found.accept(new Misstep(
-                    event,
-                    "asks for votes with lastLogIndex " + request.logIndex() + " and lastLogTerm " + request.logTerm()
-                            + ", but its log ends with " + text(own) + past.background(event),
-                    "A RequestVote has the index and the term of the candidate's last entry, also if a snapshot has"
-                            + " replaced that entry (5.4.1, 7).",
-                    ifLeads(event.name, request.term())));
+        Position told = new Position(request.logTerm(), request.logIndex());
+        var before = requests.put(event.name, Map.entry(request.term(), new Request(event, told)));
+        if (before != null) {
+            asksAgain(before.getValue(), before.getKey() == request.term(), event, request);
         }
+        Position own = end(event.log);
+        if (past.knowsLogs && !event.crashes() && !own.isAtLeast(told)) {
+            found.add(
+                    Topic.REQUEST,
+                    new Misstep(
+                            event,
+                            "asks for votes with lastLogIndex " + request.logIndex() + " and lastLogTerm "
+                                    + request.logTerm() + ", but its log ends with " + text(own)
+                                    + past.background(event),
+                            LAST_ENTRY,
+                            ifLeads(event.name, request.term())));
+        }
+    }
+
+    /** Compares two requests of a server, which needs no description of its log. */
+    private void asksAgain(Request first, boolean isSameTerm, Event event, ReportedMessage request) {
+        Position told = new Position(request.logTerm(), request.logIndex());
+        LongPredicate endangers = ifLeads(event.name, request.term());
+        if (isSameTerm
+                && !told.isAtLeast(first.last)
+                && since(first.event, event).stream().anyMatch(Event::restarts)) {
+            found.add(
+                    Topic.REQUEST,
+                    new Misstep(
+                            first.event,
+                            "asks for votes in term " + request.term() + " with " + first.last.asLog()
+                                    + ", before that is on its disk. After a crash, in step " + event.step()
+                                    + ", it asks in the same term with " + told.asLog(),
+                            "A candidate syncs its term, its vote and its log before it sends a RequestVote (figure 2).",
+                            endangers,
+                            event));
+        } else if (!past.knowsLogs
+                && told.index() == first.last.index()
+                && told.term() > first.last.term()
+                && hadNoLeader(told.term())) {
+            found.add(
+                    Topic.REQUEST,
+                    new Misstep(
+                            event,
+                            "asks for votes with " + told.asLog() + ", although term " + told.term()
+                                    + " had no leader. In step " + first.event.step() + ", that entry had term "
+                                    + first.last.term()
+                                    + past.background(event),
+                            LAST_ENTRY,
+                            endangers));
+        }
+    }
+
+    /** Whether the described votes show that no candidate has won a term. */
+    private boolean hadNoLeader(long term) {
+        return !past.hasMembers
+                && !granted.isEmpty()
+                && past.servers > 1
+                && granted.entrySet().stream()
+                        .noneMatch(its ->
+                                its.getKey().term == term && 2 * (its.getValue().size() + 1) > past.servers)
+                && leaders.stream().noneMatch(leader -> leader.term == term);
     }
 
     private void grants(Event event, ReportedMessage response) {
         ReportedMessage request = event.requestOf(response);
         long term = request == null ? response.term() : request.term();
         votes(event, term, response.to());
+        granted.computeIfAbsent(new InTerm(response.to(), term), first -> new HashSet<>())
+                .add(event.name);
         Position own = end(event.logBefore);
         if (request != null && past.knowsLogs) {
             Position theirs = new Position(request.logTerm(), request.logIndex());
             if (!theirs.isAtLeast(own)) {
-                found.accept(new Misstep(
-                        event,
-                        "votes for " + request.from() + ", whose log ends with " + text(theirs)
-                                + ", although its own ends with " + text(own) + past.background(event),
-                        "A server only votes for a log that is at least as up to date as its own: the later last term"
-                                + " wins, and only with equal terms the longer log (5.4.1).",
-                        ifLeads(request.from(), term)));
+                found.add(
+                        Topic.LOG,
+                        new Misstep(
+                                event,
+                                "votes for " + request.from() + ", whose log ends with " + text(theirs)
+                                        + ", although its own ends with " + text(own) + past.background(event),
+                                "A server only votes for a log that is at least as up to date as its own: the later last term"
+                                        + " wins, and only with equal terms the longer log (5.4.1).",
+                                ifLeads(request.from(), term)));
             }
         }
     }
@@ -110,6 +176,10 @@ final class ElectionMissteps {
         if (first == null || first.candidate.equals(candidate)) {
             return;
         }
+        // A candidate may give its own vote to another one, unless it goes on to win.
+        LongPredicate endangers = first.candidate.equals(event.name) ? ifLeads(event.name, term) : index -> true;
+        Consumer<Misstep> add =
+                its -> found.add(Topic.VOTE, new Misstep(its.event(), its.text(), its.rule(), endangers));
         String vote = "vote for " + first.candidate + " in term " + term;
         String again = ". In step " + event.step() + ", it votes for " + candidate + " in that term";
         Event fall = fallOfTerm(first.event, term);
@@ -119,26 +189,26 @@ final class ElectionMissteps {
                 .findFirst()
                 .orElse(null);
         if (fall != null && (lapse == null || fall.step() <= lapse.step())) {
-            found.accept(termFalls(fall, first.event, term, again));
+            add.accept(termFalls(fall, first.event, term, again));
         } else if (lapse == null) {
             String since = since(first.event, event).stream().anyMatch(Event::restarts) && event.after.vote() == null
                     ? ", and has restarted since"
                     : "";
-            found.accept(new Misstep(
+            add.accept(new Misstep(
                     event,
                     "votes for " + candidate + ", although it gave its " + vote + " in step " + first.event.step()
                             + since,
                     ONE_VOTE));
         } else if (lapse.equals(first.event)) {
-            found.accept(new Misstep(
+            add.accept(new Misstep(
                     lapse, "does not record its " + vote + again, ONE_VOTE + " So it must note each vote."));
         } else if (lapse.restarts()) {
-            found.accept(new Misstep(
+            add.accept(new Misstep(
                     lapse,
                     "restarts without its " + vote + ", which it gave in step " + first.event.step() + again,
                     "A server saves its vote before it sends it, and reads it at its start (figure 2)."));
         } else {
-            found.accept(new Misstep(
+            add.accept(new Misstep(
                     lapse,
                     "forgets its " + vote + lapse.occasion() + again,
                     ONE_VOTE + " So votedFor is only reset when the term rises, not when the role changes."));
@@ -192,12 +262,14 @@ final class ElectionMissteps {
         Event fall = highest == null ? null : fallOfTerm(highest.getKey(), highest.getValue());
         if (highest != null && fall != null && event.before.term() < known) {
             String then = ". In step " + event.step() + ", it " + what + " of term " + request.term();
-            found.accept(termFalls(fall, highest.getKey(), highest.getValue(), then));
+            found.add(Topic.LOG, termFalls(fall, highest.getKey(), highest.getValue(), then));
         } else {
-            found.accept(new Misstep(
-                    event,
-                    what + " of term " + request.term() + ", although it has been in term " + known,
-                    "A server refuses every request of a lower term than its own (5.1)."));
+            found.add(
+                    Topic.LOG,
+                    new Misstep(
+                            event,
+                            what + " of term " + request.term() + ", although it has been in term " + known,
+                            "A server refuses every request of a lower term than its own (5.1)."));
         }
     }
 
@@ -207,11 +279,14 @@ final class ElectionMissteps {
                 .filter(other -> other.term == term && !other.server.equals(event.name))
                 .map(InTerm::server)
                 .min(String::compareTo)
-                .ifPresent(other -> found.accept(new Misstep(
-                        event,
-                        "is the only voter, and begins to lead without an election, in term " + term + ", which "
-                                + other + " has won",
-                        "Even the only voter starts a new term, and votes for itself, before it leads (5.2).")));
+                .ifPresent(
+                        other -> found.add(
+                                Topic.ELECTION,
+                                new Misstep(
+                                        event,
+                                        "is the only voter, and begins to lead without an election, in term " + term
+                                                + ", which " + other + " has won",
+                                        "Even the only voter starts a new term, and votes for itself, before it leads (5.2).")));
     }
 
     private void leads(Event event, long term) {
@@ -248,22 +323,26 @@ final class ElectionMissteps {
             return;
         }
         if (!hasAsked || (event.after.isReported() && !event.after.leads() && !event.crashes())) {
-            found.accept(new Misstep(
-                    event,
-                    "acts as leader of term " + term + event.occasion() + ", although it has not won that term",
-                    "Only the winner of a term's election leads in it. A leader that adopts a higher term is a follower,"
-                            + " and sends no more entries (5.1, 5.2)."));
+            found.add(
+                    Topic.ELECTION,
+                    new Misstep(
+                            event,
+                            "acts as leader of term " + term + event.occasion() + ", although it has not won that term",
+                            "Only the winner of a term's election leads in it. A leader that adopts a higher term is a follower,"
+                                    + " and sends no more entries (5.1, 5.2)."));
             return;
         }
         String besides = others.isEmpty()
                 ? ""
                 : ". It has also got "
                         + String.join(", ", others.subList(Math.max(0, others.size() - 3), others.size()));
-        found.accept(new Misstep(
-                event,
-                "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
-                        + past.outOf(event) + Past.notAVoter(event) + besides,
-                "A candidate needs more than half of the voters. It counts only voters, each once, and only votes that were granted in"
-                        + " its current term (5.2)."));
+        found.add(
+                Topic.ELECTION,
+                new Misstep(
+                        event,
+                        "becomes leader of term " + term + " with only the votes of " + String.join(", ", voters)
+                                + past.outOf(event) + Past.notAVoter(event) + besides,
+                        "A candidate needs more than half of the voters. It counts only voters, each once, and only votes that were granted in"
+                                + " its current term (5.2)."));
     }
 }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** Finds the missteps in sending, storing and keeping entries. It needs the descriptions of the logs. */
 final class LogMissteps {
@@ -21,11 +20,11 @@ final class LogMissteps {
     private record Relied(long index, Event since, String how) {}
 
     private final Past past;
-    private final Consumer<Misstep> found;
+    private final Misstep.Sink found;
     /** For each server, each rise of that index, in order. */
     private final Map<Integer, List<Relied>> relied = new HashMap<>();
 
-    LogMissteps(Past past, Consumer<Misstep> found) {
+    LogMissteps(Past past, Misstep.Sink found) {
         this.past = past;
         this.found = found;
     }
@@ -74,11 +73,13 @@ final class LogMissteps {
             isWrong = index > event.log.snapshotEnd() && event.log.knows(index) && !isSame(event.log, index, entry);
         }
         if (isWrong) {
-            found.accept(new Misstep(
-                    event,
-                    "sends " + request.to() + " " + what + ", but its own log " + event.log.describeAt(index)
-                            + past.background(event),
-                    "A leader sends its entries with their own indexes and terms (5.3)."));
+            found.add(
+                    Topic.LOG,
+                    new Misstep(
+                            event,
+                            "sends " + request.to() + " " + what + ", but its own log " + event.log.describeAt(index)
+                                    + past.background(event),
+                            "A leader sends its entries with their own indexes and terms (5.3)."));
         }
     }
 
@@ -92,12 +93,14 @@ final class LogMissteps {
         long prev = request.logIndex();
         boolean hasEffect = event.log.last() > prev && (event.changesLog() || event.commit > event.commitBefore);
         if (prev > 0 && event.logBefore.lacks(prev, request.logTerm()) && event.accepts() && hasEffect) {
-            found.accept(new Misstep(
-                    event,
-                    "accepts " + Event.nameOf(request) + " with prevLogIndex " + prev + " and prevLogTerm "
-                            + request.logTerm() + ", although its log " + event.logBefore.describeAt(prev)
-                            + past.background(event),
-                    "A follower refuses unless it has an entry at prevLogIndex, and that has prevLogTerm (5.3)."));
+            found.add(
+                    Topic.LOG,
+                    new Misstep(
+                            event,
+                            "accepts " + Event.nameOf(request) + " with prevLogIndex " + prev + " and prevLogTerm "
+                                    + request.logTerm() + ", although its log " + event.logBefore.describeAt(prev)
+                                    + past.background(event),
+                            "A follower refuses unless it has an entry at prevLogIndex, and that has prevLogTerm (5.3)."));
             return;
         }
         for (int k = 0; k < request.entries().size() && event.accepts(); k++) {
@@ -105,19 +108,25 @@ final class LogMissteps {
             Entry entry = request.entries().get(k);
             if (index > event.log.snapshotEnd() && event.log.knows(index) && !isSame(event.log, index, entry)) {
                 boolean keeps = !event.logBefore.lacks(index, event.log.termAt(index));
-                found.accept(new Misstep(
-                        event,
-                        "accepts " + Event.nameOf(request) + " with " + PortText.value(entry) + " for index " + index
-                                + ", but " + (keeps ? "keeps " : "stores ") + event.log.describe(index)
-                                + past.background(event),
-                        STORES));
+                found.add(
+                        Topic.LOG,
+                        new Misstep(
+                                event,
+                                "accepts " + Event.nameOf(request) + " with " + PortText.value(entry) + " for index "
+                                        + index
+                                        + ", but " + (keeps ? "keeps " : "stores ") + event.log.describe(index)
+                                        + past.background(event),
+                                STORES));
                 return;
             } else if (event.logBefore.conflicts(index, entry.term()) && keepsAfter(event, request.lastIndex())) {
-                found.accept(new Misstep(
-                        event,
-                        "replaces " + event.logBefore.describe(index) + " when it accepts " + Event.nameOf(request)
-                                + ", but keeps " + event.log.describe(request.lastIndex() + 1),
-                        STORES));
+                found.add(
+                        Topic.LOG,
+                        new Misstep(
+                                event,
+                                "replaces " + event.logBefore.describe(index) + " when it accepts "
+                                        + Event.nameOf(request) + ", but keeps "
+                                        + event.log.describe(request.lastIndex() + 1),
+                                STORES));
                 return;
             }
         }
@@ -130,7 +139,8 @@ final class LogMissteps {
     private void installs(Event event, ReportedMessage snapshot) {
         long end = snapshot.lastIndex();
         if (event.logBefore.conflicts(end, snapshot.lastTerm()) && keepsAfter(event, end) && event.changesLog()) {
-            found.accept(
+            found.add(
+                    Topic.LOG,
                     new Misstep(
                             event,
                             "installs " + Event.nameOf(snapshot) + ", which ends with index " + end + " of term "
@@ -152,12 +162,14 @@ final class LogMissteps {
             }
             if (log.knows(index - 1) && term < log.termAt(index - 1)) {
                 Event had = past.last(event.node, earlier -> !earlier.equals(event) && !earlier.log.lacks(own, term));
-                found.accept(new Misstep(
-                        event,
-                        "puts " + log.describe(index) + " after " + log.describe(index - 1) + event.occasion()
-                                + (had == null ? "" : ". It had removed that entry after step " + had.step())
-                                + past.background(event),
-                        "The terms in a log never fall, and a removed entry only returns from a leader (5.3)."));
+                found.add(
+                        Topic.LOG,
+                        new Misstep(
+                                event,
+                                "puts " + log.describe(index) + " after " + log.describe(index - 1) + event.occasion()
+                                        + (had == null ? "" : ". It had removed that entry after step " + had.step())
+                                        + past.background(event),
+                                "The terms in a log never fall, and a removed entry only returns from a leader (5.3)."));
                 return;
             } else if (leader != null
                     && leader.node != event.node
@@ -165,12 +177,14 @@ final class LogMissteps {
                     && event.after.isReported()
                     && event.ledTerm() == 0
                     && past.last(leader.node, earlier -> has(earlier.log, own, log)) == null) {
-                found.accept(new Misstep(
-                        event,
-                        "appends " + log.describe(index) + " of its own" + event.occasion() + ", although "
-                                + leader.name + " is the leader of term " + term,
-                        "Only a term's leader creates entries of that term. What a leader has begun must check that"
-                                + " the server still leads (5.3)."));
+                found.add(
+                        Topic.LOG,
+                        new Misstep(
+                                event,
+                                "appends " + log.describe(index) + " of its own" + event.occasion() + ", although "
+                                        + leader.name + " is the leader of term " + term,
+                                "Only a term's leader creates entries of that term. What a leader has begun must check that"
+                                        + " the server still leads (5.3)."));
                 return;
             }
         }
@@ -198,7 +212,7 @@ final class LogMissteps {
         rely(broken.get(0).since, first - 1, broken.get(0).how);
         if (event.crashes()) {
             // The crash only shows the mistake. The first promise that covers the lost index has made it.
-            broken.forEach(promised -> found.accept(beforeSync(promised, event, gone)));
+            broken.forEach(promised -> found.add(Topic.LOG, beforeSync(promised, event, gone)));
         } else {
             removes(event, first, broken.get(broken.size() - 1));
         }
@@ -262,6 +276,6 @@ final class LogMissteps {
                     + ". Nothing in that message conflicts with them";
             rule = KEEPS + " A late or short request removes nothing.";
         }
-        found.accept(new Misstep(event, text, rule, first, promised.index));
+        found.add(Topic.LOG, new Misstep(event, text, rule, first, promised.index));
     }
 }

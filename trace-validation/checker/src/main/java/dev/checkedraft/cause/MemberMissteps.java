@@ -4,7 +4,6 @@ import dev.checkedraft.core.Voters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Finds a server that is elected by other voters than those by which an earlier leader has committed. */
@@ -18,7 +17,7 @@ final class MemberMissteps {
             "A server takes its voters from the last change in its log, or else from its snapshot (4.1 of the thesis).";
 
     private final Past past;
-    private final Consumer<Misstep> found;
+    private final Misstep.Sink found;
 
     /** The events in which a leader has appended a change of the voters. */
     private final List<Event> changes = new ArrayList<>();
@@ -26,7 +25,7 @@ final class MemberMissteps {
     /** The event in which a leader has committed the highest index; null before the first. */
     private @Nullable Event commit = null;
 
-    MemberMissteps(Past past, Consumer<Misstep> found) {
+    MemberMissteps(Past past, Misstep.Sink found) {
         this.past = past;
         this.found = found;
     }
@@ -70,7 +69,7 @@ final class MemberMissteps {
                 first = earlier(first, tooEarly(origin, then, last.commit));
             }
         }
-        found.accept(first);
+        found.add(Topic.ELECTION, first);
     }
 
     private static Misstep earlier(Misstep one, @Nullable Misstep other) {

@@ -15,6 +15,11 @@ record Misstep(Event event, String text, String rule, LongPredicate endangers, E
         this(event, text, rule, endangers, event);
     }
 
+    /** Receives the missteps of a run, in the order in which they show. */
+    interface Sink {
+        void add(Topic topic, Misstep misstep);
+    }
+
     /** A misstep that can lose any entry. */
     Misstep(Event event, String text, String rule) {
         this(event, text, rule, index -> true);

@@ -63,6 +63,14 @@ final class Past {
         return event.before.voters().include(event.name) ? "" : ". It is no voter itself, so it must not count itself";
     }
 
+    long longestLog() {
+        return byNode.values().stream()
+                .flatMap(List::stream)
+                .mapToLong(event -> Math.max(event.log.last(), event.commit))
+                .max()
+                .orElse(0);
+    }
+
     List<Event> of(int node) {
         return byNode.getOrDefault(node, List.of());
     }

@@ -2,7 +2,6 @@ package dev.checkedraft.cause;
 
 import dev.checkedraft.drive.RunHistory.Applied;
 import dev.checkedraft.trace.ReportedMessage;
-import java.util.function.Consumer;
 
 /** Finds out why a state machine goes past an index without getting it. It needs no descriptions. */
 final class Skips {
@@ -14,9 +13,9 @@ final class Skips {
                     + " this covers, or both in one write. Later writes keep the snapshot (7).";
 
     private final Past past;
-    private final Consumer<Misstep> found;
+    private final Misstep.Sink found;
 
-    Skips(Past past, Consumer<Misstep> found) {
+    Skips(Past past, Misstep.Sink found) {
         this.past = past;
         this.found = found;
     }
@@ -24,7 +23,7 @@ final class Skips {
     void examine(Event event) {
         event.moment.applied.stream()
                 .filter(Applied::isSkipped)
-                .forEach(value -> found.accept(skips(event, value.index())));
+                .forEach(value -> found.add(Topic.SKIP, skips(event, value.index())));
     }
 
     private Misstep skips(Event event, long index) {

@@ -31,7 +31,7 @@ final class Account {
         boolean losesValue =
                 failure.grade() == Grade.LOSES_DATA && !failure.name().equals(RunMonitor.STALE_READ);
         Loss lost = losesValue ? Loss.find(run.history(), failure.step()) : null;
-        Cause found = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure.step(), lost) : null;
+        Cause found = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, lost) : null;
         loss = lost;
         cause = found;
         if (failure.grade() == Grade.DEVIATES) {
@@ -51,6 +51,10 @@ final class Account {
                         || (other.step() <= lastSignOf(found, run) && isAt(run, other, found.node())))
                 .toList();
         milder.addAll(deviations.subList(Math.max(0, deviations.size() - MOST_DEVIATIONS), deviations.size()));
+    }
+
+    boolean explainsLoss() {
+        return failed.failure().grade() == Grade.LOSES_DATA && cause != null;
     }
 
     /** What a crash has lost only shows in the restart after it. */

@@ -35,9 +35,14 @@ final class AdapterCheck {
      *
      * @param fact what was seen
      * @param advice the likely mistake; empty if the fact says it
+     * @param isOfDisk whether writes or syncs are not reported, so that the test's own disk may have lost the data
      */
-    record Doubt(String fact, String advice) {
+    record Doubt(String fact, String advice, boolean isOfDisk) {
         static final String TITLE = "check the adapter: ";
+
+        Doubt(String fact, String advice) {
+            this(fact, advice, false);
+        }
 
         String line() {
             return TITLE + fact + ". " + advice;
@@ -162,7 +167,8 @@ final class AdapterCheck {
                 return new Doubt(
                         "no server has reported a sync of the file " + files.get(0)
                                 + ", so each crash loses its writes",
-                        "Report a sync with that file's name where the Raft waits for it.");
+                        "Report a sync with that file's name where the Raft waits for it.",
+                        true);
             }
             return disk != null
                     ? disk
@@ -236,15 +242,18 @@ final class AdapterCheck {
         if (seen.stream().noneMatch(Moment::writes)) {
             return new Doubt(
                     "no server has reported a write, so each crash loses everything",
-                    "Report {\"write\":R} and {\"sync\":true}. For a Raft without a disk, use --level replication.");
+                    "Report {\"write\":R} and {\"sync\":true}. For a Raft without a disk, use --level replication.",
+                    true);
         } else if (seen.stream().noneMatch(Moment::syncs)) {
             return new Doubt(
                     "no server has reported a sync, so each crash loses all writes",
-                    "Report {\"sync\":true} where the Raft waits for its disk.");
+                    "Report {\"sync\":true} where the Raft waits for its disk.",
+                    true);
         } else if (seen.stream().filter(Moment::syncs).allMatch(moment -> moment.writes() && moment.endsUnsynced())) {
             return new Doubt(
                     "each answer with a sync has a write after it, which a crash loses",
-                    "Report each sync after the writes that it makes durable, and with the name of their file.");
+                    "Report each sync after the writes that it makes durable, and with the name of their file.",
+                    true);
         }
         return null;
     }

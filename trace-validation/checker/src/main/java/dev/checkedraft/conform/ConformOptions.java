@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.time.Duration;
@@ -242,8 +243,7 @@ public record ConformOptions(
                 nodes, seed, runs, limit, level, steps, patience, workers, shrinking, extras, strict, known, grade);
     }
 
-    /** Whether a failure of this grade keeps the test from passing. One without a grade always does. */
-    boolean failsAt(@Nullable Grade grade) {
-        return grade == null || grade.isAtLeast(failOn);
+    Acceptance acceptance() {
+        return new Acceptance(known == null ? Set.of() : known, failOn);
     }
 }

@@ -291,6 +291,11 @@ public record ConformReport(
     /** The most ticks in a row that are listed although nothing happens. */
     private static final int MAX_IDLE_TICKS = 3;
 
+    /** An exchange of at most so many steps is folded if it is repeated more often than this. */
+    private static final int MAX_EXCHANGE = 12;
+
+    private static final int MAX_REPETITIONS = 3;
+
     private static void addSteps(List<String> lines, List<StepRecord.Line> steps) {
         for (int k = 0; k < steps.size(); k++) {
             int end = k;
@@ -303,7 +308,30 @@ public record ConformReport(
                     : steps.get(k).text();
             lines.add(String.format(Locale.ROOT, "%4d  %s", k + 1, step));
             k = folds ? end - 1 : k;
+            for (int length = 1; length <= Math.min(k + 1, MAX_EXCHANGE) && !folds; length++) {
+                int times = repetitions(steps, k + 1, length);
+                folds = times > MAX_REPETITIONS;
+                if (folds) {
+                    lines.add(String.format(
+                            Locale.ROOT,
+                            "%4d  the same as from step %d on, %d more times, up to step %d",
+                            k + 2,
+                            k + 2 - length,
+                            times,
+                            k + 1 + times * length));
+                    k += times * length;
+                }
+            }
         }
+    }
+
+    /** How often the steps from a position on repeat the exchange of this length before it. */
+    private static int repetitions(List<StepRecord.Line> steps, int from, int length) {
+        int end = from;
+        while (end < steps.size() && steps.get(end).equals(steps.get(end - length))) {
+            end++;
+        }
+        return (end - from) / length;
     }
 
     /**

@@ -18,8 +18,11 @@ import dev.checkedraft.schedule.Setup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -58,6 +61,13 @@ public final class Conformance {
     private final AtomicBoolean hasCheckedEarly = new AtomicBoolean();
 
     private final AtomicInteger nextRun = new AtomicInteger(1);
+
+    /** The runs that have begun and not ended. Guarded by itself. */
+    private final NavigableSet<Integer> running = new TreeSet<>();
+
+    private final AtomicBoolean hasShownFirst = new AtomicBoolean();
+    /** Null until the runs have ended with a finding. */
+    private volatile @Nullable Investigation investigation = null;
 
     /** All clusters in use, so that {@link #stop} can kill their processes. */
     private final Set<TestCluster> clusters = ConcurrentHashMap.newKeySet();
@@ -244,9 +254,14 @@ public final class Conformance {
         String note = "The test was stopped before this schedule could be shortened.";
         List<RunResult> harms = new ArrayList<>();
         clusters.forEach(cluster -> harms.addAll(cluster.harms()));
-        List<FailedRun> findings = failures.findingsWithWorst(harms).stream()
-                .map(failed -> failed.withNote(note))
-                .toList();
+        Investigation started = investigation;
+        List<FailedRun> findings = new ArrayList<>(started == null ? List.of() : started.finished());
+        for (FailedRun failed : failures.findingsWithWorst(harms)) {
+            if (findings.stream().noneMatch(other -> other.failure().isSameFinding(failed.failure()))) {
+                findings.add(failed.withNote(note));
+            }
+        }
+        findings.sort(Comparator.comparing(FailedRun::failure, Failure.WORST_FIRST));
         return reports.of(findings, adapterCheck, runTotals::stopped).withDetails(failures.lines());
     }
 
@@ -278,7 +293,7 @@ public final class Conformance {
      */
     private void work(TestCluster cluster, Consumer<ConformReport.Totals> progress) throws InterruptedException {
         Duration limit = options.limit();
-        int run = nextRun.getAndIncrement();
+        int run = runAfter(0);
         while (run <= options.runs()
                 && !failures.endsBefore(run)
                 && workerFailure.get() == null
@@ -299,8 +314,27 @@ public final class Conformance {
                 failures.add(run, story);
             }
             progress.accept(runTotals.count(result, plan.isSpecial()));
+            run = runAfter(run);
             checkAdapterEarly(cluster);
-            run = nextRun.getAndIncrement();
+        }
+    }
+
+    /** Ends a run, and returns the number of the next. */
+    private int runAfter(int ended) {
+        synchronized (running) {
+            running.remove(ended);
+            int next = nextRun.getAndIncrement();
+            running.add(next);
+            showFirstFinding(running.first());
+            return next;
+        }
+    }
+
+    /** Waits for all earlier runs, so that the finding does not depend on the threads. */
+    private void showFirstFinding(int firstOpenRun) {
+        FailedRun first = hasShownFirst.get() ? null : failures.firstBefore(firstOpenRun);
+        if (first != null && !hasShownFirst.getAndSet(true)) {
+            eventListener.accept("first finding: " + reports.headline(first));
         }
     }
 
@@ -395,6 +429,7 @@ public final class Conformance {
     /** @param passed the report if no finding fails the test */
     private ConformReport investigated(TestCluster cluster, Supplier<ConformReport> passed)
             throws InterruptedException {
+        showFirstFinding(Integer.MAX_VALUE);
         AdapterCheck check = AdapterCheck.of(failures.findings(), cluster, options);
         adapterCheck = check;
         RunResult basics = check == null ? null : check.failedRun();
@@ -403,7 +438,9 @@ public final class Conformance {
         }
         List<FailedRun> findings = failures.findings();
         if (!findings.isEmpty()) {
-            findings = withHarms(new Investigation(cluster, options, eventListener).of(findings), cluster);
+            Investigation started = new Investigation(cluster, options, eventListener);
+            investigation = started;
+            findings = withHarms(started.of(findings, reports::summary), cluster);
         }
         return reports.of(findings, check, passed).withDetails(failures.lines());
     }
@@ -414,7 +451,7 @@ public final class Conformance {
         if (!reports.fails(findings)) {
             cluster.harms().stream()
                     .flatMap(result -> result.findings().unknown().stream()
-                            .filter(failure -> options.failsAt(failure.grade()))
+                            .filter(options.acceptance()::fails)
                             .map(failure -> new FailedRun(findings.get(0).run(), failure, result.upTo(failure))))
                     .min(FailedRun.WORST_FIRST)
                     .ifPresent(worst -> all.add(0, worst));

@@ -2,17 +2,19 @@ package dev.checkedraft.conform;
 
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects the findings of all runs of a test, and decides when the test has found enough. Thread-safe. */
 final class FailureLog {
     private final ConformOptions options;
+    private final Acceptance acceptance;
 
     /** For each name and grade, the first run that has such a finding, and the number of runs. */
     private final Map<String, Found> found = new TreeMap<>();
@@ -50,6 +52,7 @@ final class FailureLog {
 
     FailureLog(ConformOptions options) {
         this.options = options;
+        acceptance = options.acceptance();
     }
 
     synchronized void add(int run, RunResult result) {
@@ -68,23 +71,28 @@ final class FailureLog {
         }
     }
 
+    /** The worst finding of the first run that has one with a grade, if that comes before this run; null otherwise. */
+    synchronized @Nullable FailedRun firstBefore(int run) {
+        return findings().stream()
+                .filter(failed -> failed.run < run && failed.failure.grade() != null)
+                .min(Comparator.comparingInt(FailedRun::run).thenComparing(FailedRun.WORST_FIRST))
+                .orElse(null);
+    }
+
     /** Whether no finding so far fails the test. */
     synchronized boolean passes() {
-        return findings().stream().noneMatch(failed -> options.failsAt(failed.failure.grade()));
+        return findings().stream().noneMatch(failed -> acceptance.fails(failed.failure));
     }
 
     private boolean endsTest(Failure failure) {
-        if (isKnown(failure) || isUndecidedRun(failure)) {
-            return false;
-        }
+
         boolean cannotGoOn = failure.kind().isOfTheProcess() && failure.kind() != Failure.Kind.DIED;
         // An accepted finding never ends the test, which would then pass without its other runs.
-        return options.failsAt(failure.grade()) && (cannotGoOn || options.known() == null);
+        return acceptance.fails(failure) && !isUndecidedRun(failure) && (cannotGoOn || options.known() == null);
     }
 
     private boolean isKnown(Failure failure) {
-        Set<String> known = options.known();
-        return known != null && failure.isAmong(known);
+        return failure.isAmong(acceptance.known());
     }
 
     /** Whether only this run is undecided, so that others may still decide. */

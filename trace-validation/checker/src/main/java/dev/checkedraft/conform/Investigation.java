@@ -8,7 +8,9 @@ import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** What a test does with its findings: searches for a worse one, and shortens their schedules. */
 final class Investigation {
@@ -20,6 +22,12 @@ final class Investigation {
 
     /** A search makes at most this many inputs for each step that the test was asked for, so a small test stays quick. */
     private static final int INPUTS_PER_STEP = 20;
+
+    /** Stories lose data in fewer steps than this, so they may replace a longer schedule. */
+    private static final int MOST_STEPS_OF_STORY = 40;
+
+    /** The findings whose schedules are final. */
+    private final List<FailedRun> finished = new CopyOnWriteArrayList<>();
 
     private final TestCluster cluster;
     private final ConformOptions options;
@@ -37,8 +45,9 @@ final class Investigation {
      * Returns the findings to report, the worst first, each with a short schedule.
      *
      * @param unshortened not empty, and the worst first
+     * @param words describes the worst, which is shown before others are shortened
      */
-    List<FailedRun> of(List<FailedRun> unshortened) throws InterruptedException {
+    List<FailedRun> of(List<FailedRun> unshortened, Function<FailedRun, String> words) throws InterruptedException {
         // Starting a process costs budget, and which of them still run depends on how the threads have shared the runs.
         cluster.kill();
         FailedRun worst = unshortened.get(0);
@@ -56,13 +65,53 @@ final class Investigation {
         // The search comes first, since a test that is stopped while it shortens should already know the worst.
         List<FailedRun> all = withSearch(shown, unshortened);
         List<FailedRun> kept = showsAll || all.size() <= 2 ? all : List.of(all.get(0), all.get(all.size() - 1));
-        List<FailedRun> shortened = new ArrayList<>();
-        for (FailedRun failed : kept) {
-            // All but the worst share one budget. A finding of the search is short already.
-            boolean isOfSearch = failed.equals(kept.get(0)) && all.size() > shown.size();
-            shortened.add(isOfSearch ? failed : shorten(failed, shortened.isEmpty() ? budget : budget / kept.size()));
+        // A finding of the search is short already.
+        finished.add(all.size() > shown.size() ? kept.get(0) : byStory(shorten(kept.get(0), budget), showsAll));
+        FailedRun first = finished.get(0);
+        if (kept.size() > 1 && first.failure().isAtLeast(Grade.UNSAFE)) {
+            listener.accept(words.apply(first));
         }
-        return shortened;
+        for (FailedRun failed : kept.subList(1, kept.size())) {
+            // These share one budget. Unless all are asked for, they only serve to show a loss in fewer steps.
+            FailedRun milder = shorten(failed, budget / kept.size());
+            boolean isLonger =
+                    milder.result().steps().size() > first.result().steps().size();
+            if (showsAll || !isLonger || first.failure().grade() != Grade.LOSES_DATA) {
+                finished.add(milder);
+            }
+        }
+        return finished();
+    }
+
+    /** The findings whose schedules are final so far, the worst first. Another thread may call this. */
+    List<FailedRun> finished() {
+        return List.copyOf(finished);
+    }
+
+    /**
+     * Replaces a long schedule that loses data by that of a story, if one does so in fewer steps.
+     *
+     * @param keepsName whether the story must end in a finding of the same name
+     */
+    private FailedRun byStory(FailedRun loss, boolean keepsName) throws InterruptedException {
+        int steps = loss.result().steps().size();
+        if (loss.failure().grade() != Grade.LOSES_DATA || steps <= MOST_STEPS_OF_STORY || budget == 0) {
+            return loss;
+        }
+        listener.accept("looking for a story that loses data in fewer than " + steps + " steps");
+        RunResult story = new HarmSearch(cluster, options).search(Grade.UNSAFE, Grade.LOSES_DATA, budgetOfSearch());
+        Failure found = story == null ? null : story.failure();
+        if (story == null || found == null || (keepsName && !found.isSameFinding(loss.failure()))) {
+            return loss;
+        }
+        FailedRun other = shorten(new FailedRun(loss.run(), found, story), budget);
+        return other.result().steps().size() < steps
+                ? other.withNote("A search found this, after a loss that took " + steps + " steps.")
+                : loss;
+    }
+
+    private long budgetOfSearch() {
+        return Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP);
     }
 
     /**
@@ -83,8 +132,7 @@ final class Investigation {
         HarmSearch search = new HarmSearch(cluster, options);
         findings.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
         unshortened.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
-        RunResult result = search.search(
-                grade, Grade.LOSES_DATA, Math.min(budget, (long) options.runs() * options.steps() * INPUTS_PER_STEP));
+        RunResult result = search.search(grade, Grade.LOSES_DATA, budgetOfSearch());
         Failure worse = result == null ? null : result.failure();
 
         List<FailedRun> all = new ArrayList<>(findings);

@@ -66,6 +66,28 @@ final class Openings {
                         .with(new Fault(Kind.REPEATED_EXCHANGE, Moment.FAR, Target.FARTHEST)));
     }
 
+    /**
+     * A leader sends requests of all kinds, many of them with high numbers, and restarts or is deposed. It stands again, and
+     * these requests arrive before or after it has won. The others then commit without it, so that it must answer no read.
+     */
+    List<Scene> leadsAgain(boolean hasSnapshots) {
+        Far far = hasSnapshots && rng.chance(0.7) ? Far.SNAPSHOT : rng.oneOf(Far.NOTHING, Far.UNHEARD);
+        Scene first = new Scene(servers, Election.NEW, values(2 + rng.below(3)), Near.ANNOUNCED_COMMIT, far);
+        Scene end = rng.chance(0.7)
+                ? new Scene(servers, Election.RESUMED, List.of(), Near.NOTHING, Far.NOTHING)
+                        .with(new Fault(Kind.RESTART, Moment.FAR, Target.LEADER))
+                : Scene.plain(Scene.withFirst(servers.get(1), servers), Election.NEW);
+        List<Integer> withoutLeader = new ArrayList<>(servers);
+        Collections.rotate(withoutLeader, -1);
+        Moment arrival = rng.oneOf(Moment.TIMEOUT, Moment.ELECTION, Moment.NEAR, Moment.NEAR, Moment.FAR);
+        return List.of(
+                first,
+                end,
+                new Scene(servers, Election.NEW, values(1), Near.LAST_COMMIT, rng.oneOf(Far.NOTHING, Far.UNHEARD))
+                        .with(new Fault(Kind.OLD_REQUESTS, arrival, Target.FOLLOWERS)),
+                Scene.plain(withoutLeader, Election.NEW));
+    }
+
     /** Two servers stand in one term. The voters compact and restart in between. */
     private List<Scene> contest() {
         return List.of(Scene.plain(Scene.shuffled(rng, servers), Election.CONTESTED)

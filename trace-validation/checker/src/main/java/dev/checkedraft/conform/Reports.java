@@ -19,6 +19,7 @@ import dev.checkedraft.trace.TraceHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -48,7 +49,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         List<FailedRun> all = new ArrayList<>(accepted);
         for (FailedRun failed : accepted) {
             Failure failure = failed.failure();
-            if (options.failsAt(failure.unlimitedGrade())) {
+            if (options.acceptance().failsAt(failure.unlimitedGrade())) {
                 String advice =
                         "The test has composed a message of this run, which your leader may never send. To accept"
                                 + " that, add --known " + failure.name() + ".";
@@ -65,7 +66,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
 
     private @Nullable FailedRun failing(List<FailedRun> findings) {
         return findings.stream()
-                .filter(failed -> options.failsAt(failed.failure().grade()))
+                .filter(failed -> options.acceptance().fails(failed.failure()))
                 .findFirst()
                 .orElse(null);
     }
@@ -124,11 +125,12 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         String headline = headline(failed);
         List<String> details = new ArrayList<>();
         List<String> ownAdvice = notes.on(Occasion.BASICS);
+        boolean isLossFirst = account.explainsLoss() && doubt != null && !doubt.isOfDisk();
         if (doubt != null && failure.grade() == null) {
             headline = (ownAdvice.isEmpty() ? Doubt.TITLE : "") + headline;
             details.addAll(
                     doubt.advice().isEmpty() ? List.of() : List.of("likely: " + doubt.fact() + ". " + doubt.advice()));
-        } else if (doubt != null && ownAdvice.isEmpty()) {
+        } else if (doubt != null && ownAdvice.isEmpty() && !isLossFirst) {
             details.add(doubt.advice());
             details.add("If the adapter is right, this is a finding: " + headline);
             headline = Doubt.TITLE + doubt.fact();
@@ -136,6 +138,7 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
         details.addAll(details(account));
         if (doubt != null && failure.grade() != null) {
             ownAdvice.forEach(advice -> details.add("basics: " + doubt.fact() + ". " + advice));
+            details.addAll(ownAdvice.isEmpty() && isLossFirst ? List.of(doubt.line()) : List.of());
         } else if (failure.grade() == Grade.UNSAFE && ownAdvice.isEmpty() && header(result) != null) {
             details.add("This grade relies on the adapter's descriptions of messages and writes.");
         }
@@ -197,7 +200,13 @@ record Reports(ConformOptions options, RunTotals totals, AdapterNotes notes) {
                 place);
     }
 
-    private String headline(FailedRun failed) {
+    /** A finding without its schedule, for the user who waits for the report. */
+    String summary(FailedRun failed) {
+        return Stream.concat(Stream.of(headline(failed)), new Account(failed).lines().stream())
+                .collect(Collectors.joining("\n  "));
+    }
+
+    String headline(FailedRun failed) {
         Failure failure = failed.failure();
         Grade grade = failure.grade();
         String nodes = Plurals.of(failed.result().setup().nodes(), "nodes");

@@ -92,7 +92,7 @@ final class RunTotals {
 
     /** Describes a failure that only shows in all runs together; null if there is none. */
     synchronized @Nullable String wrong() {
-        return options.failsAt(Grade.DEVIATES) ? timeouts.wrong() : null;
+        return options.acceptance().failsAt(Grade.DEVIATES) ? timeouts.wrong() : null;
     }
 
     double seconds() {

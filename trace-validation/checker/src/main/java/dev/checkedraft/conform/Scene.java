@@ -88,7 +88,9 @@ record Scene(List<Integer> servers, Election election, List<Request> requests, N
             /** Earlier messages arrive again. */
             REPEATED_MESSAGES,
             /** One does, and so does all that follows from it. It may do no harm itself, but its response looks new. */
-            REPEATED_EXCHANGE
+            REPEATED_EXCHANGE,
+            /** A request of each kind arrives that the leader has sent in earlier scenes, and so does its response. */
+            OLD_REQUESTS
         }
 
         /** The parts of a scene. */

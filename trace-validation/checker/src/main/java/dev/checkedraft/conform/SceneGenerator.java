@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -42,7 +43,8 @@ final class SceneGenerator {
         this.hasMembers = setup.voters() > 0;
         this.usualChange = change();
         this.compacting = rng.chance(0.4) ? null : rng.chance(0.6) ? Target.FOLLOWERS : Target.LEADER;
-        for (Kind kind : Kind.values()) {
+        // Old requests only matter after an opening that leaves some.
+        for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.OLD_REQUESTS))) {
             boolean compacts = hasSnapshots && (!isContended || rng.chance(0.4));
             if (kind == Kind.COMPACT ? compacts : rng.chance(isContended ? 0.3 : 0.5)) {
                 kinds.add(kind);
@@ -138,7 +140,8 @@ final class SceneGenerator {
         return switch (kind) {
             case CRASH_WITHIN -> draw(Moment.values(), 20, 30, 20, 20, 10);
             case COMPACT, RESTART -> draw(Moment.values(), 0, 18, 0, 15, 67);
-            case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE -> draw(Moment.values(), 15, 10, 20, 15, 40);
+            case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE, OLD_REQUESTS ->
+                draw(Moment.values(), 15, 10, 20, 15, 40);
         };
     }
 
@@ -153,7 +156,7 @@ final class SceneGenerator {
                     case CRASH_WITHIN, COMPACT ->
                         kind == Kind.COMPACT && compacting != null ? compacting : draw(all, 33, 5, 5, 35, 22);
                     case RESTART -> isEarly ? draw(all, 10, 55, 0, 20, 15) : draw(all, 20, 10, 10, 30, 30);
-                    case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE ->
+                    case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE, OLD_REQUESTS ->
                         isEarly ? draw(all, 70, 10, 5, 10, 5) : draw(all, 15, 30, 20, 20, 15);
                 });
     }

@@ -48,6 +48,9 @@ final class Story {
     private final boolean hasReads;
     private final boolean sendsSlices;
 
+    /** Decides on the rarest openings. */
+    private final Rng rare;
+
     private Scene scene;
     /** The number of servers that the leader has needed in the last part of this scene, with itself. */
     private int reached = 1;
@@ -60,6 +63,7 @@ final class Story {
     Story(ClusterRun run, long seed, boolean sendsSlices) {
         this.run = run;
         this.rng = new Rng(seed);
+        this.rare = new Rng(~seed);
         this.network = new StoryNetwork(run, rng, rng.chance(0.06));
         this.elections = new StoryElections(run, network, rng);
         this.generator = new SceneGenerator(rng, run.setup(), run.hasOption(Extra.SNAPSHOTS));
@@ -77,7 +81,9 @@ final class Story {
 
     /** Plays a story of about 200 inputs, which often begins with one of the {@link Openings}. */
     void play() {
-        if (nodes.size() > 2 && rng.chance(0.35)) {
+        if (nodes.size() > 2 && rare.chance(hasReads ? 0.15 : 0.04)) {
+            play(new Openings(rng, scene.servers()).leadsAgain(run.hasOption(Extra.SNAPSHOTS)), 0);
+        } else if (nodes.size() > 2 && rng.chance(0.35)) {
             play(
                     new Openings(rng, scene.servers()).any(run.setup(), run.hasOption(Extra.SNAPSHOTS)),
                     rng.oneOf(0, 0, 1));
@@ -119,6 +125,11 @@ final class Story {
         }
         if (goesOn && run.candidateWithoutLastValue() == 0 && rng.chance(generator.isContended ? 0.35 : 0.6)) {
             play(Scene.plain(next, Election.NEW));
+        }
+        if (network.hasSlowDisks() && leads() && rng.chance(0.7)) {
+            // The far servers get the last entries, and stand before these are on their disks.
+            play(new Scene(scene.servers(), Election.RESUMED, List.of(), Near.NOTHING, Far.EVERYTHING));
+            play(new Scene(scene.servers(), Election.RESUMED, List.of(Request.VALUE), Near.LAST_COMMIT, Far.UNHEARD));
         }
         takeOver();
     }
@@ -186,6 +197,7 @@ final class Story {
         }
         int suspect = run.candidateWithoutLastValue();
         order.sort(Comparator.comparing((Integer node) -> node != suspect)
+                .thenComparing(node -> !(network.hasSlowDisks() && run.hasUnsyncedWrites(node)))
                 .thenComparing(node -> run.likelyVoters(node).size())
                 .thenComparing(node -> lastHeard[node]));
         for (int candidate : order) {
@@ -420,6 +432,10 @@ final class Story {
                 }
             }
             case RESTART -> servers.forEach(network::restart);
+            case OLD_REQUESTS -> {
+                network.deliverRequests(scene.leader(), rng.chance(0.8) ? servers : List.of()); // they learn its term
+                network.deliverOld(scene.leader(), servers);
+            }
             case LATE_MESSAGES -> network.deliverLate(servers, scene.leader());
             case REPEATED_MESSAGES -> network.repeat(servers, rng.oneOf(2, 12, 12), rng.chance(0.55));
             case REPEATED_EXCHANGE -> {

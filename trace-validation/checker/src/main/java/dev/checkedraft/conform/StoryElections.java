@@ -4,6 +4,7 @@ import dev.checkedraft.conform.Scene.Election;
 import dev.checkedraft.core.MessageKind;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.port.Extra;
 import dev.checkedraft.schedule.Decision.Heartbeat;
@@ -131,13 +132,24 @@ final class StoryElections {
                 network.give(new Timeout(candidate));
             }
             afterTimeout.run();
-            if (scene.election() == Election.UNHEARD) {
+            if (attempt == 0 && run.level == Level.ALL && run.hasUnsyncedWrites(candidate) && rng.chance(0.6)) {
+                return askTwice(scene);
+            } else if (scene.election() == Election.UNHEARD) {
                 network.deliverRequests(candidate, scene.followers());
                 break;
             }
             reached = collectVotes(scene, false);
         }
         return reached;
+    }
+
+    /** The candidate crashes between its requests and its sync, and stands again. The votes for its first requests arrive. */
+    private int askTwice(Scene scene) {
+        network.deliverRequests(scene.leader(), scene.followers());
+        network.letSync(scene.followers());
+        network.restart(scene.leader());
+        network.give(new Timeout(scene.leader()));
+        return collectVotes(scene, true);
     }
 
     private int collectVotes(Scene scene, boolean resumes) {

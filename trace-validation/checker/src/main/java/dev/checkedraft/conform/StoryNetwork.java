@@ -9,14 +9,21 @@ import dev.checkedraft.schedule.Decision.CrashWithin;
 import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.Input;
 import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.sim.search.Rng;
+import dev.checkedraft.trace.ReportedMessage;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Gives the inputs of a {@link Story} to the servers, and holds back the messages of earlier scenes. */
@@ -32,6 +39,12 @@ final class StoryNetwork {
     private final boolean doublesResponses;
     /** The servers that are to crash within one of their next inputs, and the chance of that for each input. */
     private final Map<Integer, Double> crashing = new HashMap<>();
+    /** The servers that have written something for a message without a sync, and have sent nothing since. */
+    private final Set<Integer> waitingForDisk = new TreeSet<>();
+
+    /** Whether a server has ever answered a message only after a later sync. */
+    private boolean hasSlowDisks = false;
+
     /** For each message, its sender's term at the end of that step. */
     private final List<Long> terms = new ArrayList<>();
     /** Messages that are older than this are held back. */
@@ -49,6 +62,7 @@ final class StoryNetwork {
         int node = input.node();
         int deeds = rng.oneOf(1, 1, 1, 1, 1, 2, 2, 3, 4);
         boolean crashes = rng.chance(crashing.getOrDefault(node, 0.0)) && crashing.remove(node) != null;
+        int sentBefore = run.messages().size();
         // Ports know only one of the two kinds of crashes, and existing Rafts only the other.
         boolean applies = (crashes && run.level == Level.ALL)
                 ? run.step(new CrashWithin(input, deeds, rng.chance(0.85) ? deeds : 0))
@@ -57,6 +71,15 @@ final class StoryNetwork {
         if (!run.isUp(node)) {
             run.step(new Restart(node));
         }
+        if (run.messages().size() > sentBefore || !run.hasUnsyncedWrites(node)) {
+            hasSlowDisks |= !run.hasUnsyncedWrites(node)
+                    && waitingForDisk.contains(node)
+                    && input instanceof Tick
+                    && run.messages().size() > sentBefore;
+            waitingForDisk.remove(node);
+        } else if (input instanceof Deliver) {
+            waitingForDisk.add(node);
+        }
         for (NetworkMessage sent :
                 run.messages().subList(terms.size(), run.messages().size())) {
             terms.add(run.currentTerm(sent.from()));
@@ -64,7 +87,21 @@ final class StoryNetwork {
         return applies;
     }
 
+    /** Gives a tick to each of some servers that may wait for its disk. Returns whether there was any. */
+    boolean letSync(List<Integer> servers) {
+        List<Integer> waiting =
+                servers.stream().filter(waitingForDisk::contains).toList();
+        waiting.forEach(node -> give(new Tick(node)));
+        waiting.forEach(waitingForDisk::remove);
+        return !waiting.isEmpty();
+    }
+
+    boolean hasSlowDisks() {
+        return hasSlowDisks;
+    }
+
     void restart(int node) {
+        waitingForDisk.remove(node);
         run.step(new Crash(node));
         run.step(new Restart(node));
     }
@@ -97,6 +134,7 @@ final class StoryNetwork {
         int deliveries = 0;
         for (; deliveries < MOST_DELIVERIES && !until.getAsBoolean(); deliveries++) {
             NetworkMessage next = next(first, onlyNewest, group);
+            next = next == null && letSync(group) ? next(first, onlyNewest, group) : next;
             if (next == null || !give(new Deliver(next.ref()))) {
                 break;
             } else if (doublesResponses && next.to() == group.get(0) && !until.getAsBoolean()) {
@@ -164,6 +202,35 @@ final class StoryNetwork {
                         .limit(most)
                         .sorted(Comparator.comparingLong(message -> newestFirst ? -message.age() : message.age()))
                         .toList());
+    }
+
+    /**
+     * Delivers the last message of each kind that a server has sent to each receiver before this scene, and the responses.
+     * Those may look new, since they have the receiver's term.
+     */
+    void deliverOld(int sender, List<Integer> receivers) {
+        Map<List<Object>, NetworkMessage> last = new LinkedHashMap<>();
+        for (NetworkMessage old : sent(
+                message -> message.age() < firstAge && message.from() == sender && receivers.contains(message.to()))) {
+            last.put(List.of(old.to(), kindOf(old)), old);
+        }
+        for (NetworkMessage old :
+                Scene.shuffled(rng, last.values()).stream().limit(MOST_LATE).toList()) {
+            int first = run.messages().size();
+            give(new Deliver(old.ref()));
+            letSync(List.of(old.to()));
+            deliver(inFlight(
+                    response -> response.age() >= first && response.from() == old.to() && response.to() == sender));
+        }
+    }
+
+    /** Of a message without a description, the words in its text: those in other messages of its kind are mostly the same. */
+    private static Object kindOf(NetworkMessage message) {
+        ReportedMessage is = message.is;
+        return is == null
+                ? Stream.of(String.valueOf(message.payload).split("\\P{Alpha}+"))
+                        .collect(Collectors.toSet())
+                : List.of(is.kind(), is.isSnapshot(), is.hasEntries());
     }
 
     static boolean isBetween(NetworkMessage message, int one, int other) {

@@ -210,8 +210,7 @@ final class TestCluster implements AutoCloseable {
     }
 
     private SpecChecker checker(Spec spec, Predicate<Failure> isWanted) {
-        Set<String> known = options.known();
-        return new SpecChecker(spec, new RunFindings(known == null ? Set.of() : known, isWanted));
+        return new SpecChecker(spec, new RunFindings(options.acceptance().known(), isWanted));
     }
 
     private RunResult execute(

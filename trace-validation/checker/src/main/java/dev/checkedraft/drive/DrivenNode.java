@@ -108,6 +108,11 @@ public abstract class DrivenNode {
         return false;
     }
 
+    /** Whether a crash would lose none of its writes. */
+    protected boolean isSynced() {
+        return true;
+    }
+
     /** Whether the node stores only the terms of entries, and applies nothing. */
     protected boolean isWitness() {
         return false;

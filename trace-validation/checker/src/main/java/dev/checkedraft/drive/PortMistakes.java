@@ -86,7 +86,9 @@ public final class PortMistakes {
         }
         boolean writesNothing = event.action() == TraceAction.HANDLE_APPEND_ENTRIES
                 && differsIn("log")
-                && !(event.state().get("log") instanceof LogChange);
+                && !(event.state().get("log") instanceof LogChange)
+                && msg != null
+                && !msg.isSnapshot();
         if (takesEntriesLate || writesNothing) {
             hints.add(CHECK + "if the server has the entries in memory, and writes them after further messages, report"
                     + " them as log in the state that ends this step");

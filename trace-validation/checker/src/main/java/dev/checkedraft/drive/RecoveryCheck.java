@@ -264,7 +264,14 @@ final class RecoveryCheck {
     private @Nullable String missingCommit(DrivenNode leader) {
         int index = acceptedIndex(leader);
         if (index == 0) {
-            return leader.name + " leads, but has accepted none of " + proposals + " proposals";
+            boolean hasSent = run
+                    .messages()
+                    .subList(firstMessage, run.messages().size())
+                    .stream()
+                    .map(message -> message.is)
+                    .anyMatch(is -> is != null && is.entries().contains(new Entry(leader.currentTerm(), VALUE)));
+            return leader.name + " leads, but has "
+                    + (hasSent ? "only sent, and not written, its " : "accepted none of ") + proposals + " proposals";
         }
         for (int node = 1; node <= run.setup().nodes(); node++) {
             String name = NodeIds.name(node);

@@ -168,7 +168,10 @@ final class ExistingNode extends DrivenNode {
     private void loseUnsynced() {
         stop();
         int lost = disk.unsynced();
-        run.record().add(() -> lost == 0 ? List.of() : List.of("loses " + Plurals.of(lost, "unsynced writes")));
+        run.record()
+                .add(() -> lost == 0
+                        ? List.of()
+                        : List.of("loses " + lost + " unsynced " + Plurals.things(lost, "writes")));
         received.clear();
         if (guessed != null) {
             guessed.crashed();
@@ -201,7 +204,7 @@ final class ExistingNode extends DrivenNode {
             deliver(message, crash);
         } else if (input instanceof Timeout) {
             // If the server has no call for this, its clock ticks instead.
-            return !leads()
+            return !state.leads()
                     && (give(RaftServer::electionTimeout, Cause.ELECTION_TIMEOUT, crash)
                             || tick(2 * run.setup().maxElectionTimeout(), crash));
         } else if (input instanceof Heartbeat) {
@@ -489,6 +492,11 @@ final class ExistingNode extends DrivenNode {
     @Override
     protected boolean isUp() {
         return server != null;
+    }
+
+    @Override
+    protected boolean isSynced() {
+        return disk.isSynced();
     }
 
     @Override

@@ -7,7 +7,9 @@ import dev.checkedraft.existing.Deeds.Deed;
 import dev.checkedraft.existing.Deeds.Sent;
 import dev.checkedraft.existing.Deeds.Written;
 import dev.checkedraft.schedule.NodeIds;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -32,6 +34,9 @@ final class GuessedState {
 
     private long lastApplied = 0;
 
+    /** By sender, the last request that it has not answered. It may do so later, once its disk has synced. */
+    private final Map<Integer, NetworkMessage> unanswered = new HashMap<>();
+
     GuessedState(int nodes) {
         isAlone = nodes == 1;
     }
@@ -52,12 +57,18 @@ final class GuessedState {
         leads = false;
         hasOnlyAsked = false;
         lastApplied = 0;
+        unanswered.clear();
     }
 
     /** The server has acted on something other than a message. */
     void acted(Cause cause, List<Deed> deeds) {
         boolean writes = has(Written.class, deeds);
-        boolean sends = has(Sent.class, deeds);
+        boolean mayAnswer = cause == Cause.OTHER && !writes && !leads;
+        boolean sends = deeds.stream()
+                .anyMatch(deed -> deed instanceof Sent sent
+                        && !(sent.is != null
+                                ? sent.is.isResponse()
+                                : mayAnswer && unanswered.containsKey(NodeIds.number(sent.to))));
         if (cause == Cause.PROPOSAL) {
             leads |= writes;
         } else if (isAlone) {
@@ -67,7 +78,13 @@ final class GuessedState {
         } else if (sends) {
             leads = true; // only heartbeats need no write
         }
+        if (sends) {
+            unanswered.clear();
+        }
         label(deeds, null);
+        if (has(Sent.class, deeds)) {
+            unanswered.clear();
+        }
     }
 
     /** The server has acted on a message. */
@@ -84,6 +101,9 @@ final class GuessedState {
             }
         }
         label(deeds, message);
+        if (!isResponse(message.kind()) && has(Written.class, deeds) && !has(Sent.class, deeds)) {
+            unanswered.put(message.from(), message);
+        }
     }
 
     private void campaigns(boolean writes) {
@@ -104,7 +124,7 @@ final class GuessedState {
                     hasOnlyAsked = false;
                 }
                 sent.senderTerm = term;
-                sent.guessedKind = kind(sent, handled);
+                sent.guessedKind = kind(sent, handled != null ? handled : unanswered.get(NodeIds.number(sent.to)));
             }
         }
     }

@@ -1,5 +1,6 @@
 package dev.checkedraft.port;
 
+import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.trace.TraceAction;
 import java.util.ArrayList;
@@ -28,7 +29,8 @@ public record Failure(
         String name,
         String text,
         List<String> details,
-        List<String> states) {
+        List<String> states)
+        implements Acceptance.Graded {
     /** Orders failures by grade. A port that breaks the protocol comes after "unsafe", and undecided runs come last. */
     public static final Comparator<Failure> WORST_FIRST = Comparator.comparing(
                     (Failure failure) -> failure.kind.isUndecided())
@@ -171,6 +173,7 @@ public record Failure(
     }
 
     /** Whether it has one of these names. A name also stands for its milder forms, and {@code stuck} for every stall. */
+    @Override
     public boolean isAmong(Set<String> names) {
         return names.contains(name)
                 || names.contains(name.replace(AFTER_SEND, ""))

@@ -51,7 +51,7 @@ public final class SharedProcess implements Pipe.Launcher {
     public synchronized Pipe launch() throws IOException {
         Pipe pipe = process;
         if (pipe == null) {
-            pipe = launcher.launch("the servers");
+            pipe = launcher.launch("the shared process");
             process = pipe;
         }
         servers++;

@@ -68,7 +68,8 @@ class AdapterCheckWordsTest {
         List<String> events = new ArrayList<>();
         test.listen(events::add);
         test.check(totals -> events.add("run"));
-        assertTrue(events.get(1).startsWith("check the adapter"), events::toString);
+        assertTrue(events.get(1).startsWith("first finding: stalls"), events::toString);
+        assertTrue(events.get(2).startsWith("check the adapter"), events::toString);
     }
 
     private ConformReport report(String title, ConformOptions options) throws IOException, InterruptedException {

@@ -221,8 +221,9 @@ class ReportsTest {
         ConformReport report = hurried.check(totals -> {});
         String note = "The search for a shorter schedule stopped at its limit; --shorten raises that.";
         assertTrue(report.details().contains(note), report.details()::toString);
+        assertTrue(news.get(0).startsWith("first finding: "), news::toString);
         assertTrue(
-                news.get(0).matches("run \\d+ failed at step \\d+: n. .*; looking for a shorter schedule"),
+                news.get(1).matches("run \\d+ failed at step \\d+: n. .*; looking for a shorter schedule"),
                 news::toString);
 
         ConformReport whole = new Conformance(votesTwice, options).check(totals -> {});
@@ -272,7 +273,7 @@ class ReportsTest {
             assertThrows(CancellationException.class, () -> conformance.check(totals -> {}));
         }
         assertEquals(Grade.LOSES_DATA, reports.get(0).grade(), reports.get(0)::text);
-        assertEquals(2, progress.size(), "the loss must come from the search: " + progress);
+        assertEquals(3, progress.size(), "the loss must come from the search: " + progress);
     }
 
     /** The thread that searches may have made any of the runs, and so have any of the processes running. */
@@ -290,7 +291,10 @@ class ReportsTest {
             for (TestCluster cluster : List.of(used, unused)) {
                 Investigation investigation = new Investigation(cluster, options, line -> {});
                 long before = cluster.cost();
-                notes.add(investigation.of(failures.findings()).get(0).notes());
+                notes.add(investigation
+                        .of(failures.findings(), failed -> "")
+                        .get(0)
+                        .notes());
                 costs.add(cluster.cost() - before);
             }
             assertTrue(notes.get(0).toString().contains("A search of"), notes::toString);

@@ -92,17 +92,6 @@ final class TraceGaps {
     /** The hashes of all pairs of consecutive lines. */
     private final Set<Long> pairs = new HashSet<>();
 
-    /** The hashes of the lines in which a former leader's role, which is read late, is still that of its old term. */
-    private final Set<Integer> outdatedLeads = new HashSet<>();
-
-    private final Set<List<String>> openReads = new HashSet<>();
-
-    /** The names of the reads: null for one that has started, otherwise the line of its answer. */
-    private final Map<String, @Nullable Source> reads = new LinkedHashMap<>();
-
-    /** Whether a server leads at the start, so that reads may have arrived before. */
-    private final boolean beginsLate;
-
     private final Map<String, ReportedState> initial = new HashMap<>();
 
     final TraceBeginning beginning;
@@ -114,7 +103,7 @@ final class TraceGaps {
 
     TraceGaps(TraceHeader header) {
         header.initial().forEach((server, state) -> initial.put(server, ReportedState.of(state)));
-        beginsLate = initial.values().stream().anyMatch(ReportedState::leads);
+
         initial.forEach((server, state) -> {
             Position end = TracedServer.end(state);
             longest.put(server, end == null ? 0 : end.index());
@@ -134,15 +123,6 @@ final class TraceGaps {
         sign = sign == null ? roleWithoutEvent(step, before) : sign;
         first = sign == null ? null : source.says(before.name() + " " + sign);
         beginning.add(step, before);
-        String read = String.valueOf(step.event().value());
-        if (step.action() == TraceAction.START_READ && (reads.size() < MEMORY || reads.containsKey(read))) {
-            reads.put(read, null);
-        } else if (step.action() == TraceAction.ANSWER_READ
-                && !beginsLate
-                && reads.size() < MEMORY
-                && !reads.containsKey(read)) {
-            reads.put(read, source);
-        }
         ReportedMessage out = step.sent();
         ReportedMessage in = step.received();
         Key outKey = out == null ? null : Key.of(out);
@@ -175,31 +155,16 @@ final class TraceGaps {
         if (step.action() == TraceAction.RESTART && (end != null || !before.keeps(step, "log"))) {
             lastReported.remove(List.of(name, "log"));
         }
-        ReportedState start = initial.get(name);
-        long firstTerm = start == null ? 0 : start.currentTerm();
-        boolean termRises = state.currentTerm() > lastReported.getOrDefault(List.of(name, "currentTerm"), firstTerm);
         boolean termFalls = falls(name, "currentTerm", state.currentTerm());
         boolean commitFalls = falls(name, "commitIndex", state.commitIndex());
         boolean logShrinks = falls(name, "log", end == null ? UNKNOWN : end.index());
-        List<String> read = List.of(name, String.valueOf(step.event().value()));
-        boolean goesBack = switch (step.action()) {
-            case START_ELECTION -> step.sentTerm() != UNKNOWN;
-            case START_READ -> openReads.size() < MEMORY && !openReads.add(read);
-            case ANSWER_READ -> !openReads.remove(read);
-            default -> termFalls || commitFalls || logShrinks;
-        };
+        boolean goesBack = step.action() == TraceAction.START_ELECTION
+                ? step.sentTerm() != UNKNOWN
+                : termFalls || commitFalls || logShrinks;
         int line = step.event().toString().hashCode();
         long pair = ((long) previousLine << Integer.SIZE) | Integer.toUnsignedLong(line);
         boolean isRepeated = pairs.size() < MEMORY ? !pairs.add(pair) : pairs.contains(pair);
-        // In the file of one server, a single line may be all that is there twice.
-        boolean isReadAgain = goesBack && line == previousLine && step.action().isRead();
-        boolean isLeadOutdated =
-                !state.leads() && "Leader".equals(step.event().state().get("role"));
-        if (termRises && isLeadOutdated && outdatedLeads.size() < MEMORY) {
-            outdatedLeads.add(line);
-        }
-        boolean leadsAgain = state.leads() && outdatedLeads.contains(line);
-        boolean shows = isReadAgain || leadsAgain || (isRepeated && (goesBack || hasGoneBack));
+        boolean shows = isRepeated && (goesBack || hasGoneBack);
         previousLine = line;
         hasGoneBack = goesBack;
         return shows;
@@ -317,11 +282,6 @@ final class TraceGaps {
      */
     @Nullable
     Line first(Map<String, Long> firstTerms) {
-        for (Source answer : reads.values()) {
-            if (first == null && answer != null) {
-                return answer.says("no event has started this read");
-            }
-        }
         return first != null
                 ? first
                 : unsent.values().stream()

@@ -39,8 +39,12 @@ public record Acceptance(Set<String> known, Grade failOn) {
     }
 
     public boolean fails(Graded finding) {
-        Grade grade = finding.grade();
-        return !finding.isAmong(known) && (grade == null || grade.isAtLeast(failOn));
+        return !finding.isAmong(known) && failsAt(finding.grade());
+    }
+
+    /** Whether a finding of this grade fails, unless it is known. */
+    public boolean failsAt(@Nullable Grade grade) {
+        return grade == null || grade.isAtLeast(failOn);
     }
 
     /** @param isInDoubt whether something that could hide a loss was not checked. No name and no grade accepts that */

@@ -452,7 +452,9 @@ public final class RuleMonitor {
      */
     public void commit(String server, Position position, boolean needsQuorum) {
         boolean isKnown = knowsLogs && logs.isWritten(position) && position.index() > 0;
-        String whyNot = knowsLogs ? "nothing shows the terms of these entries" : "the logs are not described";
+        String whyNot = knowsLogs
+                ? "nothing shows the terms of these entries"
+                : "the logs are not described, or messages disagree with them";
         whyNot = isKnown ? checkCommit(server, position, needsQuorum) : whyNot;
         checked.count(Subject.COMMITS, position.index() - counted, whyNot);
         counted = Math.max(counted, position.index());

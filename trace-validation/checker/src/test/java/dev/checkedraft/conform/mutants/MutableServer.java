@@ -226,7 +226,7 @@ public abstract class MutableServer implements RaftServer {
         write(new CommitRecord(commit)).commitIndex(commit);
     }
 
-    protected final void sync() {
+    protected void sync() {
         if (!isSynced) {
             did.synced();
         }
@@ -235,7 +235,7 @@ public abstract class MutableServer implements RaftServer {
 
     // Outputs ---------------------------------------------------------------------------------------------------------
 
-    protected final void send(String to, long itsTerm, Body body) {
+    protected void send(String to, long itsTerm, Body body) {
         MessageFields is = describes ? describe(to, itsTerm, body) : null;
         if (is == null) {
             did.sent(new Message(id, itsTerm, body), to);
