@@ -37,8 +37,8 @@ jobs:
         with:
           go-version: "1.25"
           cache: false
-      # For Ra, which conda-forge's RabbitMQ contains.
-      - if: inputs.part == 'rafts'
+      # For Lean, and for Ra, which conda-forge's RabbitMQ contains.
+      - if: inputs.part == '' || inputs.part == 'rafts' || startsWith(inputs.part, 'lean')
         uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none

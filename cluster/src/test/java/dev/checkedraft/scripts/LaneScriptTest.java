@@ -51,6 +51,7 @@ class LaneScriptTest {
                 .redirectErrorStream(true);
         builder.environment().clear();
         builder.environment().put("PATH", checkout.resolve("bin") + ":" + System.getenv("PATH"));
+        builder.environment().put("RAFT_LEAN", checkout.toString());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), output);
@@ -76,7 +77,12 @@ class LaneScriptTest {
                 PROVER + "code/Machine.java | code",
                 "spec/src/test/resources/" + PROOF + "code/edited-cores.json | code",
                 "spec/proof/RaftCode.json | code",
-                "spec/Raft.tla | models,reductions,mutants",
+                "spec/AnyRaft.tla | models,reductions,mutants",
+                "spec/Raft.tla | models,reductions,mutants lean",
+                "spec/RaftMembershipProperties.tla | models,reductions,mutants lean",
+                "spec/lean/Proof/Moves.lean | lean",
+                PROVER + "lean/Printer.java | lean",
+                PROVER + "syntax/Nodes.java | prover lean",
                 "docs/PROOF.md | ''"
             })
     void changeStartsItsParts(String file, String parts) throws IOException, InterruptedException {

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.stream.Stream;
 
 /** Copies of the spec, for tests to change. */
@@ -12,7 +14,12 @@ public final class SpecCopy {
 
     /** Copies the spec's files into a directory, over files of the same names. */
     public static SpecFiles of(SpecFiles spec, Path directory) throws IOException {
-        for (Path folder : spec.folders()) {
+        List<Path> folders = new ArrayList<>(spec.folders());
+        Stream.of("lean", "lean/Proof", "lean/Trusted")
+                .map(spec.root()::resolve)
+                .filter(Files::isDirectory)
+                .forEach(folders::add);
+        for (Path folder : folders) {
             Path target = directory.resolve(spec.root().relativize(folder).toString());
             Files.createDirectories(target);
             try (Stream<Path> files = Files.list(folder)) {

@@ -42,11 +42,13 @@ public final class SpecTree {
             Set.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "Reals");
 
     private final ModuleNode module;
+    private final List<ModuleNode> modules;
     private final Path folder;
     private final Map<String, List<String>> lines = new HashMap<>();
 
-    private SpecTree(ModuleNode module, Path folder) {
+    private SpecTree(ModuleNode module, List<ModuleNode> modules, Path folder) {
         this.module = module;
+        this.modules = modules;
         this.folder = folder;
     }
 
@@ -104,7 +106,7 @@ public final class SpecTree {
                 throw new IOException(
                         file + ": " + said.toString(StandardCharsets.UTF_8).strip());
             }
-            return new SpecTree(root, folder);
+            return new SpecTree(root, List.of(spec.getExternalModuleTable().getModuleNodes()), folder);
         }
     }
 
@@ -153,6 +155,11 @@ public final class SpecTree {
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    /** All modules that SANY has read, each after those that it extends or has an instance of. */
+    public List<ModuleNode> modules() {
+        return modules;
     }
 
     /** Whether the module or one that it extends defines an operator, constant or variable with this name. */

@@ -1,0 +1,112 @@
+import Proof.OfRaft
+import Proof.OfMembership
+import Proof.Refinement
+import Proof.Witness
+/-!
+# The THEOREMs of the specs
+
+`Claim` is printed from the TLA+ modules at each run. It has a field for each THEOREM.
+-/
+namespace Tla
+
+/-- Proves that a behavior is a run, from `Init ∧ □[Next]_vars` and a lemma on `Next`. -/
+macro "is_run " next:term : tactic => `(tactic| (
+  paths
+  refine ⟨‹Raft!Init _›, fun τ known => ?_⟩
+  rcases ‹∀ τ : Nat, _ ∨ _› τ with step | same
+  · paths
+    exact $next (by with_reducible assumption) known
+  · exact .stutter (by simp [same])))
+
+/-- The same with the history variables, given that the behavior is a run. -/
+macro "is_recorded" : tactic => `(tactic| (
+  paths
+  refine ⟨‹Run _›, ‹RaftProperties!HistoryInit _›, fun τ => ?_⟩
+  rcases ‹∀ τ : Nat, _ ∨ _› τ with step | same
+  · exact .inl (by simp only [step])
+  · exact .inr (by simp [same])))
+
+section
+variable [Constants] {β : Nat → State}
+
+/-- What holds of every run, whatever its quorums are. -/
+theorem Run.invariants [Quorums] (run : Run β) (τ) :
+    Raft!OneLeaderPerTerm (β τ) ∧ Raft!LogMatching (β τ) ∧ Raft!CommittedLogsAgree (β τ) :=
+  let ⟨_, d⟩ := run.described τ
+  ⟨d.oneLeaderPerTerm, d.logMatching, d.committedLogsAgree⟩
+
+theorem RecordedRun.invariants [Quorums] (run : RecordedRun β) (τ) :
+    RaftProperties!ElectionSafety (β τ) ∧ RaftProperties!LeaderCompleteness (β τ) ∧
+    RaftProperties!StateMachineSafety (β τ) ∧ RaftProperties!LeaderHasAllAckedValues (β τ) ∧
+    RaftProperties!MatchIndexIsTrue (β τ) :=
+  let ⟨_, _, _, step⟩ := run.steps τ
+  have r := step.before
+  ⟨r.electionSafety, r.leaderCompleteness, r.stateMachineSafety, r.leaderHasAllAckedValues,
+    r.matchIndexIsTrue⟩
+
+theorem RecordedRun.properties [Quorums] (run : RecordedRun β) :
+    RaftProperties!LeaderAppendOnly β ∧ RaftProperties!TermNeverGoesBack β ∧
+    RaftProperties!OneVoteATerm β ∧ RaftProperties!CommitIndexNeverGoesBack β ∧
+    RaftProperties!MatchIndexNeverGoesBack β ∧ RaftProperties!CommittedIsAppendOnly β ∧
+    RaftProperties!RefinesReplicatedLog β :=
+  ⟨run.leaderAppendOnly, run.termNeverGoesBack, run.oneVoteATerm, run.commitIndexNeverGoesBack,
+    run.matchIndexNeverGoesBack, run.committedIsAppendOnly, run.refinesReplicatedLog⟩
+
+/-! ## What holds only with fixed members -/
+open OfRaft
+
+theorem Run.typeOK (run : Run β) (τ) : Raft!TypeOK (β τ) :=
+  (run.described τ).elim fun _ d => d.typeOK fun _ => id
+
+theorem RecordedRun.committedEntriesSurvive (run : RecordedRun β) (τ) :
+    RaftProperties!CommittedEntriesSurvive (β τ) := fun _ member =>
+  let ⟨_, _, _, step⟩ := run.steps τ
+  let ⟨_, _, majority, hold⟩ := step.before.survives member
+  majority_mono majority fun j member => ⟨mem_server, hold j member⟩
+
+end
+
+/-- Gives `Claim` a witness for a THEOREM: the constants meet its ASSUMEs, and the run its spec. -/
+macro "by_witness" : tactic => `(tactic|
+  exact ⟨Witness.constants, Witness.run, by decide +kernel, by
+    simp only [Raft!Spec, RaftProperties!HistorySpec, RaftMembership!Spec,
+      RaftMembershipProperties!MembersSpec, Witness.init, Witness.steps, and_self, true_or,
+      implies_true],
+    Witness.commits⟩)
+
+theorem _root_.proof : Claim where
+  «Raft!Safety» β _ spec := by
+    let := OfRaft.quorums
+    unfold Raft!Spec at spec
+    have run : Run β := by is_run OfRaft.next
+    simp only [run.typeOK, run.invariants, and_self, implies_true]
+  «RaftProperties!THEOREM1» β _ spec := by
+    let := OfRaft.quorums
+    unfold RaftProperties!HistorySpec at spec
+    have : Run β := by is_run OfRaft.next
+    have run : RecordedRun β := by is_recorded
+    simp only [run.invariants, run.properties, run.committedEntriesSurvive, and_self, implies_true]
+  «RaftMembership!Safety» β assumed spec := by
+    have : OfMembership.Proper := by clear spec; constructor <;> simp_all
+    let := OfMembership.quorums
+    unfold RaftMembership!Spec at spec
+    have run : Run β := by is_run OfMembership.next
+    simp only [run.invariants, and_self, implies_true]
+  «RaftMembershipProperties!MembersSafety» β assumed spec := by
+    have : OfMembership.Proper := by clear spec; constructor <;> simp_all
+    let := OfMembership.quorums
+    unfold RaftMembershipProperties!MembersSpec at spec
+    have : Run β := by is_run OfMembership.next
+    have run : RecordedRun β := by is_recorded
+    simp only [run.invariants, run.properties, and_self, implies_true]
+  «RaftMembership!Config!isConfiguration» l := by
+    have last := (OfMembership.lastConfig_spec l).1
+    dsimp only
+    split
+    · exact ⟨_, rfl⟩
+    · obtain ⟨-, -, config, -, is⟩ := last.resolve_left ‹_›
+      exact ⟨config, is.symm⟩
+  «Raft!Safety!witness» := by by_witness
+  «RaftProperties!THEOREM1!witness» := by by_witness
+  «RaftMembership!Safety!witness» := by by_witness
+  «RaftMembershipProperties!MembersSafety!witness» := by by_witness

@@ -1,0 +1,127 @@
+package dev.checkedraft.spec.proof.lean;
+
+import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
+
+import dev.checkedraft.spec.proof.lean.Symbols.Definition;
+import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.SemanticNode;
+
+/**
+ * Finds the variables to which a spec gives a value, either initially or in each step, from left to right as TLC does.
+ *
+ * <p>In Lean, a variable has its type whatever the spec says. In TLA+ it has that type only because each value that it gets
+ * is computed from values that have their types.
+ */
+record Assignments(boolean ofSteps) {
+    /** The variables that have a value if the formula holds, given that those in {@code known} have one. */
+    Set<String> after(SemanticNode node, Instance instance, Set<String> known) {
+        if (node instanceof LetInNode let) {
+            return after(let.getBody(), instance, known);
+        }
+        if (!(node instanceof OpApplNode use)
+                || (!ofSteps && Symbols.builtIn(use).equals("[]"))) {
+            return known;
+        }
+        SemanticNode[] args = use.getArgs();
+        Definition definition = Symbols.definition(use, instance);
+        if (definition != null) {
+            return needOnly(known, instance, args) ? after(definition.body(), definition.instance(), known) : known;
+        }
+        return switch (Symbols.builtIn(use)) {
+            case "$ConjList", "\\land", "[]" -> {
+                Set<String> more = known;
+                for (SemanticNode part : args) {
+                    more = after(part, instance, more);
+                }
+                yield more;
+            }
+            case "$DisjList", "\\lor" -> common(Stream.of(args).map(part -> after(part, instance, known)));
+            case "$IfThenElse" -> common(Stream.of(args).skip(1).map(part -> after(part, instance, known)));
+            case "$Case" -> common(Stream.of(args).map(arm -> after(arguments(arm)[1], instance, known)));
+            case "$BoundedExists" ->
+                needOnly(known, instance, use.getBdedQuantBounds()) ? after(args[0], instance, known) : known;
+            case "$SquareAct" -> common(Stream.of(after(args[0], instance, known), with(known, args[1], instance)));
+            case "UNCHANGED" -> with(known, args[0], instance);
+            case "=", "\\in" -> {
+                boolean isPrimed = Symbols.builtIn(args[0]).equals("'");
+                SemanticNode left = isPrimed ? arguments(args[0])[0] : args[0];
+                boolean assigns =
+                        isPrimed == ofSteps && !variable(left, instance).isEmpty();
+                yield assigns && needOnly(known, instance, args[1]) ? with(known, left, instance) : known;
+            }
+            default -> known;
+        };
+    }
+
+    /** The level of a definition. SANY's own can be too low, since its module Naturals defines {@code a * b} without a and b. */
+    static int level(Definition definition) {
+        boolean readsNext =
+                !mentioned(definition.body(), definition.instance(), false).isEmpty();
+        boolean reads =
+                !mentioned(definition.body(), definition.instance(), true).isEmpty();
+        return Math.max(definition.body().getLevel(), readsNext ? 2 : reads ? 1 : 0);
+    }
+
+    /** Adds a variable, or those of a tuple. */
+    private static Set<String> with(Set<String> known, SemanticNode node, Instance instance) {
+        Definition definition = Symbols.definition(node, instance);
+        if (definition != null) {
+            return with(known, definition.body(), definition.instance());
+        }
+        Set<String> more = new HashSet<>(known);
+        more.add(variable(node, instance));
+        if (Symbols.builtIn(node).equals("$Tuple")) {
+            Stream.of(arguments(node)).forEach(part -> more.addAll(with(known, part, instance)));
+        }
+        return more;
+    }
+
+    /** Whether the expressions read, of the state that gets its values, only variables that have theirs. */
+    private boolean needOnly(Set<String> known, Instance instance, SemanticNode... nodes) {
+        return Stream.of(nodes).allMatch(node -> known.containsAll(mentioned(node, instance, !ofSteps)));
+    }
+
+    /** The primed variables in an expression, or all if {@code isRead}. */
+    private static Set<String> mentioned(SemanticNode node, Instance instance, boolean isRead) {
+        Set<String> found = new HashSet<>();
+        if (node instanceof LetInNode let) {
+            return mentioned(let.getBody(), instance, isRead);
+        } else if (node instanceof OpApplNode use) {
+            Definition definition = Symbols.definition(use, instance);
+            if (definition != null) {
+                found.addAll(mentioned(definition.body(), definition.instance(), isRead));
+            } else if (isRead && !variable(use, instance).isEmpty()) {
+                found.add(variable(use, instance));
+            }
+            boolean primes = List.of("'", "UNCHANGED", "$SquareAct").contains(Symbols.builtIn(use));
+            List<SemanticNode> parts = new ArrayList<>(Arrays.asList(use.getArgs()));
+            if (use.getBdedQuantBounds() != null) {
+                parts.addAll(List.of(use.getBdedQuantBounds()));
+            }
+            for (SemanticNode part : parts) {
+                found.addAll(mentioned(part, instance, isRead || primes));
+            }
+        }
+        return found;
+    }
+
+    private static String variable(SemanticNode node, Instance instance) {
+        return Symbols.declared(node, ASTConstants.VariableDeclKind, instance);
+    }
+
+    private static Set<String> common(Stream<Set<String>> branches) {
+        List<Set<String>> all = branches.toList();
+        Set<String> common = new HashSet<>(all.get(0));
+        all.forEach(common::retainAll);
+        return common;
+    }
+}

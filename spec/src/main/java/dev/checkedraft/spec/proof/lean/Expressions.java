@@ -1,0 +1,338 @@
+package dev.checkedraft.spec.proof.lean;
+
+import static dev.checkedraft.spec.proof.lean.Symbols.builtIn;
+import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
+import static dev.checkedraft.spec.proof.syntax.Nodes.unknown;
+
+import dev.checkedraft.spec.proof.lean.Symbols.Definition;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.AtNode;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.NumeralNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.StringNode;
+
+/**
+ * Prints expressions of TLA+ as Lean. Each operator becomes the one of {@code Trusted/Tla.lean} with the same meaning, and
+ * whatever is not listed here is refused. Nothing is simplified, and no type is inferred: Lean does that, and rejects what
+ * has none. Every compound expression is in parentheses, so precedence plays no part.
+ *
+ * @param define prints a definition that an expression uses
+ */
+record Expressions(Types types, Consumer<Definition> define) {
+    private static final Set<String> CONSTANTS = Set.of("Server", "Value", "NoOp", "Nil", "Initial", "Configurations");
+
+    /** For the operators that bind no name, their text in Lean, with a place for each argument. */
+    private static final Map<String, String> TEMPLATES = table("""
+            TRUE         True
+            FALSE        False
+            \\lnot        (¬ %s)
+            \\land        (%s ∧ %s)
+            \\lor         (%s ∨ %s)
+            =>           (%s → %s)
+            \\equiv       (%s ↔ %s)
+            =            (%s = %s)
+            /=           (%s ≠ %s)
+            <            (%s < %s)
+            >            (%s > %s)
+            \\leq         (%s ≤ %s)
+            \\geq         (%s ≥ %s)
+            \\in          (Contains %2$s %1$s)
+            \\notin       (¬ Contains %2$s %1$s)
+            \\subseteq    (IsSubset %s %s)
+            IsFiniteSet  (IsFiniteSet %s)
+            $IfThenElse  (if %s then %s else %s)
+            +            (%s + %s)
+            -            (%s - %s)
+            *            (%s * %s)
+            ..           (Set.range %s %s)
+            Nat          Set.naturals
+            \\union       (%s ∪ %s)
+            \\intersect   (%s ∩ %s)
+            \\            (%s \\ %s)
+            SUBSET       (SUBSET %s)
+            Cardinality  (Cardinality %s)
+            DOMAIN       (DOMAIN %s)
+            Len          (Len %s)
+            Append       (Append %s %s)
+            SubSeq       (SubSeq %s %s %s)
+            \\o           (Concat %s %s)
+            """);
+
+    private static Map<String, String> table(String text) {
+        Map<String, String> table = new HashMap<>();
+        text.lines().map(line -> line.split(" +", 2)).forEach(parts -> table.put(parts[0], parts[1]));
+        return table;
+    }
+
+    String print(SemanticNode node, Scope scope) {
+        if (node instanceof NumeralNode number && number.useVal()) {
+            return "(" + number.val() + " : Int)";
+        } else if (node instanceof StringNode string
+                && string.getRep().toString().matches("\\w*")) {
+            return "\"" + string.getRep() + "\"";
+        } else if (node instanceof AtNode) {
+            return scope.at();
+        } else if (node instanceof LetInNode let && let.getLevel() < LevelConstants.TemporalLevel) {
+            return let(let, scope);
+        } else if (node instanceof OpApplNode use) {
+            return builtIn(use).isEmpty() ? named(use, scope) : operator(use, scope);
+        }
+        throw unknown(node, "this kind of expression (" + node.getClass().getSimpleName() + ")");
+    }
+
+    /** The binders of a definition's parameters. */
+    String parameters(String owner, List<FormalParamNode> parameters) {
+        return join(
+                parameters,
+                "",
+                one -> " (%s : %s)"
+                        .formatted(
+                                Scope.name(one),
+                                types.parameter(owner, one.getName().toString())));
+    }
+
+    private String let(LetInNode let, Scope outer) {
+        StringBuilder text = new StringBuilder("(");
+        Scope scope = outer;
+        for (OpDefNode one : let.getLets()) {
+            if (one.getKind() != ASTConstants.UserDefinedOpKind || one.getInRecursive()) {
+                throw unknown(one, "RECURSIVE or INSTANCE in a LET");
+            }
+            List<FormalParamNode> parameters = List.of(one.getParams());
+            String head = Scope.name(one) + parameters(one.getName().toString(), parameters);
+            text.append("let %s := %s;\n".formatted(head, print(one.getBody(), scope.binding(parameters))));
+            scope = scope.binding(List.of(one));
+        }
+        return text + print(let.getBody(), scope) + ")";
+    }
+
+    /** A bound name, a constant, a variable, or a definition of a module. */
+    private String named(OpApplNode use, Scope scope) {
+        String constant = Symbols.declared(use, ASTConstants.ConstantDeclKind, scope.instance());
+        String variable = Symbols.declared(use, ASTConstants.VariableDeclKind, scope.instance());
+        List<String> words = new ArrayList<>();
+        Definition definition = Symbols.definition(use, scope.instance());
+        if (CONSTANTS.contains(constant)) {
+            return constant;
+        } else if (types.of("variable").containsKey(variable)) {
+            return scope.states(1, use).get(0) + ".«" + variable + "»";
+        } else if (scope.bound().contains(use.getOperator())) {
+            words.add(Scope.name(use.getOperator()));
+        } else if (definition != null && !Symbols.isOfLet(use)) {
+            define.accept(definition);
+            int level = Assignments.level(definition);
+            words.add(definition.name());
+            words.addAll(
+                    level == LevelConstants.TemporalLevel ? List.of(scope.behavior(use)) : scope.states(level, use));
+        } else {
+            throw unknown(
+                    use, Nodes.operator(use) + ", which is neither a constant of Raft nor a variable in types.txt,");
+        }
+        Stream.of(use.getArgs()).forEach(argument -> words.add(print(argument, scope)));
+        return words.size() == 1 ? words.get(0) : "(" + String.join(" ", words) + ")";
+    }
+
+    private String operator(OpApplNode use, Scope scope) {
+        String operator = builtIn(use);
+        SemanticNode[] args = use.getArgs();
+        Function<SemanticNode, String> lean = part -> print(part, scope);
+        if (operator.equals("\\in") && builtIn(args[1]).equals("$SetOfFcns")) {
+            // The type of the function tells Lean that of its values.
+            return "(%1$s ∈ (%2$s : Set (type_of%% %1$s)))".formatted(lean.apply(args[0]), lean.apply(args[1]));
+        } else if (List.of("\\in", "\\notin").contains(operator) && isConstant(args[1], "Configurations", scope)) {
+            return "(%sInConfigurations %s)".formatted(operator.equals("\\in") ? "" : "¬ ", lean.apply(args[0]));
+        }
+        String template = TEMPLATES.get(operator);
+        if (template != null) {
+            return template.formatted(Stream.of(args).map(lean).toArray());
+        }
+        return switch (operator) {
+            case "$ConjList" -> "(" + join(List.of(args), " ∧\n", lean) + ")";
+            case "$DisjList" -> "(" + join(List.of(args), " ∨\n", lean) + ")";
+            case "$SetEnumerate" -> "(Set.of [" + join(List.of(args), ", ", lean) + "])";
+            case "$BoundedForall" -> quantified("∀", use, scope);
+            case "$BoundedExists" -> quantified("∃", use, scope);
+            case "$BoundedChoose" -> "(CHOOSE %s %s)".formatted(lean.apply(domain(use)), lambda(use, "_", scope));
+            case "$SubsetOf" -> "(Set.filter %s %s)".formatted(lean.apply(domain(use)), lambda(use, "_", scope));
+            case "$SetOfAll" -> "(Set.image %s %s)".formatted(lean.apply(domain(use)), lambda(use, "_", scope));
+            case "$FcnConstructor" -> function(use, scope);
+            case "$SetOfFcns" -> {
+                require(isConstant(args[0], "Server", scope), use, "a set of functions whose domain is not Server");
+                yield "(Set.functions (α := ServerId) %s)".formatted(lean.apply(args[1]));
+            }
+            case "$FcnApply" ->
+                switch (numeral(args[1])) {
+                    case 1 -> "(Prod.fst %s)".formatted(lean.apply(args[0]));
+                    case 2 -> "(Prod.snd %s)".formatted(lean.apply(args[0]));
+                    default -> "(%s %s)".formatted(lean.apply(args[0]), lean.apply(args[1]));
+                };
+            case "$Except" -> {
+                require(args.length == 2, use, "EXCEPT with several changes");
+                SemanticNode[] change = arguments(args[1]);
+                yield except(lean.apply(args[0]), List.of(arguments(change[0])), change[1], scope);
+            }
+            case "\\div" -> {
+                require(numeral(args[1]) > 0, use, "\\div by anything but a positive number");
+                yield "(Int.fdiv %s %s)".formatted(lean.apply(args[0]), lean.apply(args[1]));
+            }
+            case "$Tuple" -> {
+                require(args.length == 0 || args.length == 2, use, "a tuple that is neither empty nor a pair");
+                yield args.length == 0 ? "Seq.empty" : "(" + join(List.of(args), ", ", lean) + ")";
+            }
+            case "$RcdSelect" -> {
+                String field = ((StringNode) args[1]).getRep().toString();
+                require(types.field(field) != null, use, "the field " + field + ", which is not in types.txt,");
+                yield "(AsRecord %s).«%s»".formatted(lean.apply(args[0]), field);
+            }
+            case "$RcdConstructor" -> record(use, field -> lean.apply(field.getValue()));
+            case "$SetOfRcds" -> {
+                String binders = join(
+                        List.copyOf(Nodes.fields(use).entrySet()),
+                        "",
+                        field -> "∃ «%s'» ∈ (%s : Set _), ".formatted(field.getKey(), lean.apply(field.getValue())));
+                yield "(Set.all fun ρ => %sρ = %s)"
+                        .formatted(binders, record(use, field -> "«" + field.getKey() + "'»"));
+            }
+            case "$Case" -> cases(List.of(args), scope);
+            case "'" -> primed(args[0], scope);
+            case "UNCHANGED" -> unchanged(args[0], scope);
+            case "$SquareAct" -> "(%s ∨\n%s)".formatted(lean.apply(args[0]), unchanged(args[1], scope));
+            case "[]" -> {
+                String behavior = scope.behavior(use);
+                List<String> step = List.of("(%s τ)".formatted(behavior), "(%s (τ + 1))".formatted(behavior));
+                yield "(∀ τ : Nat, %s)".formatted(print(args[0], scope.in(step)));
+            }
+            default -> throw unknown(use, Nodes.notation(operator));
+        };
+    }
+
+    private String quantified(String quantifier, OpApplNode use, Scope outer) {
+        StringBuilder binders = new StringBuilder();
+        Scope scope = outer;
+        for (int k = 0; k < use.getBdedQuantBounds().length; k++) {
+            require(!use.isBdedQuantATuple()[k], use, "a bound tuple");
+            String set = print(use.getBdedQuantBounds()[k], outer);
+            for (FormalParamNode name : use.getBdedQuantSymbolLists()[k]) {
+                binders.append("%s %s ∈ (%s : Set _), ".formatted(quantifier, Scope.name(name), set));
+                scope = scope.binding(List.of(name));
+            }
+        }
+        return "(" + binders + print(use.getArgs()[0], scope) + ")";
+    }
+
+    /** The set of an operator that binds one name. */
+    private static SemanticNode domain(OpApplNode use) {
+        FormalParamNode[][] names = use.getBdedQuantSymbolLists();
+        require(
+                names.length == 1 && names[0].length == 1 && !use.isBdedQuantATuple()[0],
+                use,
+                "several bound names here");
+        return use.getBdedQuantBounds()[0];
+    }
+
+    private String lambda(OpApplNode use, String type, Scope scope) {
+        FormalParamNode name = use.getBdedQuantSymbolLists()[0][0];
+        return "(fun (%s : %s) => %s)"
+                .formatted(Scope.name(name), type, print(use.getArgs()[0], scope.binding(List.of(name))));
+    }
+
+    /** A function in Lean is defined on a whole type, so the only others are sequences. */
+    private String function(OpApplNode use, Scope scope) {
+        SemanticNode domain = domain(use);
+        if (builtIn(domain).equals("..") && numeral(arguments(domain)[0]) == 1) {
+            return "(Seq.of %s %s)".formatted(print(arguments(domain)[1], scope), lambda(use, "Int", scope));
+        } else if (builtIn(domain).equals("DOMAIN")) {
+            return "(Seq.of (Len %s) %s)".formatted(print(arguments(domain)[0], scope), lambda(use, "Int", scope));
+        }
+        require(isConstant(domain, "Server", scope), use, "a function whose domain is neither Server nor 1..n");
+        return lambda(use, "ServerId", scope);
+    }
+
+    private String except(String old, List<SemanticNode> path, SemanticNode value, Scope scope) {
+        if (path.isEmpty()) {
+            return print(value, scope.replacing(old));
+        }
+        String index = print(path.get(0), scope);
+        String inner = except("(%s %s)".formatted(old, index), path.subList(1, path.size()), value, scope);
+        return "(EXCEPT %s %s %s)".formatted(old, index, inner);
+    }
+
+    private String record(OpApplNode use, Function<Map.Entry<String, SemanticNode>, String> value) {
+        Map<String, SemanticNode> fields = Nodes.fields(use);
+        String record = types.record(new HashSet<String>(fields.keySet()), true);
+        if (record == null || fields.size() != use.getArgs().length) {
+            throw unknown(use, "a record with the fields " + fields.keySet() + ", which is not in types.txt,");
+        }
+        String text = join(List.copyOf(fields.entrySet()), ", ", field -> {
+            String name = types.declared(record, field.getKey());
+            return (name.endsWith("?") ? "«%s» := Option.some %s" : "«%s» := %s").formatted(name, value.apply(field));
+        });
+        return "({ %s } : %s)".formatted(text.replace('\n', ' '), record);
+    }
+
+    private String cases(List<SemanticNode> arms, Scope scope) {
+        List<String> guarded = new ArrayList<>();
+        String other = "Option.none";
+        for (SemanticNode arm : arms) {
+            String value = print(arguments(arm)[1], scope);
+            if (Nodes.isOther(arguments(arm)[0])) {
+                other = "(Arm True %s)".formatted(value);
+            } else {
+                guarded.add("Arm %s %s".formatted(print(arguments(arm)[0], scope), value));
+            }
+        }
+        return "(CASE [%s]\n%s)".formatted(String.join(",\n", guarded), other);
+    }
+
+    /** Only variables are primed, never parameters or LETs. So it does not matter that Lean binds these to values. */
+    private String primed(SemanticNode node, Scope scope) {
+        require(Nodes.variable(node) != null, node, "a prime or UNCHANGED on anything but variables");
+        return print(node, scope.in(scope.states(2, node).subList(1, 2)));
+    }
+
+    private String unchanged(SemanticNode node, Scope scope) {
+        Definition definition = Symbols.definition(node, scope.instance());
+        if (builtIn(node).equals("$Tuple") && arguments(node).length > 0) {
+            return "(" + join(List.of(arguments(node)), " ∧ ", part -> unchanged(part, scope)) + ")";
+        } else if (definition != null && Nodes.variable(node) == null && arguments(node).length == 0) {
+            return unchanged(definition.body(), new Scope(scope.states(), definition.instance(), Set.of(), ""));
+        }
+        return "(%s = %s)".formatted(primed(node, scope), print(node, scope));
+    }
+
+    private static boolean isConstant(SemanticNode node, String name, Scope scope) {
+        return Symbols.declared(node, ASTConstants.ConstantDeclKind, scope.instance())
+                .equals(name);
+    }
+
+    /** The value of a numeral; -1 for any other expression. */
+    private static int numeral(SemanticNode node) {
+        return node instanceof NumeralNode number && number.useVal() ? number.val() : -1;
+    }
+
+    private static void require(boolean isSupported, SemanticNode node, String otherwise) {
+        if (!isSupported) {
+            throw unknown(node, otherwise);
+        }
+    }
+
+    private static <T> String join(List<T> parts, String separator, Function<T, String> text) {
+        return parts.stream().map(text).collect(Collectors.joining(separator));
+    }
+}

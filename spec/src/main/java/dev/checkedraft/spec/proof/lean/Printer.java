@@ -1,0 +1,237 @@
+package dev.checkedraft.spec.proof.lean;
+
+import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
+import static dev.checkedraft.spec.proof.syntax.Nodes.unknown;
+
+import dev.checkedraft.spec.proof.lean.Symbols.Definition;
+import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import tla2sany.semantic.AssumeNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.ModuleNode;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.TheoremNode;
+
+/**
+ * Prints, as the Lean structure {@code Claim}, every THEOREM of a module and of all modules that it uses, each under the
+ * ASSUMEs of its own module, after the definitions that they use.
+ *
+ * <p>σ is the state, σ' the next state, β a behavior and τ a point in time.
+ */
+final class Printer {
+    /** In Lean, these operators would also apply to strings, pairs and more. */
+    private static final String HEADER = """
+            import Printed.Types
+            set_option synthInstance.maxSize 4000
+            set_option linter.unusedVariables false
+            namespace Tla
+            noncomputable section
+            local infix:50 (priority := high) " < " => @LT.lt Int _
+            local infix:50 (priority := high) " > " => @GT.gt Int _
+            local infix:50 (priority := high) " ≤ " => @LE.le Int _
+            local infix:50 (priority := high) " ≥ " => @GE.ge Int _
+            section
+            variable [Constants]
+            """;
+
+    /** By constant, the ASSUMEs that its type in {@code Trusted/Constants.lean} holds: in TLA+, and as they are printed. */
+    private static final List<BuiltIn> BUILT_IN = List.of(
+            new BuiltIn("Server", "IsFiniteSet(Server)", "(IsFiniteSet Server)"),
+            new BuiltIn("Server", "Server # {}", "(Server ≠ (Set.of []))"),
+            new BuiltIn("Nil", "Nil \\notin Server", "(¬ Contains Server Nil)"),
+            new BuiltIn("Initial", "Initial \\subseteq SUBSET Server", "(IsSubset Initial (SUBSET Server))"),
+            new BuiltIn(
+                    "Configurations",
+                    "Configurations \\subseteq SUBSET SUBSET Server",
+                    "(IsSubset Configurations (SUBSET (SUBSET Server)))"));
+
+    /** Some run of each THEOREM must do this, or it might be true because nothing can happen. */
+    private static final String COMMITS = "∃ (τ : Nat) (i j : ServerId), i ≠ j ∧ (β τ).commitIndex i > 0";
+
+    /** By the level of a definition: its first parameters, and the states that it may read. */
+    private static final List<String> BINDERS = List.of("", " (σ : State)", " (σ σ' : State)", " (β : Nat → State)");
+
+    private static final List<List<String>> STATES = List.of(List.of(), List.of("σ"), List.of("σ", "σ'"), Scope.START);
+    private static final Set<String> OF_FORMULAS = Set.of(
+            "TRUE FALSE \\lnot \\land \\lor => \\equiv $ConjList $DisjList $BoundedForall $BoundedExists $Case = /= < > \\leq \\geq \\in \\notin \\subseteq UNCHANGED"
+                    .split(" ", -1));
+
+    private record BuiltIn(String constant, String written, String printed) {}
+
+    private final Types types;
+    private final Map<String, Definition> printed = new HashMap<>();
+    private final StringBuilder definitions = new StringBuilder();
+    private final StringBuilder claim = new StringBuilder();
+    private final List<String> theorems = new ArrayList<>();
+
+    Printer(Types types) {
+        this.types = types;
+    }
+
+    private Expressions expressions() {
+        return new Expressions(types, this::define);
+    }
+
+    /** Reads a module, and all that it uses, from this folder alone. */
+    static List<ModuleNode> read(Path folder, String root) throws IOException {
+        List<ModuleNode> modules = new ArrayList<>(SpecTree.read(folder, root).modules());
+        modules.removeIf(module -> Symbols.STANDARD.contains(module.getName().toString()));
+        for (ModuleNode module : modules) {
+            if (!Files.isRegularFile(folder.resolve(module.getName() + ".tla"))) {
+                throw new IOException(folder + " has no " + module.getName()
+                        + ".tla, and of the standard modules only Naturals, Sequences and FiniteSets are supported");
+            } else if (module.getInnerModules().length > 0) {
+                throw unknown(module.getInnerModules()[0], "a module within a module");
+            }
+        }
+        return modules;
+    }
+
+    /** Adds the THEOREMs that stand in this module to the claim. */
+    void demand(ModuleNode module) {
+        int count = 0;
+        for (TheoremNode theorem : module.getTheorems()) {
+            if (theorem.getLocation().source().equals(module.getName().toString())) {
+                count++;
+                String name = module.getName() + "!"
+                        + (theorem.getDef() == null
+                                ? "THEOREM" + count
+                                : theorem.getDef().getName());
+                demand(module, name, theorem.getTheorem());
+            }
+        }
+    }
+
+    private void demand(ModuleNode module, String name, LevelNode theorem) {
+        if (!Symbols.builtIn(theorem).equals("=>")) {
+            throw unknown(theorem, "a THEOREM that does not have the form Spec => Property");
+        }
+        Scope start = new Scope(Scope.START, Instance.NONE, Set.of(), "");
+        SemanticNode spec = arguments(theorem)[0];
+        String assumed = assumptions(module, theorem);
+        String hypothesis = expressions().print(spec, start);
+        String conclusion = expressions().print(arguments(theorem)[1], start);
+        for (boolean ofSteps : List.of(false, true)) {
+            Set<String> known = new Assignments(ofSteps).after(spec, Instance.NONE, Set.of());
+            for (OpDeclNode variable : module.getVariableDecls()) {
+                if (!known.contains(variable.getName().toString())) {
+                    throw unknown(
+                            theorem,
+                            "a THEOREM about a spec that gives " + variable.getName() + " no value "
+                                    + (ofSteps ? "in some step" : "initially"));
+                }
+            }
+        }
+        theorems.add(Nodes.place(theorem));
+        claim(name, "∀ [Constants] (β : Nat → State),\n%s →\n%s →\n%s".formatted(assumed, hypothesis, conclusion));
+        claim(
+                name + "!witness",
+                "∃ (_ : Constants) (β : Nat → State),\n%s ∧\n%s ∧\n%s".formatted(assumed, hypothesis, COMMITS));
+    }
+
+    private void claim(String name, String formula) {
+        claim.append("  «%s» :\n%s".formatted(name, indented(formula)));
+    }
+
+    /** The ASSUMEs of a module and of those that it extends, except those that the types hold, which it must have. */
+    private String assumptions(ModuleNode module, SemanticNode theorem) {
+        List<String> assumed = new ArrayList<>();
+        for (AssumeNode assumption : module.getAssumptions()) {
+            for (SemanticNode part : Nodes.conjuncts(assumption.getAssume())) {
+                assumed.add(expressions().print(part, new Scope(List.of(), Instance.NONE, Set.of(), "")));
+            }
+        }
+        for (BuiltIn one : BUILT_IN) {
+            boolean isNeeded = one.constant.equals("Server")
+                    || Stream.of(module.getConstantDecls())
+                            .anyMatch(constant -> constant.getName().equals(one.constant));
+            if (!assumed.removeIf(one.printed::equals) && isNeeded) {
+                throw unknown(theorem, "a THEOREM whose module lacks ASSUME " + one.written);
+            }
+        }
+        return assumed.isEmpty() ? "True" : "(" + String.join(" ∧\n", assumed) + ")";
+    }
+
+    /** Prints a definition after those that it uses, unless that is done. A formula also gets a way to be evaluated. */
+    void define(Definition definition) {
+        String name = definition.name();
+        LevelNode body = definition.body();
+        Definition before = printed.putIfAbsent(name, definition);
+        if (before != null && before.equals(definition)) {
+            return;
+        } else if (before != null || !name.matches("[A-Za-z]\\w*(![A-Za-z]\\w*)+")) {
+            throw unknown(body, "the name " + name + ", or a second definition with it,");
+        }
+        int level = Assignments.level(definition);
+        if (level == LevelConstants.TemporalLevel && !definition.parameters().isEmpty()) {
+            throw unknown(body, "a temporal formula with parameters");
+        }
+        Scope scope =
+                new Scope(STATES.get(level), definition.instance(), Set.of(), "").binding(definition.parameters());
+        String text = expressions().print(body, scope);
+        String head = BINDERS.get(level) + expressions().parameters(name, definition.parameters());
+        boolean isFormula = level == LevelConstants.TemporalLevel || isFormula(body, definition.instance());
+        String type = types.of("result").getOrDefault(name, isFormula ? "Prop" : "");
+        if (type.equals("Configuration")) {
+            claim(
+                    name + "!isConfiguration",
+                    "∀ [Constants]%s, ∃ config, (%s : ValueId) = ValueId.of config".formatted(head, text));
+            text = "AsConfiguration (%s : ValueId)".formatted(text);
+        }
+        definitions.append(
+                "\ndef %s%s%s :=\n%s".formatted(name, head, type.isEmpty() ? "" : " : " + type, indented(text)));
+        if (type.equals("Prop") && level < LevelConstants.TemporalLevel) {
+            List<String> words = new ArrayList<>(STATES.get(level));
+            definition.parameters().forEach(parameter -> words.add(Scope.name(parameter)));
+            String use = (name + " " + String.join(" ", words)).strip();
+            definitions.append(
+                    "instance%s : Decidable (%s) := by unfold %s; infer_instance\n".formatted(head, use, name));
+        }
+    }
+
+    /** Only a hint for Lean, which rejects a wrong one. */
+    private static boolean isFormula(SemanticNode node, Instance instance) {
+        Definition definition = Symbols.definition(node, instance);
+        if (node instanceof LetInNode let) {
+            return isFormula(let.getBody(), instance);
+        } else if (definition != null) {
+            return isFormula(definition.body(), definition.instance());
+        }
+        return Symbols.builtIn(node).equals("$IfThenElse")
+                ? isFormula(arguments(node)[1], instance)
+                : OF_FORMULAS.contains(Symbols.builtIn(node));
+    }
+
+    /** Indents each line by the depth of its parentheses. */
+    private static String indented(String text) {
+        StringBuilder out = new StringBuilder();
+        int depth = 2;
+        for (String line : text.split("\n", -1)) {
+            out.append("  ".repeat(depth)).append(line).append('\n');
+            depth += line.chars().map(c -> c == '(' ? 1 : c == ')' ? -1 : 0).sum();
+        }
+        return out.toString();
+    }
+
+    /** The places of the THEOREMs in the claim. */
+    List<String> theorems() {
+        return List.copyOf(theorems);
+    }
+
+    String text() {
+        return HEADER + definitions + "\nend\n\nstructure Claim : Prop where\n" + claim;
+    }
+}
