@@ -175,7 +175,7 @@ public final class LiveValidation {
             }
         } catch (IOException | IllegalArgumentException e) {
             if (!stopped) {
-                run.end(TraceReport.unreadable(name, ErrorText.ofTrace(e), run.seconds()));
+                run.cannotRead(name, ErrorText.ofTrace(e));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -328,6 +328,11 @@ public final class LiveValidation {
             Verdict verdict = all == null ? only.verdict() : all.verdict();
             List<String> files = isStandardInput() ? List.of(name) : names;
             return TraceReport.of(name, judge().ofReplay(its, files, verdict, checked), false, seconds());
+        }
+
+        /** As in a file, a line that cannot be read does not hide what was found before it. */
+        synchronized void cannotRead(String trace, String problem) {
+            end(hasVerdict ? verdict() : TraceReport.unreadable(trace, problem, seconds()));
         }
 
         synchronized void stop() {

@@ -13,6 +13,7 @@ import dev.checkedraft.safety.rules.Acceptance.Outcome;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.text.Plurals;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -148,12 +149,17 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
         return rules;
     }
 
-    /** @param trace gives all events to the rules, which is only done if the replay has found something */
+    /** @param trace gives all events to the rules, which is only done if the replay leaves something open */
     private Judgement decide(
             TraceHeader header, List<String> files, WholeTrace.Result steps, Supplier<TraceRules> trace) {
         Verdict verdict = steps.verdict();
         Evidence evidence = verdict.evidence();
         boolean conforms = steps.findings().isEmpty();
+        TraceRules all = null;
+        if (conforms && verdict instanceof Verdict.Accepted && beginsWithCommits(header)) {
+            all = trace.get();
+            verdict = firstViolation(all.verdict(true), verdict);
+        }
         if (conforms && !(verdict instanceof Verdict.Unsafe)) {
             String doubt = verdict instanceof Verdict.Accepted ? uncheckedByReplay(header, files, evidence) : null;
             verdict = doubt == null
@@ -162,14 +168,17 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
             Outcome outcome = acceptance.outcome(List.of(), verdict instanceof Verdict.Undecided);
             return new Judgement(verdict, List.of(), null, null, acceptance, outcome);
         }
-        TraceRules all = trace.get();
+        all = all == null ? trace.get() : all;
         RuleVerdict rules = all.verdict(conforms);
         List<Graded> findings = new ArrayList<>(rules.violations());
         steps.findings().stream()
                 .filter(finding -> finding.after() == null)
                 .map(Finding::graded)
                 .forEach(findings::add);
-        if (verdict instanceof Verdict.Unsafe unsafe && !rules.isBroken() && !all.seemsWhole()) {
+        if (verdict instanceof Verdict.Unsafe unsafe
+                && evidence.events() > 0
+                && !rules.isBroken()
+                && !all.seemsWhole()) {
             // The replay takes a trace at its word, so a missing or repeated line can make a read look stale.
             verdict = new Verdict.Undecided(unsafe.where(), unsafe.text() + "; but the trace has a gap", evidence);
         } else if (verdict instanceof Verdict.Unsafe unsafe) {
@@ -189,13 +198,31 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
         return new Judgement(verdict, steps.findings(), steps.stopped(), rules, acceptance, outcome);
     }
 
+    /** The proofs begin with empty logs, so they do not show that steps of the spec keep such entries. */
+    private static boolean beginsWithCommits(TraceHeader header) {
+        return header.initial().values().stream()
+                .anyMatch(state -> ReportedState.of(state).commitIndex() > 0);
+    }
+
+    private static Verdict firstViolation(RuleVerdict rules, Verdict accepted) {
+        for (RuleVerdict.Violation violation : rules.violations()) {
+            RuleVerdict.Line at = violation.at();
+            TraceEvent event = at.event();
+            if (violation.rule() == Rule.COMMIT && event != null) {
+                return new Verdict.Unsafe(at.where(), event, violation.name(), at.text(), accepted.evidence());
+            }
+        }
+        return accepted;
+    }
+
     /** Whether the question is if the run is safe, and not only if anything is wrong with what its record has. */
     private boolean asksForSafety() {
         return acceptance.failOn() != Grade.DEVIATES;
     }
 
     private boolean isInDoubt(RuleVerdict rules) {
-        return rules.isUndecided() || (asksForSafety() && !rules.unchecked().isEmpty());
+        return rules.isUndecided()
+                || ((asksForSafety() || rules.isBroken()) && !rules.unchecked().isEmpty());
     }
 
     /** What an accepted trace does not show, although the options ask for it; null if there is nothing. */

@@ -5,7 +5,6 @@ import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.Rule;
-import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -20,9 +19,6 @@ final class AnsweredReads {
     private record Read(long committed, boolean mayLead, Source source) {}
 
     private final ReportedCommits commits;
-    /** Whether a server leads at the start, so that reads may have arrived before. */
-    private final boolean beginsLate;
-
     /** The reads without an answer, by server and name. */
     private final Map<String, Map<String, Read>> pending = new HashMap<>();
 
@@ -32,8 +28,6 @@ final class AnsweredReads {
 
     AnsweredReads(TraceHeader header) {
         commits = new ReportedCommits(header);
-        beginsLate = header.initial().values().stream()
-                .anyMatch(state -> ReportedState.of(state).leads());
     }
 
     /**
@@ -83,8 +77,8 @@ final class AnsweredReads {
             whyNot = "the trace lacks their index, and their server's commitIndex";
         }
         checked.count(Subject.READS, 1, whyNot);
-        boolean isOfEarlierRead = isOrdered && read == null && beginsLate;
-        if (unchecked == null && !whyNot.equals(Checked.FULLY) && !isOfEarlierRead) {
+
+        if (unchecked == null && !whyNot.equals(Checked.FULLY)) {
             unchecked = "the answers to reads such as at " + now.source.where() + ", because " + whyNot;
         }
     }

@@ -153,7 +153,8 @@ public final class StatedFacts {
         Server server = server(step.event().node());
         ReportedMessage in = step.arrived();
         long term = step.state().currentTerm();
-        boolean isDeposed = server.role.equals("Leader") && in != null && in.term() == term && term > server.term;
+        boolean mayBringTerm = in != null && (in.term() == term || in.term() == UNKNOWN);
+        boolean isDeposed = server.role.equals("Leader") && mayBringTerm && term > server.term;
         if (!isDeposed || !step.state().leads()) {
             return step;
         }

@@ -90,14 +90,14 @@ public final class TraceRules {
     /** Adds the next event. The files of one run may be added one after the other. */
     public void add(TraceEvent event, TraceLocation where) {
         if (lines == 0) {
-            Source start = new Source(new TraceLocation(where.file(), 1), ++lines, "");
+            Source start = new Source(new TraceLocation(where.file(), 1), ++lines, "", event);
             whole.start(start);
             lineByLine.start(start);
             facts.start(start);
             logs.start(start);
         }
         TraceStep step = TraceStep.of(event);
-        Source source = new Source(where, ++lines, "");
+        Source source = new Source(where, ++lines, "", event);
         reads.add(event, whole.server(event.node()).mayLead(), !hasSeveralFiles, source);
         if (event.action().isRead()) {
             gaps.add(step, whole.server(event.node()), source);
