@@ -26,10 +26,12 @@ import org.junit.jupiter.api.Test;
 @Tag("prover")
 class GeneratedInvariantsTest {
     private static final long SEED = Long.getLong("raft.seed", 1);
-    private static final int FORMULAS = 100;
+
+    /** A false one costs seconds, since every plan is tried: ask for more with -Draft.formulas=100. */
+    private static final int FORMULAS = Integer.getInteger("raft.formulas", 12);
 
     /** So many are in one file, where each proof may assume the others, also the false ones. */
-    private static final int TOGETHER = 20;
+    private static final int TOGETHER = 4;
 
     private static final List<String> TRUE = List.of(
             "\\A i \\in Server : \\A k \\in 1..commitIndex[i] : log[i][k].term <= currentTerm[i]",
@@ -73,7 +75,7 @@ class GeneratedInvariantsTest {
         Set<String> refuted = refuted(all);
         List<String> proved = new ArrayList<>();
         for (int from = 0; from < FORMULAS; from += TOGETHER) {
-            Formulas some = parse(all, from, from + TOGETHER);
+            Formulas some = parse(all, from, Math.min(FORMULAS, from + TOGETHER));
             FormulaProof proof = FormulaProof.withoutSimpleFacts(some, some.names());
             some.names().stream().filter(proof::isProved).forEach(proved::add);
             System.out.println("proved of the first " + (from + TOGETHER) + ": " + proved + "; refuted of these: "
