@@ -40,7 +40,7 @@ roundVars == <<view, ticks, offeredTo, flight, awaited>>
 Views  == [matchIndex : Nat, nextIndex : Nat, elapsed : Nat]
 Inputs == [isTick : BOOLEAN, refused : Nat]
 
-Stays == role[self] = Raft!Leader /\ \A j \in group : currentTerm[j] <= currentTerm[self]
+Stays == role[self] = Raft!Leader
 
 IsRequest(m, j)  == m.type = "AppendEntries" /\ m.term = currentTerm[self] /\ m.from = self /\ m.to = j
 IsResponse(m, j) == m.type = "AppendEntriesResponse" /\ m.term = currentTerm[self] /\ m.from = j /\ m.to = self
@@ -76,8 +76,8 @@ Begin ==
 \* Any step of the spec that does not depose the leader. Its snapshot never goes back, as in Compaction.compact.
 Step ==
     /\ SnapshotsNext
-    /\ calm => Stays' /\ currentTerm'[self] = currentTerm[self] /\ compacted'[self] >= compacted[self]
     /\ UNCHANGED <<setting, clock, roundVars>>
+    /\ calm => Stays' /\ compacted'[self] >= compacted[self]
 
 \* The response r is the input of a call.
 Arrives(r, j, new, input) ==

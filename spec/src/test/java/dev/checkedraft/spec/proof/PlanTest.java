@@ -63,7 +63,9 @@ class PlanTest {
                 "GuardedReadsInduction",
                 "AnyRaftMessagesInduction",
                 "RaftSnapshotsInduction",
-                "RaftRunsInduction"
+                "RaftRunsInduction",
+                "RaftProgressInduction",
+                "RaftStandingInduction"
             })
     @Tag("prover") // seconds of Z3
     void falseIsNotProved(String plan) throws Exception {
@@ -88,7 +90,9 @@ class PlanTest {
                 "RaftMessagesInduction",
                 "AnyRaftMessagesInduction",
                 "RaftSnapshotsInduction",
-                "RaftRunsInduction"
+                "RaftRunsInduction",
+                "RaftProgressInduction",
+                "RaftStandingInduction"
             })
     @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {

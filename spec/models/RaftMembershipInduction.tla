@@ -1,0 +1,1 @@
+../RaftMembershipInduction.tla

@@ -1,0 +1,1 @@
+../RaftPace.tla

@@ -1,0 +1,1 @@
+../RaftSnapshotsInduction.tla

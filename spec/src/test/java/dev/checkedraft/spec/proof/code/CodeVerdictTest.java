@@ -1,0 +1,198 @@
+package dev.checkedraft.spec.proof.code;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecCopy;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.code.EditedCore.Edit;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a developer learns from a proof of an edited core, and how an invariant helps it. */
+@Tag("code") // a call is proved for each
+class CodeVerdictTest {
+    private static final String BACK_OFF = "before.refusedAt(m.matchIndex(), log.lastIndex());";
+
+    /** Counts in steps of two, for which there is no guess. */
+    private static final List<Edit> BY_TWO = List.of(
+            new Edit("Raft.java", BACK_OFF, "before.refusedAt(m.matchIndex(), beyond(log.lastIndex()));"),
+            new Edit("Raft.java", "    private boolean isQuorum(", """
+                        private static long beyond(long last) {
+                            long index = last;
+                            while (index < last + 10) {
+                                index += 2;
+                            }
+                            return index;
+                        }
+
+                        private boolean isQuorum("""));
+
+    /** Appends in some rounds only, for which there is no guess either. */
+    private static final List<Edit> SOME =
+            List.of(new Edit("RaftNode.java", "        return raft.log().lastIndex();\n", """
+                            List<Entry> some = new java.util.ArrayList<>();
+                            for (int k = 0; k < 7 && k < elapsed + 3; k++) {
+                                if (elapsed > k) {
+                                    some.add(new Entry(1 + k, Entry.NO_OP));
+                                }
+                            }
+                            return some.isEmpty() || some.get(0).term() < 8 ? raft.log().lastIndex() : 0;
+                    """));
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void namesTheDefinitionTheFieldAndTheLinesThatWriteIt() throws Exception {
+        String wrong = "logChangedFrom = log.snapshot().index() + 1;";
+        Path core = core(List.of(new Edit("Raft.java", "logChangedFrom = log.lastIndex();", wrong)));
+        String report = report(EditedCore.SPEC, core, "Change");
+        assertTrue(report.contains(": in SavesNoMore: "), report);
+        assertTrue(report.matches("(?s).*result\\.log\\.from: [^\n]*" + line(core, "Raft.java", wrong) + ".*"), report);
+    }
+
+    @Test
+    void namesAFieldThatIsNotDescribed() throws Exception {
+        Path core = core(List.of(
+                new Edit("RaftNode.java", "    private int elapsed = 0;", "    private int elapsed, offset;"),
+                new Edit("RaftNode.java", "return elapsed;", "return elapsed + offset;")));
+        String report = report(EditedCore.SPEC, core, "Elapsed");
+        assertTrue(report.contains("does not describe the field RaftNode.offset"), report);
+        assertTrue(report.contains(line(core, "RaftNode.java", "elapsed + offset")), report);
+    }
+
+    @Test
+    void givesAllRefusalsAtOnce() throws Exception {
+        List<String> refused = List.of("boolean same = votedFor == m.from();", "Object any = m;", "static int calls;");
+        Path core = core(List.of(
+                new Edit(
+                        "Raft.java",
+                        "    void handleRequestVote(RequestVote m) {\n",
+                        refused.get(2) + "\nvoid handleRequestVote(RequestVote m) {\n" + refused.get(0)
+                                + "\nboolean derived = !same;\n" + refused.get(1) + "\n"),
+                new Edit("Voters.java", "Arrays.sort(sorted);", "")));
+        Refusal refusal = assertThrows(Refusal.class, () -> report(EditedCore.SPEC, core, "Vote"));
+        assertEquals(
+                Stream.concat(
+                                refused.stream().map(text -> line(core, "Raft.java", text)),
+                                Stream.of(line(core, "Voters.java", "List<String> sorted(List")))
+                        .sorted()
+                        .toList(),
+                refusal.reasons().stream()
+                        .map(reason -> reason.substring(0, reason.indexOf(": ")))
+                        .sorted()
+                        .toList());
+    }
+
+    @Test
+    void commentsLayoutAndHiddenFilesChangeNothing() throws Exception {
+        Path core = core(List.of(
+                new Edit("Voters.java", "sets = List.copyOf(sorted);", "sets /* \" */ = List\n.copyOf( sorted ); // \""),
+                new Edit("Config.java", "    ", "\t"),
+                new Edit("Raft.java", "\n", " // a remark\r\n\r\n"),
+                new Edit("._Raft.java", "", "no Java"),
+                new Edit(".history/Raft.java", "", "no Java")));
+        assertEquals(texts(EditedCore.CORE), texts(core));
+    }
+
+    @Test
+    void aCommentCannotHideCodeFromAChecksum() throws Exception {
+        Path core = core(List.of(new Edit("Voters.java", "Arrays.sort(sorted);", "Arrays.sort(sorted); // \\u000a sorted = null;")));
+        assertThrows(Refusal.class, () -> texts(core));
+    }
+
+    @Test
+    void showsTheGuessThatFails() throws Exception {
+        String report = report(EditedCore.SPEC, core(BY_TWO), "Appended");
+        assertTrue(report.contains("index may hold anything after the first round"), report);
+        assertTrue(report.contains("put \"Raft.beyond(long)\": "), report);
+    }
+
+    @Test
+    void provesAndUsesAGivenInvariant() throws Exception {
+        Path core = core(BY_TWO);
+        String right = "new.index = old.index + 2 * done /\\\\ done <= 5";
+        assertEquals("", report(specWith("Raft.beyond(long)", right), core, "Appended"));
+        String wrong = report(specWith("Raft.beyond(long)", right.replace("5", "4")), core, "Appended");
+        assertTrue(wrong.contains("a round keeps the loop's invariant"), wrong);
+    }
+
+    @Test
+    void aGivenInvariantDescribesTheElementsOfAList() throws Exception {
+        Path core = core(SOME);
+        String loop = "RaftNode.lastIndex()";
+        String size = "new.k = done /\\\\ done <= 7 /\\\\ new.some.size \\\\in 0..done";
+        String terms = size + " /\\\\ \\\\A p \\\\in 1..new.some.size : new.some.at[p].term <= ";
+        assertEquals("", report(specWith(loop, terms + "7"), core, "LastIndex"));
+        assertTrue(report(specWith(loop, terms + "6"), core, "LastIndex").contains("a round keeps"));
+        assertTrue(report(specWith(loop, size), core, "LastIndex").contains("LastIndexResult"));
+        assertTrue(report(specWith(loop, "FALSE"), core, "LastIndex").contains("holds at first"));
+    }
+
+    @Test
+    void findsThePolicyThatTheSourcesFollow() throws Exception {
+        EditedCore pipelining = EditedCoresTest.edited().stream()
+                .filter(core -> core.what().startsWith("policy: pipelining"))
+                .findFirst()
+                .orElseThrow();
+        CodeVerdict verdict = verdict(EditedCore.SPEC, core(pipelining.edits()), "Heartbeat");
+        assertTrue(verdict.isProved(), verdict.lines()::toString);
+        assertTrue(verdict.lines().get(0).contains("Pipelines"), verdict.lines()::toString);
+        assertFalse(verdict.verdicts().isEmpty());
+    }
+
+    private Path core(List<Edit> edits) throws IOException {
+        return new EditedCore("", EditedCore.Outcome.PROVED, List.of(), edits)
+                .write(Files.createTempDirectory(directory, "core"));
+    }
+
+    private Path specWith(String loop, String invariant) throws IOException {
+        Path spec = SpecCopy.of(SpecFiles.in(EditedCore.SPEC), Files.createTempDirectory(directory, "spec"))
+                .root();
+        Path plan = spec.resolve("proof/RaftCode.json");
+        String loops = "\"loops\": {\"" + loop + "\": \"" + invariant + "\"}";
+        Files.writeString(plan, Files.readString(plan).replace("\"loops\": {}", loops));
+        return spec;
+    }
+
+    private static CodeVerdict verdict(Path spec, Path core, String call) throws IOException, InterruptedException {
+        CodeProof proof = CodeProof.read(spec, core, 0);
+        Predicate<String> chosen = call::equals;
+        return CodeVerdict.of(proof, chosen, proof.goals(chosen), new Prover(1, Prover.LIMIT / 8, 0)::proveUntilLimit);
+    }
+
+    private static String report(Path spec, Path core, String call) throws IOException, InterruptedException {
+        String report = String.join("\n", verdict(spec, core, call).lines());
+        System.out.println(report);
+        return report;
+    }
+
+    private static List<String> texts(Path core) throws IOException {
+        return CodeProof.read(EditedCore.SPEC, core, 0).obligations("Heartbeat"::equals).stream()
+                .map(Obligation::text)
+                .toList();
+    }
+
+    /** Such as {@code Raft.java:120}. */
+    private static String line(Path core, String file, String text) {
+        try {
+            String source = Files.readString(core.resolve(file));
+            return file + ":" + (source.substring(0, source.indexOf(text)) + ".").lines().count();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
