@@ -186,7 +186,7 @@ public final class CodeProof {
                     List.of(call.method() + ": RaftCode.tla cannot describe a value of this call: " + e.getMessage());
             Refusal.throwFor(Lists.join(cause, executor.origins.undescribed(plan.anything())));
         }
-        return executor.origins.undescribed(plan.anything());
+        return Lists.join(executor.origins.undescribed(plan.anything()), List.copyOf(executor.origins.remarks));
     }
 
     /** The clauses that hold before a call. */

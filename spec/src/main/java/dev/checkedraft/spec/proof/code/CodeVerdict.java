@@ -92,7 +92,7 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
                                 : ""));
                 if (!failure.goal.details().equals(shown)) {
                     shown = failure.goal.details();
-                    shown.forEach(detail -> lines.add("      " + detail));
+                    shown.stream().filter(detail -> !detail.isEmpty()).forEach(detail -> lines.add("      " + detail));
                 }
             }
             if (all.size() > MOST_FOR_A_CALL) {

@@ -96,11 +96,15 @@ final class Guess implements Loop.Invariant {
         List<String> lines = new ArrayList<>(List.of("the guessed invariant is:"));
         words.forEach((name, what) -> lines.add("  " + name + " " + what));
         lines.add("  " + (words.isEmpty() ? "nothing" : "nothing else") + " changes, and the earlier rounds went on");
-        String name = loop.site.loopName();
-        if (!name.isEmpty()) {
-            lines.add("to give another, put \"" + name + "\": \"FORMULA\" into \"loops\" in " + CodeProof.PLAN_ADVICE);
-        }
+        lines.add(advice());
         return lines;
+    }
+
+    private String advice() {
+        String name = loop.site.loopName();
+        return name.isEmpty()
+                ? "to give an invariant, write it as a loop with for or while"
+                : "to give an invariant, put \"" + name + "\": \"FORMULA\" into \"loops\" in " + CodeProof.PLAN_ADVICE;
     }
 
     /** Counters and sums come first, since they are needed to see what a round does with the rest. */
@@ -128,6 +132,13 @@ final class Guess implements Loop.Invariant {
                 if (after.get(cell) instanceof Prim next && isSum(((Prim) mark).term(), next.term())) {
                     Value old = machine.read(cell);
                     words.put(name(cell), "may hold anything after the first round");
+                    loop.site
+                            .frame()
+                            .executor
+                            .origins
+                            .remarks
+                            .add(loop.site.place() + ": the guessed invariant lets " + name(cell)
+                                    + " hold anything after the first round; " + advice());
                     changed.put(cell, j -> values.ite(equal(j, first), old, Value.UNKNOWN));
                 }
             });

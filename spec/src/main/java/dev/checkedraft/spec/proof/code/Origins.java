@@ -35,6 +35,9 @@ final class Origins {
     /** The fields that RaftCode.tla does not describe in the objects that the call gets. */
     final Set<Element> undescribed = new HashSet<>();
 
+    /** What else a report on the call says. */
+    final Set<String> remarks = new LinkedHashSet<>();
+
     private final Source source;
 
     /** The fields that each statement names. */
@@ -149,7 +152,7 @@ final class Origins {
     }
 
     /**
-     * Says which lines write a field.
+     * Says which lines write a field; "" if the path names none.
      *
      * @param path a name for a value of this type, and the fields that lead from there, such as {@code ready.log.from}
      */
@@ -165,18 +168,19 @@ final class Origins {
                 type = field.asType();
             }
         }
-        Set<String> parts = new LinkedHashSet<>();
-        if (!fields.isEmpty()) {
-            Element last = fields.get(fields.size() - 1);
-            Set<Element> related = new LinkedHashSet<>(List.of(last));
-            related.addAll(copies.getOrDefault(last, Set.of()));
-            if (fields.size() > 2) {
-                related.add(fields.get(fields.size() - 2));
-            }
-            related.stream()
-                    .filter(writes::containsKey)
-                    .forEach(field -> parts.add(Source.name(field) + " at " + lines(writes, field)));
+        if (fields.isEmpty()) {
+            return "";
         }
+        Set<String> parts = new LinkedHashSet<>();
+        Element last = fields.get(fields.size() - 1);
+        Set<Element> related = new LinkedHashSet<>(List.of(last));
+        related.addAll(copies.getOrDefault(last, Set.of()));
+        if (fields.size() > 2) {
+            related.add(fields.get(fields.size() - 2));
+        }
+        related.stream()
+                .filter(writes::containsKey)
+                .forEach(field -> parts.add(Source.name(field) + " at " + lines(writes, field)));
         return String.join(".", shown)
                 + (parts.isEmpty() ? ": no line of this call writes it" : ": written as " + String.join("; ", parts));
     }

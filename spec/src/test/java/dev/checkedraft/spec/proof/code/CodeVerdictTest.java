@@ -24,27 +24,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a developer learns from a proof of an edited core, and how an invariant helps it. */
 @Tag("code") // a call is proved for each
 class CodeVerdictTest {
-    private static final String BACK_OFF = "before.refusedAt(m.matchIndex(), log.lastIndex());";
-
     /** Counts in steps of two, for which there is no guess. */
-    private static final List<Edit> BY_TWO = List.of(
-            new Edit("Raft.java", BACK_OFF, "before.refusedAt(m.matchIndex(), beyond(log.lastIndex()));"),
-            new Edit("Raft.java", "    private boolean isQuorum(", """
-                        private static long beyond(long last) {
-                            long index = last;
-                            while (index < last + 10) {
-                                index += 2;
-                            }
-                            return index;
-                        }
-
-                        private boolean isQuorum("""));
+    private static final List<Edit> BY_TWO = List.of(new Edit("RaftNode.java", "        return elapsed;\n", """
+                    int even = 0;
+                    while (even < config.heartbeatInterval()) {
+                        even += 2;
+                    }
+                    return even >= 0 ? elapsed : 0;
+            """));
 
     /** Appends in some rounds only, for which there is no guess either. */
     private static final List<Edit> SOME =
             List.of(new Edit("RaftNode.java", "        return raft.log().lastIndex();\n", """
                             List<Entry> some = new java.util.ArrayList<>();
-                            for (int k = 0; k < 7 && k < elapsed + 3; k++) {
+                            for (int k = 0; k < 7 && k - 3 < elapsed; k++) {
                                 if (elapsed > k) {
                                     some.add(new Entry(1 + k, Entry.NO_OP));
                                 }
@@ -93,6 +86,7 @@ class CodeVerdictTest {
                         .toList(),
                 refusal.reasons().stream()
                         .map(reason -> reason.substring(0, reason.indexOf(": ")))
+                        .distinct()
                         .sorted()
                         .toList());
     }
@@ -100,7 +94,8 @@ class CodeVerdictTest {
     @Test
     void commentsLayoutAndHiddenFilesChangeNothing() throws Exception {
         Path core = core(List.of(
-                new Edit("Voters.java", "sets = List.copyOf(sorted);", "sets /* \" */ = List\n.copyOf( sorted ); // \""),
+                new Edit(
+                        "Voters.java", "sets = List.copyOf(sorted);", "sets /* \" */ = List\n.copyOf( sorted ); // \""),
                 new Edit("Config.java", "    ", "\t"),
                 new Edit("Raft.java", "\n", " // a remark\r\n\r\n"),
                 new Edit("._Raft.java", "", "no Java"),
@@ -110,23 +105,24 @@ class CodeVerdictTest {
 
     @Test
     void aCommentCannotHideCodeFromAChecksum() throws Exception {
-        Path core = core(List.of(new Edit("Voters.java", "Arrays.sort(sorted);", "Arrays.sort(sorted); // \\u000a sorted = null;")));
+        Path core = core(List.of(
+                new Edit("Voters.java", "Arrays.sort(sorted);", "Arrays.sort(sorted); // \\u000a sorted = null;")));
         assertThrows(Refusal.class, () -> texts(core));
     }
 
     @Test
     void showsTheGuessThatFails() throws Exception {
-        String report = report(EditedCore.SPEC, core(BY_TWO), "Appended");
-        assertTrue(report.contains("index may hold anything after the first round"), report);
-        assertTrue(report.contains("put \"Raft.beyond(long)\": "), report);
+        String report = report(EditedCore.SPEC, core(BY_TWO), "Elapsed");
+        assertTrue(report.contains("even may hold anything after the first round"), report);
+        assertTrue(report.contains("put \"RaftNode.elapsed()\": "), report);
     }
 
     @Test
     void provesAndUsesAGivenInvariant() throws Exception {
         Path core = core(BY_TWO);
-        String right = "new.index = old.index + 2 * done /\\\\ done <= 5";
-        assertEquals("", report(specWith("Raft.beyond(long)", right), core, "Appended"));
-        String wrong = report(specWith("Raft.beyond(long)", right.replace("5", "4")), core, "Appended");
+        String right = "new.even = 2 * done /\\\\ new.even <= old.this.config.heartbeatInterval + 1";
+        assertEquals("", report(specWith("RaftNode.elapsed()", right), core, "Elapsed"));
+        String wrong = report(specWith("RaftNode.elapsed()", right.replace(" + 1", "")), core, "Elapsed");
         assertTrue(wrong.contains("a round keeps the loop's invariant"), wrong);
     }
 
@@ -190,7 +186,8 @@ class CodeVerdictTest {
     private static String line(Path core, String file, String text) {
         try {
             String source = Files.readString(core.resolve(file));
-            return file + ":" + (source.substring(0, source.indexOf(text)) + ".").lines().count();
+            return file + ":"
+                    + (source.substring(0, source.indexOf(text)) + ".").lines().count();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
