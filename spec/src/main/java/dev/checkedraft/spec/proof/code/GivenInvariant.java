@@ -204,7 +204,8 @@ final class GivenInvariant implements Loop.Invariant {
         } else if (a instanceof Prim x && b instanceof Prim y) {
             return Values.isOfOneSort(x, y);
         }
-        return a instanceof Value.Special || a instanceof Value.Ref ? a.equals(b) : a.getClass() == b.getClass();
+        boolean hasNoParts = a instanceof Value.Special || a instanceof Value.Ref;
+        return hasNoParts ? a.equals(b) : a.getClass() == b.getClass();
     }
 
     private static Value field(Value object, String name) {

@@ -48,7 +48,9 @@ final class Round {
 
     /** A name that this execution has not used yet. */
     String newName(String base, String place, String sort) {
-        int count = uses.merge(List.of(base, place, sort), 1, Integer::sum);
+        List<String> use = List.of(base, place, sort);
+        int count = uses.getOrDefault(use, 0) + 1;
+        uses.put(use, count);
         return names.computeIfAbsent(List.of(loop, base, place, sort, count), key -> base + MARK + names.size());
     }
 

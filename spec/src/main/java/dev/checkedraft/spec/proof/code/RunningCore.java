@@ -101,10 +101,8 @@ final class RunningCore {
                 // A jar may have other classes for later versions of Java.
                 String name = entry.getName().replaceFirst("^META-INF/versions/\\d+/", "");
                 if (name.matches(PACKAGE + "[^/]*\\.class")) {
-                    compare(
-                            name.substring(PACKAGE.length()),
-                            jar.getInputStream(entry).readAllBytes(),
-                            root);
+                    byte[] content = Source.present(jar.getInputStream(entry)).readAllBytes();
+                    compare(name.substring(PACKAGE.length()), content, root);
                 }
             }
         }
