@@ -118,7 +118,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         CheckedRun run = CheckedRun.of(schedule);
         Failure failure = run.failure();
         System.out.print(Transcript.of(schedule));
-        System.out.print(FailingRun.explanation(run));
+        FailingRun.explanation(run).lines().forEach(System.out::println);
         System.out.println(failure == null ? "passed: each step is one of the spec" : "FAILED: " + failure.what());
         return failure == null ? ExitCode.OK : ExitCode.FAILED;
     }

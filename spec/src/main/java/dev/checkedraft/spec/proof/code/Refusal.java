@@ -53,9 +53,11 @@ public final class Refusal extends IllegalArgumentException {
         return String.valueOf(getMessage()).lines().toList();
     }
 
-    /** The same refusal, with a remark on the statement in which it was thrown; unchanged if it has its place. */
+    /** The same refusal, with a remark on the fields of its statement, if it is about what is not described. */
     Refusal about(String remark) {
-        return isLocated || remark.isEmpty() ? this : new Refusal(getMessage() + " (" + remark + ")", false);
+        String message = String.valueOf(getMessage());
+        boolean applies = !isLocated && !remark.isEmpty() && message.contains("describe");
+        return applies ? new Refusal(message + " (" + remark + ")", false) : this;
     }
 
     /** The same refusal with its place, such as {@code Raft.java:120}; unchanged if it has one. */

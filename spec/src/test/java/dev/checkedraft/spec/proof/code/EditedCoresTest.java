@@ -26,9 +26,9 @@ class EditedCoresTest {
     private static final Path EDITS = Path.of("src/test/resources/dev/checkedraft/spec/proof/code/edited-cores.json");
     private static final Path PLANTED = Path.of("../trace-validation/src/test/resources");
 
-    /** The planted bugs that are proved: two choose timeouts badly, and one backs off slowly. */
+    /** The planted bugs that are proved: two choose timeouts badly, one backs off slowly, and one repeats an entry. */
     private static final Set<String> OUTSIDE =
-            Set.of("timeouts-all-equal", "timeout-constant", "back-off-by-heartbeats");
+            Set.of("timeouts-all-equal", "timeout-constant", "back-off-by-heartbeats", "last-sent-again");
 
     /** @param callsOfPlantedBugs for some calls, bugs that they have */
     record Cores(List<EditedCore> cores, Map<String, List<String>> callsOfPlantedBugs) {}
