@@ -47,7 +47,11 @@ public record Acceptance(Set<String> known, Grade failOn) {
         return grade == null || grade.isAtLeast(failOn);
     }
 
-    /** @param isInDoubt whether something that could hide a loss was not checked. No name and no grade accepts that */
+    /**
+     * The outcome of a run with these findings.
+     *
+     * @param isInDoubt whether something that could hide a loss was not checked. No name and no grade accepts that
+     */
     public Outcome outcome(Collection<? extends Graded> findings, boolean isInDoubt) {
         if (findings.stream().anyMatch(this::fails)) {
             return Outcome.FAILED;
