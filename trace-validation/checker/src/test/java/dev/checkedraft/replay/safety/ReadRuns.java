@@ -63,7 +63,7 @@ final class ReadRuns {
 
         Server(String id, long seed) {
             node = RaftNode.restart(Config.of(id, SERVERS, seed), DurableState.INITIAL);
-            lease = new Lease(node, 1);
+            lease = new Lease(node, 0);
             tracer = new Tracer(id, node.config().peers(), events::add);
         }
     }
@@ -129,7 +129,7 @@ final class ReadRuns {
         take(server, server.node.tick(), null, null, null, false);
         if (random.nextInt(150) == 0) {
             server.node = RaftNode.restart(server.node.config(), server.node.durableState());
-            server.lease = new Lease(server.node, 1);
+            server.lease = new Lease(server.node, 0);
             server.rounds = new ReadRounds<>();
             server.tracer.restarted(server.node);
         }
