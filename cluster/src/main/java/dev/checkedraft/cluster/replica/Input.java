@@ -75,7 +75,6 @@ public sealed interface Input {
     }
 
     /** A PreVote request or response. */
-    @SuppressWarnings("deprecation") // only the class around this message is deprecated
     record PreVoteMessage(PreVoting.Message message) implements PeerMessage {
         @Override
         public String from() {

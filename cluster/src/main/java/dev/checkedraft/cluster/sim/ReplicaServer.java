@@ -177,7 +177,6 @@ final class ReplicaServer implements Server {
                 && pendingInputs.hashCode() % 3 == 0;
     }
 
-    @SuppressWarnings("deprecation") // only the class around this message is deprecated
     private static Input toInput(Object message) {
         return message instanceof PreVoting.Message vote
                 ? new Input.PreVoteMessage(vote)

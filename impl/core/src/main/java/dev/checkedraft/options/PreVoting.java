@@ -20,9 +20,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * messages change no term or vote, so they may be lost, repeated or wrong, and nothing needs to be persisted. Use
  * PreVote on all servers of a cluster or on none.
  *
- * @deprecated {@code server.RaftServer} has PreVote inside. The messages of this class are not deprecated: {@code port.FullPort} uses them.
+ * <p><b>Deprecated</b> in favour of {@code server.RaftServer}. Only the constructors carry the annotation, since {@code
+ * port.FullPort} needs its messages, and javac would warn of each import.
  */
-@Deprecated
 public final class PreVoting {
     private final RaftNode node;
     private final Candidacy candidacy;
@@ -65,7 +65,12 @@ public final class PreVoting {
         }
     }
 
-    /** Creates the PreVote state of a new or restarted node. */
+    /**
+     * Creates the PreVote state of a new or restarted node.
+     *
+     * @deprecated {@code server.RaftServer} has PreVote inside.
+     */
+    @Deprecated
     public PreVoting(RaftNode node) {
         this(node, released -> node.startElection());
     }

@@ -11,9 +11,10 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * <p>Propose nothing while {@link #successor} is not null, because each new entry delays the transfer. With
  * leases, use {@link #Transfer(RaftNode, CheckQuorum, Lease)} on all servers.
  *
- * @deprecated Use {@code server.RaftServer} and its {@code transferLeadership}. {@link TimeoutNow} is not deprecated: {@code port.FullPort} uses it.
+ * <p><b>Deprecated</b> in favour of {@code server.RaftServer}. Only the constructors carry the annotation, since {@code
+ * port.FullPort} needs its message, and javac would warn of each import.
  */
-@Deprecated
+@SuppressWarnings({"deprecation", "InlineMeSuggester"}) // deprecated like the classes it uses, in favour of another
 public final class Transfer {
     private final RaftNode node;
     private final @Nullable CheckQuorum quorum;
@@ -26,7 +27,12 @@ public final class Transfer {
     /** Asks the successor to start an election. Valid only in the sender's term, so it may be lost or late. */
     public record TimeoutNow(long term, String from, String to) {}
 
-    /** Creates the transfer state of a new or restarted node. Any voter may become the successor. */
+    /**
+     * Creates the transfer state of a new or restarted node. Any voter may become the successor.
+     *
+     * @deprecated Use {@code server.RaftServer} and its {@code transferLeadership}.
+     */
+    @Deprecated
     public Transfer(RaftNode node) {
         this(node, null);
     }
@@ -34,7 +40,10 @@ public final class Transfer {
     /**
      * Like {@link #Transfer(RaftNode)}, but only a voter from which this node has heard recently may become the
      * successor.
+     *
+     * @deprecated Use {@code server.RaftServer} and its {@code transferLeadership}.
      */
+    @Deprecated
     public Transfer(RaftNode node, @Nullable CheckQuorum quorum) {
         this(node, quorum, null);
     }
@@ -42,7 +51,10 @@ public final class Transfer {
     /**
      * Like {@link #Transfer(RaftNode, CheckQuorum)}, for a node with a lease. The leader gives it up, and the successor's
      * requests for votes are {@linkplain Lease#isReleased released} from the promises.
+     *
+     * @deprecated Use {@code server.RaftServer} and its {@code transferLeadership}.
      */
+    @Deprecated
     public Transfer(RaftNode node, @Nullable CheckQuorum quorum, @Nullable Lease lease) {
         this(node, quorum, lease, released -> node.startElection());
     }

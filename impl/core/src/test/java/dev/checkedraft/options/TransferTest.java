@@ -13,7 +13,6 @@ import dev.checkedraft.core.Reconfiguration;
 import dev.checkedraft.options.Transfer.TimeoutNow;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +24,9 @@ class TransferTest {
     private final RaftNode b = servers.node("b");
     private final Map<String, Lease> leases = new TreeMap<>();
 
-    private final Predicate<Message> allowed =
-            m -> leases.get(m.to()).allows(m, leases.get(m.from()).isReleased(m));
+    private boolean isAllowed(Message m) {
+        return leases.get(m.to()).allows(m, leases.get(m.from()).isReleased(m));
+    }
 
     /** a leads, and has the promises of all. */
     @BeforeEach
@@ -50,7 +50,7 @@ class TransferTest {
 
     @Test
     void successorLeadsAtOnceDespiteThePromises() {
-        servers.send(handOver(), allowed);
+        servers.send(handOver(), this::isAllowed);
 
         assertTrue(b.isLeader());
     }
@@ -59,8 +59,8 @@ class TransferTest {
     void onlyTheRequestedElectionIsReleased() {
         handOver();
 
-        servers.send(b.startElection(), allowed);
-        servers.send(servers.node("c").startElection(), allowed);
+        servers.send(b.startElection(), this::isAllowed);
+        servers.send(servers.node("c").startElection(), this::isAllowed);
 
         assertEquals(1, servers.node("d").currentTerm());
     }

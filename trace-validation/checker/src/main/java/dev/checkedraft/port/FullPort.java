@@ -42,7 +42,6 @@ public interface FullPort extends Port {
     }
 
     /** A PreVote or PreVoteResponse arrived. */
-    @SuppressWarnings("deprecation") // only the class around this message is deprecated
     default Answer receive(PreVoting.Message message) {
         return Answer.refused("this port does not support PreVote");
     }

@@ -90,7 +90,6 @@ public final class PortLines {
         };
     }
 
-    @SuppressWarnings("deprecation") // only the class around a message is deprecated
     private static Answer message(Port node, JsonFields fields) throws ProtocolException {
         Object message = Messages.toRecord(fields);
         if (message instanceof Message m) {

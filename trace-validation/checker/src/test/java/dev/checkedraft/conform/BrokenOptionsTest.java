@@ -233,7 +233,6 @@ class BrokenOptionsTest {
         }
 
         @Override
-        @SuppressWarnings("deprecation") // only the class around this message is deprecated
         public Answer receive(PreVoting.Message message) {
             return sentOptionMessages(core.receive(message));
         }
