@@ -29,7 +29,11 @@ def check (folder : System.FilePath) : IO (List Name) := do
   let mut declared : Std.HashMap Name ConstantInfo := {}
   for module in loaded.header.moduleNames, data in loaded.header.moduleData do
     unless isOfLean module do
-      declared := declared.insertMany (data.constants.map fun info => (info.name, info))
+      unless data.constNames == data.constants.map (·.name) do
+        throw (.userError s!"{module} declares other names than it lists")
+      -- Two modules may both have a lemma that Lean generates. The printed spec comes first.
+      for info in data.constants do
+        declared := declared.insertIfNew info.name info
   let ofLean := (loaded.header.moduleNames.filter isOfLean).map fun module => ({module} : Import)
   let env := (← (← importModules ofLean {}).replay declared).toKernelEnv
   let some (.thmInfo proof) := env.find? `proof

@@ -63,6 +63,9 @@ public final class LeanProject {
                 throw new IOException(folder + ": expected an empty folder, or one that raft prove --lean has made");
             }
         }
+        if (Files.exists(folder.resolve("lakefile.lean"))) {
+            throw new IOException(folder + " has a lakefile.lean, which Lean would prefer: use an empty folder");
+        }
         Files.writeString(lakefile, LAKEFILE);
         Files.writeString(folder.resolve("lean-toolchain"), Files.readString(packaged.resolve("lean-toolchain")));
     }
@@ -96,6 +99,11 @@ public final class LeanProject {
         Types types = new Types(Files.readAllLines(own.resolve("types.txt")));
         Printer printer = new Printer(types);
         Printer.read(spec, ROOT).forEach(printer::demand);
+        for (String module : List.of("Raft", "RaftProperties", "RaftMembership", ROOT)) {
+            if (printer.theorems().stream().noneMatch(place -> place.startsWith(module + ".tla:"))) {
+                throw new IOException(module + ".tla: expected a THEOREM that says what is to be proved");
+            }
+        }
         write("Printed/Types.lean", types.print());
         write("Printed/Spec.lean", printer.text());
         for (String name : List.of("Trusted/Tla.lean", "Trusted/Constants.lean")) {
@@ -116,6 +124,7 @@ public final class LeanProject {
         }
         // Compiling a proof runs it as a program, which could write files.
         String judge = Files.readString(packaged.resolve("Trusted/Check.lean"));
+        String toolchain = Files.readString(packaged.resolve("lean-toolchain"));
         Map<Path, byte[]> statement = new HashMap<>();
         for (String module : List.of("Trusted/Tla", "Trusted/Constants", "Printed/Types", "Printed/Spec")) {
             Path file = folder.resolve(COMPILED).resolve(module + ".olean");
@@ -132,6 +141,7 @@ public final class LeanProject {
             return new Verdict(Result.UNPROVED, proof.output);
         }
         write("Trusted/Check.lean", judge);
+        write("lean-toolchain", toolchain);
         Run verdict = run("lean", "--run", "Trusted/Check.lean", COMPILED);
         boolean isAccepted = verdict.succeeded && verdict.output.startsWith("accepted");
         return new Verdict(isAccepted ? Result.PROVED : Result.REJECTED, verdict.output.strip());

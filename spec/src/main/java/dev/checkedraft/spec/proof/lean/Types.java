@@ -15,7 +15,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class Types {
     private static final List<String> RECORDS = List.of("LogEntry", "Commitment", "Message");
     private static final Pattern LINE =
-            Pattern.compile("(LogEntry|Commitment|Message|variable|parameter|result) +(\\w[\\w!.? ]*) : ([^τ]+)");
+            Pattern.compile("(LogEntry|Commitment|Message|variable|parameter|result) +(\\S+(?: +\\S+)*?) +: ([^τ]+)");
     private static final String SIMPLE =
             "\\b(Option ServerId|ServerId(?! →)|Int|Bool|String|ValueId|Configuration|LogEntry|Commitment|Message)\\b";
     private static final String COMPOUND = "Set τ|Seq τ|τ × τ|(?<=^|\\(|→ )ServerId → τ|\\(τ\\)";
@@ -36,13 +36,23 @@ final class Types {
                                 + ": a variable needs a type that includes Nil or other values: write Option ServerId or ValueId");
             } else if (parts.matches() && isType(String.valueOf(parts.group(3)).replaceAll(SIMPLE, "τ"))) {
                 for (String name : String.valueOf(parts.group(2)).split(" +", -1)) {
-                    of(String.valueOf(parts.group(1))).put(name, String.valueOf(parts.group(3)));
+                    add(String.valueOf(parts.group(1)), name, String.valueOf(parts.group(3)), k + 1);
                 }
             } else if (!line.isEmpty() && !line.startsWith("#")) {
                 throw new IllegalArgumentException(
                         "types.txt:" + (k + 1) + ": expected a line such as \"parameter servers : Set ServerId\"");
             }
         }
+    }
+
+    /** A field or variable begins with a small letter, since in Lean it would hide a type with its name. */
+    private void add(String kind, String name, String type, int line) {
+        String expected =
+                RECORDS.contains(kind) ? "[a-z]\\w*\\??" : kind.equals("variable") ? "[a-z]\\w*" : "[A-Za-z][\\w!.]*";
+        if (!name.matches(expected)) {
+            throw new IllegalArgumentException("types.txt:" + line + ": expected a name of the form " + expected);
+        }
+        of(kind).put(name, type);
     }
 
     private static boolean isType(String text) {
@@ -94,8 +104,8 @@ final class Types {
             out.append("\nstructure %s where\n".formatted(record));
             of(record).forEach((field, type) -> {
                 if (field.endsWith("?")) {
-                    out.append("  «%s» : Option (%s) := none\n".formatted(field, type));
-                    selectors.append("def %1$s.«%2$s» (r : %1$s) := r.«%2$s?».getD (unspecified (r, \"%2$s\"))\n"
+                    out.append("  «%s» : Option (%s) := Option.none\n".formatted(field, type));
+                    selectors.append("def %1$s.«%2$s» (r : %1$s) := r.«%2$s?».getD (Tla.unspecified (r, \"%2$s\"))\n"
                             .formatted(record, field.replace("?", "")));
                 } else {
                     out.append("  «%s» : %s\n".formatted(field, type));

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,25 @@ class PrinterTest {
     @ValueSource(strings = {"ServerId", "(Set ServerId)", "Set (Set ServerId)", "Configuration"})
     void noVariableHasATypeThatLeanConverts(String type) {
         assertThrows(IllegalArgumentException.class, () -> new Types(List.of("variable x : " + type)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"variable String : Bool", "Message Int? : Bool", "variable a.b : Int", "variable  : Int"})
+    void noNameInTheTableHidesAType(String line) {
+        assertThrows(IllegalArgumentException.class, () -> new Types(List.of(line)));
+    }
+
+    @Test
+    void blanksInTheTableAreNoName() {
+        assertEquals(Map.of("x", "Bool"), new Types(List.of("variable x  : Bool")).of("variable"));
+    }
+
+    @Test
+    void refusesAModuleWhoseTheoremIsDeleted() throws IOException {
+        spec.replace("RaftMembership.tla", "THEOREM Safety ==", "Safety ==");
+        LeanProject project = new LeanProject(directory.resolve("project"));
+        IOException refusal = assertThrows(IOException.class, () -> project.print(spec.root()));
+        assertTrue(refusal.getMessage().startsWith("RaftMembership.tla: expected a THEOREM"));
     }
 
     @Test
