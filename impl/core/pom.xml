@@ -105,6 +105,16 @@
                 <param>dev.checkedraft.core.*</param>
                 <param>dev.checkedraft.embedded.*</param>
               </targetTests>
+              <!-- Only the simulator calls it, from another module. -->
+              <excludedClasses>
+                <param>dev.checkedraft.server.ServerInternals</param>
+              </excludedClasses>
+              <!-- These take many seconds for each mutant, or read the unchanged classes. -->
+              <excludedTestClasses>
+                <param>*.ServerPropertyTest</param>
+                <param>*.PlantedServerBugsTest</param>
+                <param>*.GuardedCallsTest</param>
+              </excludedTestClasses>
               <timestampedReports>false</timestampedReports>
               <threads>2</threads>
               <mutationThreshold>95</mutationThreshold>
