@@ -1,10 +1,11 @@
 ----------------------------- MODULE MCLiveness -----------------------------
 (***************************************************************************)
 (* Liveness: once disruption has ended, a leader is elected, and all       *)
-(* entries of a leader that lasts are committed on every server.           *)
+(* entries of a leader that lasts are committed on every running server.   *)
 (*                                                                         *)
 (* A run has two phases. Until `calm`, anything may happen, without        *)
-(* fairness. From then on no server crashes, all that was in flight has    *)
+(* fairness. Then any servers may stay down for good, if the others are a  *)
+(* quorum. From then on no server crashes, all that was in flight has      *)
 (* arrived or is lost, and the model assumes:                              *)
 (* - while a server can react to a message, some message is received;      *)
 (* - timeouts are long: an election starts only when there is no leader    *)
@@ -28,24 +29,29 @@ CONSTANTS
 
 ASSUME MaxTerm > DisturbedTerm /\ MaxLog >= DisturbedLog + MaxTerm
 
-VARIABLE calm
+VARIABLES
+    calm,  \* whether the disruption has ended
+    down   \* the servers that stay down after it
+
+Up == Server \ down
 
 \* Requests from elections before the calm are not received after it. (A refusal of one
 \* would count against its candidate's new term.)
 LiveSend(new) == messages' = Facts(new, IF calm THEN {} ELSE AskedBefore)
 
-liveVars == <<mcVars, calm>>
+liveVars == <<mcVars, calm, down>>
 
 Received ==
     /\ ReceiveRequestVote \/ ReceiveVote \/ ReceiveAppend \/ ReceiveAck \/ LearnTerm
     /\ Changes
+    /\ \A i \in down : currentTerm'[i] = 0
     /\ UNCHANGED history
-    /\ UNCHANGED <<restarts, calm>>
+    /\ UNCHANGED <<restarts, calm, down>>
 
 \* The server that starts the very first election. This loses no generality: servers are
 \* interchangeable, and the properties name none.
 First == CHOOSE i \in Server : TRUE
-MayBegin(i) == i = First \/ \E j \in Server : currentTerm[j] > 0
+MayBegin(i) == i = First \/ First \in down \/ \E j \in Server : currentTerm[j] > 0
 
 Disruption ==
     /\ ~calm
@@ -53,22 +59,40 @@ Disruption ==
           /\ UNCHANGED <<restarts, event>>
        \/ Crash /\ Changes
     /\ UNCHANGED history
-    /\ UNCHANGED calm
+    /\ UNCHANGED <<calm, down>>
 
 Proposed ==
     /\ \E i \in Server, value \in Value : Len(log[i]) < DisturbedLog /\ Propose(i, value)
     /\ UNCHANGED history
-    /\ UNCHANGED <<restarts, event, calm>>
+    /\ UNCHANGED <<restarts, event, calm, down>>
 
-\* Everything in flight may be lost.
+Suffice(servers) == IsMajority(servers)
+
+\* A server that stays down gets the state of one that has never run, and keeps it. So no
+\* message follows from its state, and runs that differ only in that state are one.
+Stop(servers) ==
+    LET Reset(variable, value) == [i \in Server |-> IF i \in servers THEN value ELSE variable[i]]
+    IN /\ down'         = servers
+       /\ currentTerm'  = Reset(currentTerm, 0)
+       /\ votedFor'     = Reset(votedFor, Nil)
+       /\ log'          = Reset(log, <<>>)
+       /\ role'         = Reset(role, Follower)
+       /\ commitIndex'  = Reset(commitIndex, 0)
+       /\ votesGranted' = Reset(votesGranted, {})
+       /\ votesRefused' = Reset(votesRefused, {})
+       /\ matchIndex'   = Reset(matchIndex, NoMatch)
+
+\* Everything in flight may be lost. If servers stay down, it is.
 CalmComes ==
     /\ ~calm
     /\ calm' = TRUE
-    /\ messages' \in {messages \ OfType("Asked"), {}}
-    /\ UNCHANGED <<serverVars, history, restarts, event>>
+    /\ \E up \in SUBSET Server \ {{}} :
+           /\ Suffice(up) /\ Stop(Server \ up)
+           /\ messages' \in {{}} \cup (IF up = Server THEN {messages \ OfType("Asked")} ELSE {})
+    /\ UNCHANGED <<history, restarts, event>>
 
 CanWin(i) ==
-    IsMajority({j \in Server :
+    IsMajority({j \in Up :
                    IF LastTerm(log[i]) = LastTerm(log[j])
                    THEN Len(log[i]) >= Len(log[j])
                    ELSE LastTerm(log[i]) > LastTerm(log[j])})
@@ -77,14 +101,14 @@ CalmElection ==
     /\ calm
     /\ \A i \in Server : role[i] # Leader
     /\ ~ENABLED Received
-    /\ \E i \in Server : MayBegin(i) /\ CanWin(i) /\ currentTerm[i] < MaxTerm /\ StartElection(i)
+    /\ \E i \in Up : MayBegin(i) /\ CanWin(i) /\ currentTerm[i] < MaxTerm /\ StartElection(i)
     /\ UNCHANGED history
-    /\ UNCHANGED <<restarts, event, calm>>
+    /\ UNCHANGED <<restarts, event, calm, down>>
 
 LiveNext == Received \/ Disruption \/ Proposed \/ CalmComes \/ CalmElection
 
 LiveSpec ==
-    /\ MCInit /\ calm = FALSE  \* the history variables are not used here
+    /\ MCInit /\ calm = FALSE /\ down = {}  \* the history variables are not used here
     /\ [][LiveNext]_liveVars
     /\ WF_liveVars(CalmComes)
     /\ WF_liveVars(calm /\ (Received \/ CalmElection))
@@ -93,9 +117,9 @@ LiveSpec ==
 \* From some time on, there is always a leader.
 LeaderElected == <>[](\E i \in Server : role[i] = Leader)
 
-\* If a leader lasts, its whole log is eventually committed on every server.
+\* If a leader lasts, its whole log is eventually committed on every running server.
 EveryEntryCommitted ==
     \A i \in Server :
         <>[](role[i] = Leader) =>
-            <>[](\A j \in Server : log[j] = log[i] /\ commitIndex[j] = Len(log[i]))
+            <>[](\A j \in Up : log[j] = log[i] /\ commitIndex[j] = Len(log[i]))
 =============================================================================

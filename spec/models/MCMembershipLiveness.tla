@@ -7,31 +7,42 @@
 (***************************************************************************)
 EXTENDS MCLiveness, MCMembers
 
-\* By its own configuration.
-Electable(i) ==
-    Membership!IsQuorum(Membership!Config(log[i]),
-        {j \in Server :
-            IF LastTerm(log[i]) = LastTerm(log[j])
-            THEN Len(log[i]) >= Len(log[j])
-            ELSE LastTerm(log[i]) > LastTerm(log[j])})
+IsVoter(i) == Membership!IsVoter(i, log[i])
 
-\* A server without a vote stands for election only if no other can win: it alone has the
-\* configuration that removes it. It leads until that is committed, and then another one does.
+IsBehind(j, i) ==
+    IF LastTerm(log[i]) = LastTerm(log[j]) THEN Len(log[j]) < Len(log[i]) ELSE LastTerm(log[j]) < LastTerm(log[i])
+
+\* They are a quorum by the configuration of each.
+MembersSuffice(servers) == \A i \in servers : Membership!IsQuorum(Membership!Config(log[i]), servers)
+
+Electable(i) == Membership!IsQuorum(Membership!Config(log[i]), {j \in Up : ~IsBehind(i, j)})
+
+\* The two reasons for which a server without a vote stands, as in the core. Its removal is not known to be committed.
+IsLeaving(i) ==
+    LET last == Membership!LastConfig(log[i])
+    IN IF last > commitIndex[i] THEN Membership!IsVoter(i, SubSeq(log[i], 1, last - 1)) ELSE FALSE
+
+\* Or it refuses a voter's requests for its log.
+IsAhead(i) == \E j \in Up : IsVoter(j) /\ IsBehind(j, i)
+
+\* Such a server waits so long that a voter who can win comes first. It leads until it has committed an entry, and
+\* then a voter does.
 MemberCanWin(i) ==
     /\ Electable(i)
-    /\ \/ Membership!IsVoter(i, log[i])
-       \/ \A j \in Server : Electable(j) => ~Membership!IsVoter(j, log[j])
+    /\ IsVoter(i) \/ ((IsLeaving(i) \/ IsAhead(i)) /\ \A j \in Up : Electable(j) => ~IsVoter(j))
 
-\* A leader of the last term would have no successor.
+\* A leader of the last term would have no successor. No change makes the running servers too few.
 ChangeMembers ==
     /\ \E i \in Server : \E config \in Others(i) :
-           currentTerm[i] < MaxTerm /\ Len(log[i]) <= DisturbedLog /\ Membership!ChangeVoters(i, config)
+           /\ currentTerm[i] < MaxTerm /\ Len(log[i]) <= DisturbedLog /\ Membership!IsQuorum(config, Up)
+           /\ Membership!ChangeVoters(i, config)
     /\ UNCHANGED history
-    /\ UNCHANGED <<restarts, event, calm>>
+    /\ UNCHANGED <<restarts, event, calm, down>>
 
-MembersLiveSpec ==
-    /\ MCInit /\ calm = FALSE
+Goes ==
     /\ [][LiveNext \/ ChangeMembers]_liveVars
     /\ WF_liveVars(CalmComes)
     /\ WF_liveVars(calm /\ (Received \/ CalmElection))
+
+MembersLiveSpec == MCInit /\ calm = FALSE /\ down = {} /\ Goes
 =============================================================================
