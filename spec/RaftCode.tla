@@ -138,6 +138,9 @@ WaitsInLog == ~pipelines /\ guessesInLog
 Waits      == ~pipelines /\ ~guessesInLog
 Pipelines  == pipelines /\ ~guessesInLog
 
+\* The plan may name only these, since a policy is assumed.
+Policies == {WaitsInLog, Waits, Pipelines}
+
 ----------------------------------------------------------------------------
 \* The Java objects of the server, between two calls.
 
@@ -331,9 +334,11 @@ CallFor(j, isTick, refused, sent) ==
     [old |-> ViewOf(j), new |-> NewViewOf(j), lastIndex |-> Len(log'[self]), compacted |-> compacted'[self],
      isTick |-> isTick, refused |-> refused, sent |-> sent]
 
+\* A timer that does not count on starts again at 0, so that ticks cause heartbeats only once in an interval.
 \* Only a refusal lets the leader think that a follower needs a snapshot.
 KeepsPace(call) ==
     /\ Paces(call)
+    /\ call.new.elapsed = 0 \/ call.new.elapsed = call.old.elapsed + (IF call.isTick THEN 1 ELSE 0)
     /\ NeedsSnapshot(call.new, call.compacted) => NeedsSnapshot(call.old, call.compacted) \/ call.refused > 0
 
 RefusedBy(j, action) ==
@@ -363,10 +368,12 @@ IsLeaving ==
 HasVoteResult == IsVoter(self, log[self]) \/ IsLeaving
 
 \* Which timeout between the shortest and the longest a voter takes is left open. A server without a vote leaves the first
-\* elections to the voters: it waits for up to five timeouts.
+\* elections to the voters: it waits for four to five of the longest timeouts, from the reset if it is leaving, and
+\* otherwise from when it was first ahead.
 ElectionDueReturns(due) ==
     /\ due => /\ role[self] # Raft!Leader /\ elapsed + 1 >= minTimeout
-              /\ ~IsVoter(self, log[self]) => elapsed + 1 > maxTimeout /\ (IsLeaving \/ aheadSince >= 0)
+              /\ ~IsVoter(self, log[self]) => /\ IsLeaving \/ aheadSince >= 0
+                                              /\ elapsed >= (IF IsLeaving THEN 0 ELSE aheadSince) + 4 * maxTimeout
     /\ role[self] # Raft!Leader /\ WillStand(self, aheadSince >= 0) /\ ~due =>
            IF IsVoter(self, log[self]) THEN elapsed + 1 < maxTimeout ELSE elapsed + 1 < aheadSince + 5 * maxTimeout
 
@@ -462,9 +469,11 @@ AppendStep(ready) ==
 IsAckInLog == msg.success /\ msg.term = currentTerm[self] => msg.matchIndex <= Len(log[self])
 
 \* A response causes a message only if it raises matchIndex, or takes the leader back. So each exchange ends.
+\* A leader that pipelines moves nextIndex on again when it sends, so there only its message must go back.
 Teaches(call) ==
     \/ call.new.matchIndex > call.old.matchIndex
-    \/ call.refused > 0 /\ call.sent.exists /\ call.sent.prevLogIndex < call.refused
+    \/ /\ call.refused > 0 /\ call.sent.exists /\ call.sent.prevLogIndex < call.refused
+       /\ pipelines \/ call.new.nextIndex < call.old.nextIndex
     \/ call.new.nextIndex < call.old.nextIndex /\ NeedsSnapshot(call.new, call.compacted)
 
 AppendedGiven     == Arrives("AppendEntriesResponse") /\ msg.matchIndex < Large
@@ -672,6 +681,7 @@ AddServerStep(nothing) ==
     /\ servers' = Append(servers, peer) /\ peers' = Append(peers, peer)
     /\ place' = [place EXCEPT ![peer] = Len(servers) + 1]
     /\ IsConfigured'
+    /\ role[self] = Raft!Leader => nextIndex'[peer] >= Len(log[self])
 
 ----------------------------------------------------------------------------
 \* The calls that change nothing.

@@ -21,7 +21,7 @@ import java.util.TreeSet;
  * @param parts the components of each public record, which RaftCode.tla knows by name but callers by their order; and
  *     the kinds of each public sealed interface, each of which needs a call
  * @param notCovered the methods of which nothing is proved
- * @param policies formulas of which the proof may assume one, the same for all calls; the first is tried first
+ * @param policies those of {@code Policies} in RaftCode.tla to try, in this order; all calls assume the same one
  * @param loops invariants in place of guessed ones, by {@link Source#loopName}; see {@link GivenInvariant}
  * @param anything the fields that RaftCode.tla leaves open on purpose, so that no report names them
  */

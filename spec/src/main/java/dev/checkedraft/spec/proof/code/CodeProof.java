@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.proof.code;
 
-import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
@@ -16,7 +15,6 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -70,29 +68,16 @@ public final class CodeProof {
      * Reads the specs in a folder, and the core's sources in another.
      *
      * @param servers the number of servers; 0 for any
-     * @throws Refusal if the core does not compile
+     * @throws Refusal if the core does not compile, or the plan would add to what the statement assumes
      */
     public static CodeProof read(Path folder, Path core, int servers) throws IOException {
         CodePlan plan = JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
-        SpecTree tree = withInvariants(folder, plan);
+        SpecTree tree = PlanFormulas.readWithStatement(folder, plan);
         List<String> sorts = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
         Set<String> facts = new HashSet<>(Lists.join(Proof.invariants(folder, BASE), tree.assumptions()));
         Nodes.conjuncts(tree.definition("Assumed").getBody()).forEach(part -> facts.add(Nodes.operator(part)));
         TranslatedSpec spec = new TranslatedSpec(tree, sorts, plan.named());
         return new CodeProof(plan, spec, facts, servers, Source.read(core), plan.policies());
-    }
-
-    /** Reads the statement, and each invariant of the plan as an operator of a module that extends it. */
-    private static SpecTree withInvariants(Path folder, CodePlan plan) throws IOException {
-        if (plan.loops().isEmpty()) {
-            return SpecTree.read(folder, MODULE);
-        }
-        StringBuilder text = new StringBuilder("---- MODULE LoopsOfThePlan ----\nEXTENDS " + MODULE + "\n");
-        plan.loops()
-                .forEach((loop, formula) ->
-                        text.append(plan.operatorOf(loop) + "(done, old, new) ==\n" + formula.indent(4)));
-        Path file = Cleanup.temporaryDirectory("loops").resolve("LoopsOfThePlan.tla");
-        return SpecTree.read(folder, Files.writeString(file, text + "====\n"));
     }
 
     /** The policy that this proof assumes; "" if the plan has none. */

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a developer learns from a proof of an edited core, and how an invariant helps it. */
 @Tag("code") // a call is proved for each
@@ -138,6 +140,36 @@ class CodeVerdictTest {
         assertTrue(report(specWith(loop, "FALSE"), core, "LastIndex").contains("holds at first"));
     }
 
+    /** The texts are JSON. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "TRUE\\nOfferGiven == compacted[self] = 0",
+                "(TRUE) AppendedGenuine == (FALSE)",
+                "TRUE\\nASSUME Nothing == FALSE",
+                "TRUE\\nVARIABLE more",
+                "TRUE\\nINSTANCE Integers",
+                "TRUE\\nOfferGiven == FALSE\\n===="
+            })
+    void anInvariantCannotAddToTheStatement(String invariant) throws Exception {
+        Path spec = specWith("RaftNode.elapsed()", invariant);
+        Refusal refusal = assertThrows(Refusal.class, () -> CodeProof.read(spec, EditedCore.CORE, 0));
+        assertTrue(refusal.reasons().toString().contains("expected one formula for each loop"), refusal::toString);
+    }
+
+    @Test
+    void aNameWithinAnInvariantIsNotAssumed() throws Exception {
+        Path spec = specWith("RaftNode.elapsed()", "LET ElapsedGiven == FALSE IN ElapsedGiven");
+        assertFalse(CodeProof.read(spec, EditedCore.CORE, 0).spec.tree.knows("ElapsedGiven"));
+    }
+
+    @Test
+    void thePlanCannotAssumeAnotherFormulaAsAPolicy() throws Exception {
+        Path spec = specWithPlan("\"WaitsInLog\"", "\"WholeLogGiven\"");
+        Refusal refusal = assertThrows(Refusal.class, () -> CodeProof.read(spec, EditedCore.CORE, 0));
+        assertTrue(refusal.reasons().toString().contains("WholeLogGiven is no policy"), refusal::toString);
+    }
+
     @Test
     void findsThePolicyThatTheSourcesFollow() throws Exception {
         EditedCore pipelining = EditedCoresTest.edited().stream()
@@ -156,11 +188,14 @@ class CodeVerdictTest {
     }
 
     private Path specWith(String loop, String invariant) throws IOException {
+        return specWithPlan("\"loops\": {}", "\"loops\": {\"" + loop + "\": \"" + invariant + "\"}");
+    }
+
+    private Path specWithPlan(String find, String replace) throws IOException {
         Path spec = SpecCopy.of(SpecFiles.in(EditedCore.SPEC), Files.createTempDirectory(directory, "spec"))
                 .root();
         Path plan = spec.resolve("proof/RaftCode.json");
-        String loops = "\"loops\": {\"" + loop + "\": \"" + invariant + "\"}";
-        Files.writeString(plan, Files.readString(plan).replace("\"loops\": {}", loops));
+        Files.writeString(plan, Files.readString(plan).replace(find, replace));
         return spec;
     }
 
