@@ -11,7 +11,6 @@ import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
@@ -73,20 +72,18 @@ final class InvariantCommand implements Callable<Integer> {
         boolean isEdited = folder != null || SpecEvaluator.isEdited();
         List<Answer> answers =
                 new InvariantSearch(formulas, folder == null ? count : Integer.valueOf(0), isEdited).answers();
+        formulas.helpers().forEach(name -> System.out.println(name + ": not checked, since it is a helper"));
         int code = ExitCode.OK;
+        Schedule first = null;
         for (Answer answer : answers) {
             boolean followsLongAnswer = answers.indexOf(answer) > 0
                     && answers.get(answers.indexOf(answer) - 1).details().size() > 1;
             String text = (followsLongAnswer ? "\n" : "") + PrintableText.lines(answer.text());
             (answer.exit() == ExitCode.USAGE ? System.err : System.out).println(text);
             code = ExitCode.worse(code, answer.exit());
+            first = first == null ? answer.schedule() : first;
         }
         Path file = save;
-        Schedule first = answers.stream()
-                .map(Answer::schedule)
-                .filter(Objects::nonNull)
-                .findFirst()
-                .orElse(null);
         if (file != null && first != null) {
             AtomicFile.writeString(file, first.text());
             System.out.println("written to " + file);

@@ -35,6 +35,11 @@ class InvariantCommandTest {
     }
 
     @Test
+    void namesTheHelpers() {
+        assertAnswer(1, "Always: not checked", raft("invariant", "Always == TRUE\nA == ~Always"));
+    }
+
+    @Test
     void wrongTextHasItsPlace() {
         assertAnswer(2, "formula:1:19: Unknown operator", raft("invariant", "\\A i \\in Server : term[i] > 0"));
         assertAnswer(2, "none.tla", raft("invariant", dir.resolve("none.tla").toString()));

@@ -25,7 +25,11 @@ class ValidateInvariantTest {
     Path dir;
 
     private CommandRun validate(String formulas, int exit, String text) throws IOException {
-        Path trace = Files.writeString(dir.resolve("t.ndjson"), ELECTION);
+        return validate(ELECTION, formulas, exit, text);
+    }
+
+    private CommandRun validate(String events, String formulas, int exit, String text) throws IOException {
+        Path trace = Files.writeString(dir.resolve("t.ndjson"), events);
         CommandRun run = raft("validate", trace.toString(), "--invariant", formulas);
         assertEquals(exit, run.exit(), run.out() + run.err());
         assertTrue((run.out() + run.err()).contains(text), run.out() + run.err());
@@ -50,6 +54,31 @@ class ValidateInvariantTest {
         CommandRun run = validate(
                 "Votes == \\A i \\in Server : votedFor[i] = Nil\nSent == messages = {}", 3, "does not report votedFor");
         assertTrue(run.out().contains("of each RequestVote sent") && run.out().contains("in 3 of 4 states"), run.out());
+    }
+
+    @Test
+    void namesTheHelpers() throws IOException {
+        validate("Never == FALSE\nA == Never => TRUE", 0, "Never is not checked");
+    }
+
+    @Test
+    void valuesAreThoseOfTheLogs() throws IOException {
+        String proposals = raft("simulate", "--steps=200", "-o", "-").out();
+        validate(proposals, "Value = {}", 1, "false: Value = {}");
+        validate("Value = {}", 3, "does not report log");
+    }
+
+    @Test
+    void matchIndexOfTheFirstLeaderMustBeReported() throws IOException {
+        String header = """
+                {"format":"checked-raft-trace","version":2,"servers":["a","b"],"observes":["currentTerm","role"],\
+                "initial":{"b":{"currentTerm":2},"a":{"currentTerm":2,"role":"Leader","votedFor":"a"MATCH}}}
+                {"event":"SendAppendEntries","node":"a","msg":{"type":"AppendEntries","term":2,"from":"a","to":"b",\
+                "prevLogIndex":0,"prevLogTerm":0,"entries":[],"leaderCommit":0}}
+                """;
+        String formula = "\\A i, j \\in Server : matchIndex[i][j] = 0";
+        validate(header.replace("MATCH", ""), formula, 3, "does not report matchIndex of a");
+        validate(header.replace("MATCH", ",\"matchIndex\":{\"b\":0}"), formula, 0, "holds after every event");
     }
 
     @Test

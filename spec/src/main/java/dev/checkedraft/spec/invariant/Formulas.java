@@ -7,6 +7,7 @@ import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.run.SyntaxErrorReader;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -17,7 +18,11 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpArgNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -47,16 +52,6 @@ public final class Formulas {
             "TermAt(a_, b_)",
             "LastTerm(a_)");
 
-    private static final Pattern COMMENT = Pattern.compile("(?s:\\(\\*.*?\\*\\))|\\\\\\*.*");
-    private static final Pattern DEFINITIONS =
-            Pattern.compile("\\s*(RECURSIVE\\b|\\w+\\s*(\\([^()]*\\)|\\[[^\\]]*])?\\s*==)");
-
-    private static final Pattern DECLARATION = Pattern.compile("\\b(VARIABLES?|CONSTANTS?|INSTANCE|LOCAL|ASSUME)\\s");
-
-    /** The lines by which a file is a module of its own, so that it opens in an editor. */
-    private static final Pattern FRAME =
-            Pattern.compile("(?m)^[ \\t]*(-{4,}[ \\t]*MODULE\\b.*|EXTENDS\\b.*|={4,}(?s:.*))");
-
     private static final Pattern PLACE = Pattern.compile(MODULE + "\\.tla:(\\d+)");
 
     private final SpecFiles files;
@@ -67,16 +62,27 @@ public final class Formulas {
     /** By the name of each formula, the variables and constants that it reads. */
     private final Map<String, Set<String>> reads = new LinkedHashMap<>();
 
+    private final List<String> helpers = new ArrayList<>();
+
     private Formulas(SpecFiles files, String source, boolean isOfMembers, SpecTree tree) {
         this.files = files;
         this.source = source;
         this.isOfMembers = isOfMembers;
         this.constants = tree.constants();
-        for (OpDefNode formula : formulas(tree)) {
-            if (formula.getLevel() > LevelConstants.VariableLevel) {
-                throw wrong(Nodes.place(formula.getBody()) + ": " + formula.getName() + " is about steps or runs:"
-                        + " write what holds in each state, without primes, UNCHANGED, [] and <>");
+        List<OpDefNode> own = tree.definitions().stream()
+                .filter(one -> one.getLocation().source().equals(MODULE)
+                        && one.getBody().getLocation().endLine() > 1)
+                .sorted(Comparator.comparing(OpDefNode::getLocation))
+                .toList();
+        Set<Integer> used = new HashSet<>();
+        for (OpDefNode formula : formulas(own)) {
+            if (isAboutSteps(formula.getBody(), new HashSet<>())) {
+                throw wrong(
+                        formula,
+                        "is about steps or runs: write what holds in each state, without primes, UNCHANGED, [] and <>",
+                        source);
             }
+            collectUsed(formula.getBody(), used);
             Set<String> names = new TreeSet<>();
             formula.getBody().getAllParams().stream()
                     .filter(OpDeclNode.class::isInstance)
@@ -84,14 +90,25 @@ public final class Formulas {
             reads.put(formula.getName().toString(), names);
         }
         if (reads.isEmpty()) {
-            throw wrong(source + ": no formula: write one, or definitions without parameters, such as"
-                    + " Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
+            throw new IllegalArgumentException(source + ": no formula: write one, or definitions without parameters,"
+                    + " such as Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
+        }
+        for (OpDefNode definition : own) {
+            String name = definition.getName().toString();
+            if (!reads.containsKey(name) && !used.contains(definition.getUid())) {
+                throw wrong(
+                        definition,
+                        "is used by no formula: remove it, or bind its parameters, as in \\A i \\in Server : ...",
+                        source);
+            } else if (!reads.containsKey(name) && definition.getArity() == 0) {
+                helpers.add(name);
+            }
         }
     }
 
     /**
      * Parses one formula, or definitions. Of these, the formulas are those without parameters that no other definition
-     * uses, except as a conjunct.
+     * uses, except as a conjunct. The others are helpers, and some formula must use each.
      *
      * @param spec the specs, which are not changed
      * @param source the name of the text in messages
@@ -102,21 +119,13 @@ public final class Formulas {
         if (text.length() > MOST_CHARACTERS) {
             throw new IllegalArgumentException(source + ": more than " + MOST_CHARACTERS + " characters of formulas");
         }
-        String body =
-                FRAME.matcher(text.replace("\r\n", "\n").replace("\uFEFF", "")).replaceAll("");
-        String code = COMMENT.matcher(body).replaceAll(" ");
-        Matcher declaration = DECLARATION.matcher(code);
-        if (declaration.find()) {
-            throw new IllegalArgumentException(
-                    source + ": " + declaration.group().strip() + " is not supported: write only"
-                            + " definitions, over the variables and constants of the spec");
-        }
-        boolean hasNames = code.isBlank() || DEFINITIONS.matcher(code).lookingAt();
+        FormulaText own = FormulaText.of(text, source);
         // All that is added is in the first line, so that the user's lines and columns are easy to tell.
         String head = "---- MODULE " + MODULE + " ---- EXTENDS " + (isOfMembers ? membership() : "Raft")
-                + (hasNames ? "" : " " + UNNAMED + " ==");
+                + (own.hasNames() ? "" : " " + UNNAMED + " ==");
         SpecFiles files = spec.copy();
-        Files.writeString(files.root().resolve(MODULE + ".tla"), head + "\n" + body.stripTrailing() + "\n====\n");
+        String body = own.body().stripTrailing();
+        Files.writeString(files.root().resolve(MODULE + ".tla"), head + "\n" + body + "\n====\n");
         try {
             return new Formulas(files, source, isOfMembers, SpecTree.read(files.root(), MODULE));
         } catch (IOException e) {
@@ -134,37 +143,52 @@ public final class Formulas {
                 .collect(Collectors.joining(" ", "RaftMembership ", ""));
     }
 
-    private static List<OpDefNode> formulas(SpecTree tree) {
-        List<OpDefNode> own = tree.definitions().stream()
-                .filter(one -> one.getLocation().source().equals(MODULE)
-                        && one.getBody().getLocation().endLine() > 1)
-                .sorted(Comparator.comparing(OpDefNode::getLocation))
-                .toList();
-        Set<String> helpers = new HashSet<>();
+    private static List<OpDefNode> formulas(List<OpDefNode> own) {
+        Set<Integer> helpers = new HashSet<>();
         for (OpDefNode definition : own) {
             for (SemanticNode conjunct : Nodes.conjuncts(definition.getBody())) {
                 if (definition.getArity() > 0) {
-                    collectOperators(conjunct, helpers);
+                    collectUsed(conjunct, helpers);
                 } else {
-                    Nodes.children(conjunct).forEach(part -> collectOperators(part, helpers));
+                    Nodes.children(conjunct).forEach(part -> collectUsed(part, helpers));
                 }
             }
         }
-        // What a helper is the conjunction of need not hold either.
-        for (int k = own.size() - 1; k >= 0; k--) {
-            if (helpers.contains(own.get(k).getName().toString())) {
-                collectOperators(own.get(k).getBody(), helpers);
-            }
-        }
         return own.stream()
-                .filter(one ->
-                        one.getArity() == 0 && !helpers.contains(one.getName().toString()))
+                .filter(one -> one.getArity() == 0 && !helpers.contains(one.getUid()))
                 .toList();
     }
 
-    private static void collectOperators(SemanticNode node, Set<String> names) {
-        names.add(Nodes.operator(node));
-        Nodes.children(node).forEach(part -> collectOperators(part, names));
+    /**
+     * Adds the definitions that a node uses, also through others. It goes by the parser's numbers for them, since a LET or
+     * a quantifier may have the name of a later definition.
+     */
+    private static void collectUsed(SemanticNode node, Set<Integer> used) {
+        OpDefNode definition = definition(node);
+        if (definition != null && definition.getLocation().source().equals(MODULE) && used.add(definition.getUid())) {
+            collectUsed(definition.getBody(), used);
+        }
+        Nodes.children(node).forEach(part -> collectUsed(part, used));
+    }
+
+    /** Looks at each part, since the parser takes some operators, such as {@code *}, for constant whatever they get. */
+    private static boolean isAboutSteps(SemanticNode node, Set<Integer> seen) {
+        if (!seen.add(node.getUid()) || Nodes.operator(node).equals("ENABLED")) {
+            return false;
+        }
+        OpDefNode definition = definition(node);
+        return (node instanceof LevelNode part && part.getLevel() > LevelConstants.VariableLevel)
+                || (definition != null && isAboutSteps(definition.getBody(), seen))
+                || Nodes.children(node).stream().anyMatch(child -> isAboutSteps(child, seen));
+    }
+
+    /** The definition that a node applies, or passes as an argument; null if none, or a built-in one. */
+    private static @Nullable OpDefNode definition(SemanticNode node) {
+        return node instanceof OpArgNode argument
+                        && argument.getOp() instanceof OpDefNode passed
+                        && passed.getKind() != ASTConstants.BuiltInKind
+                ? passed
+                : Nodes.ownDefinition(node);
     }
 
     /** The parser's error, with what to write instead. */
@@ -191,8 +215,9 @@ public final class Formulas {
         return plain;
     }
 
-    private IllegalArgumentException wrong(String message) {
-        return new IllegalArgumentException(located(message));
+    private static IllegalArgumentException wrong(OpDefNode definition, String what, String source) {
+        String place = located(Nodes.place(definition.getBody()), source);
+        return new IllegalArgumentException(place + ": " + definition.getName() + " " + what);
     }
 
     /** A message in which places in the module are places in the user's text. */
@@ -210,6 +235,11 @@ public final class Formulas {
     /** The names of the formulas, in the order of the text. */
     public List<String> names() {
         return List.copyOf(reads.keySet());
+    }
+
+    /** The definitions without parameters that are not checked by themselves, because formulas use them as a part. */
+    public List<String> helpers() {
+        return List.copyOf(helpers);
     }
 
     /** The variables and constants on which a formula depends. */

@@ -98,7 +98,9 @@ final class Grounding {
         if (declares("voters")) {
             enumerateSetsOfServers();
         }
-        facts.forEach(fact -> assume(ground(fact, Map.of())));
+        for (SExpression fact : facts) {
+            assume(ground(fact, Map.of()));
+        }
         breakSymmetry();
     }
 

@@ -42,7 +42,9 @@ final class StateReader {
                 wanted.put(constant, value);
             }
         }
-        variables.forEach((name, kind) -> wanted.put(name, variable(kind, name, List.of(), List.of())));
+        for (Map.Entry<String, Kind> each : variables.entrySet()) {
+            wanted.put(each.getKey(), variable(each.getValue(), each.getKey(), List.of(), List.of()));
+        }
     }
 
     /** The values by name. */

@@ -44,10 +44,54 @@ class FormulasTest {
                 Second == TRUE
                 Both == First /\\ Second
                 ====
-                not a part of it
+                \\* Last modified: THEOREM (* on a Monday
                 """);
         assertEquals(List.of("First", "Second", "Both"), formulas.names());
         assertTrue(formulas.reads("Both").contains("messages"));
+        assertEquals(List.of("Asked", "Leads", "Busy"), formulas.helpers());
+    }
+
+    @Test
+    void productReadsItsFactors() throws IOException {
+        Formulas formulas = parse("Twice(i) == 2 * currentTerm[i]\nA == \\A i \\in Server : Twice(i) * 1 < 4");
+        assertEquals(Set.of("Server", "currentTerm"), formulas.reads("A"));
+    }
+
+    @Test
+    void localNameHidesNoFormula() throws IOException {
+        Formulas formulas = parse("""
+                A == \\A i \\in Server : LET B == Len(log[i]) IN commitIndex[i] <= B
+                C == \\E D \\in Server : role[D] = Leader
+                Has(E) == E = E
+                B == FALSE
+                D == FALSE
+                E == Has(1)
+                """);
+        assertEquals(List.of("A", "C", "B", "D", "E"), formulas.names());
+    }
+
+    @Test
+    void frameAndCommentsHideNoFormula() throws IOException {
+        Formulas formulas = parse("""
+                (* First *) ---- MODULE Mine ---- EXTENDS Raft,
+                    Naturals A == "(* ====" # "THEOREM"
+                (* (* nested *)
+                ==== AXIOM *)
+                B == FALSE
+                """);
+        assertEquals(List.of("A", "B"), formulas.names());
+    }
+
+    @Test
+    void helperMayBePassedAsAnArgument() throws IOException {
+        Formulas formulas = parse("""
+                Least == 1
+                IsOld(e) == e.term = 1
+                IsNew(e) == e.term > Least
+                A == \\A i \\in Server : SelectSeq(log[i], IsOld) # SelectSeq(log[i], LAMBDA e : IsNew(e))
+                """);
+        assertEquals(List.of("A"), formulas.names());
+        assertEquals(List.of("Least"), formulas.helpers());
     }
 
     @Test
@@ -64,8 +108,20 @@ class FormulasTest {
             "A i in Server : role[i] = Leader"                 | mine.tla:1:    | single quotes
             "\\A log \\in Server : TRUE"                       | mine.tla:1:4:  | another name
             "\\A i \\in Server : currentTerm'[i] >= 0"         | mine.tla:1:    | without primes
+            "\\A i \\in Server : commitIndex'[i] * 1 = 0"      | mine.tla:1:    | without primes
+            "LET N(v) == v' IN 2 * N(log) = 0"                 | mine.tla:1:    | without primes
             "[]TypeOK"                                         | mine.tla:1:    | without primes
             "A == TRUE\\nASSUME FALSE"                         | mine.tla:      | only definitions
+            "A == TRUE\\nTHEOREM FALSE"                        | mine.tla:2:    | only definitions
+            "A == TRUE\\nLEMMA(FALSE)"                         | mine.tla:2:    | only definitions
+            "A == TRUE AXIOM FALSE"                            | mine.tla:1:    | only definitions
+            "A == TRUE\\nASSUMPTION FALSE"                     | mine.tla:2:    | only definitions
+            "A == TRUE\\n=========\\nB == FALSE"               | mine.tla:3:    | move it up
+            "A == TRUE ==== B == FALSE"                        | mine.tla:1:    | move it up
+            "A == TRUE\\nB(i) == role[i] # Leader"             | mine.tla:2:    | used by no formula
+            "A == TRUE\\nB == FALSE\\nC(i) == B"               | mine.tla:2:    | used by no formula
+            "A == TRUE\\nA == FALSE"                           | mine.tla:      | another name
+            "A == TRUE\\nTypeOK == FALSE"                      | mine.tla:      | another name
             "Helper(i) == TRUE"                                | mine.tla:      | no formula
             " "                                                | mine.tla:      | no formula
             """)

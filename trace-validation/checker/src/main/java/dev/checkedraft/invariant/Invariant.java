@@ -37,7 +37,7 @@ public final class Invariant {
 
     /**
      * Parses a formula over the variables of {@code Raft.tla}, or several definitions, as {@code raft invariant} takes
-     * them.
+     * them. A definition that another uses other than as a conjunct is a helper, and is not checked by itself.
      *
      * @throws IllegalArgumentException if it is no such text; the message has the line and the column
      */
@@ -54,10 +54,10 @@ public final class Invariant {
      * Makes a random run of 1 to 7 servers with all faults. The same seed gives the same run.
      *
      * @throws AssertionError if a formula is false after some step, or has no value there. The message has a shortened
-     *     run, in words and as text for {@link Schedule#parse}
+     *     run, in words and as text for {@link Schedule#parse}. Also if the run does not show what a formula reads
      */
     public void mustHoldInRandomRun(long seed) {
-        runs.randomRun(seed, formulas.names()).values().forEach(Invariant::fail);
+        mustHold(runs.randomRun(seed, formulas.names()));
     }
 
     /**
@@ -65,22 +65,24 @@ public final class Invariant {
      *
      * @throws AssertionError as {@link #mustHoldInRandomRun} does; and if the run does not show what a formula reads, like
      *     the entries of a log after a snapshot
-     * @throws IllegalArgumentException if the schedule changes voters, and this invariant is not {@link #ofMembers}
+     * @throws IllegalArgumentException if the schedule changes voters, and this invariant is not {@link #ofMembers}; or
+     *     if it has a {@code base-term}, since its trace then has other terms and indexes than the servers
      */
     public void mustHold(Schedule schedule) {
         if (schedule.setup().voters() > 0 && !formulas.isOfMembers()) {
             throw new IllegalArgumentException("the voters of this schedule change: use Invariant.ofMembers");
         }
-        for (String name : formulas.names()) {
-            FailingRun failing = runs.shortest(schedule, name);
-            if (failing != null) {
-                fail(failing);
-            }
-            String omitted = runs.omitted(schedule, name);
-            if (omitted != null) {
-                throw new AssertionError(name + " cannot be checked after each step: " + omitted);
-            }
+        if (schedule.setup().baseTerm() > 0) {
+            throw new IllegalArgumentException("a run must begin in the initial state: remove base-term and base-log");
         }
+        mustHold(runs.wholeRun(schedule, formulas.names()));
+    }
+
+    static void mustHold(RunSearch.Outcome outcome) {
+        outcome.failing().values().forEach(Invariant::fail);
+        outcome.omitted().forEach((name, why) -> {
+            throw new AssertionError(name + " cannot be checked after each step: " + why);
+        });
     }
 
     private static void fail(FailingRun run) {

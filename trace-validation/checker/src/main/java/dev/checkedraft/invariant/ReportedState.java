@@ -13,6 +13,7 @@ import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -32,6 +33,12 @@ final class ReportedState {
 
     /** A formula looks at all messages after each step, so the time would grow with the square of a longer trace. */
     private static final int MOST_MESSAGES = 5_000;
+
+    /** The constants that have what has occurred in entries so far. They are known as long as all logs are. */
+    private static final Set<String> OF_ENTRIES = Set.of("Value", "Configurations");
+
+    /** What the format implies only of a server that starts as a follower. */
+    private static final List<String> OF_LEADERS = List.of("matchIndex", "votesGranted", "votesRefused");
 
     private static final TlaValue NIL = new TlaValue.Atom("Nil");
     private static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
@@ -54,7 +61,10 @@ final class ReportedState {
     ReportedState(TraceHeader header, State state, Set<String> wanted, boolean isOfMembers) {
         this.header = header;
         this.state = state;
-        this.wanted = wanted;
+        this.wanted = new HashSet<>(wanted);
+        if (!Collections.disjoint(wanted, OF_ENTRIES)) {
+            this.wanted.add("log");
+        }
         TlaValue servers = set(header.servers().stream().map(TlaValue.Atom::new).toList());
         state.set("Server", servers);
         state.set("Value", NONE);
@@ -74,10 +84,12 @@ final class ReportedState {
         state.set("votesRefused", forAll(NONE));
         state.set("matchIndex", forAll(forAll(number(0L))));
         state.set(MESSAGES, NONE);
-        header.initial().forEach((server, fields) -> fields.forEach((name, value) -> report(server, name, value)));
-        // In the initial state, an index that is not given is 0.
-        header.initial().keySet().forEach(server -> remember("matchIndex", server));
-        header.witnesses().forEach(server -> forget("log", server, server + " is a witness, whose log has no values"));
+        for (Map.Entry<String, Map<String, Object>> initial : header.initial().entrySet()) {
+            begin(initial.getKey(), initial.getValue());
+        }
+        for (String server : header.witnesses()) {
+            forget("log", server, server + " is a witness, whose log has no values");
+        }
         if (!header.initial().isEmpty()) {
             forgetMessages("the trace begins in the middle of a run, without the messages sent before");
         } else if (header.omits().contains("SendAppendEntries")
@@ -113,6 +125,8 @@ final class ReportedState {
                 forget(field, server, "the trace does not report " + field);
             }
         }
+        noteEntries(event.msg());
+        noteEntries(event.sent());
         if (wanted.contains(MESSAGES) && whyUnknown(Set.of(MESSAGES)) == null) {
             send(event);
         }
@@ -120,6 +134,17 @@ final class ReportedState {
     }
 
     // --------------------------------------------------------------------------------------------------------- servers
+
+    private void begin(String server, Map<String, Object> fields) {
+        if (fields.getOrDefault("role", "").equals("Leader")) {
+            for (String field : OF_LEADERS) {
+                if (!header.observes().contains(field) || header.late().contains(field)) {
+                    forget(field, server, "the trace does not report " + field + " of " + server + ", which leads");
+                }
+            }
+        }
+        fields.forEach((name, value) -> report(server, name, value));
+    }
 
     private void report(String server, String field, Object value) {
         if (!wanted.contains(field)) {
@@ -172,6 +197,9 @@ final class ReportedState {
 
     private void forget(String variable, String server, String why) {
         unknown.computeIfAbsent(variable, first -> new LinkedHashMap<>()).putIfAbsent(server, why);
+        if (variable.equals("log")) {
+            OF_ENTRIES.forEach(constant -> forget(constant, "", why));
+        }
     }
 
     private void remember(String variable, String server) {
@@ -244,7 +272,19 @@ final class ReportedState {
 
     // ---------------------------------------------------------------------------------------------------------- values
 
-    /** The constants Value and Configurations have what has occurred so far. */
+    /** So that the constants are the same whether or not some formula reads the messages. */
+    private void noteEntries(@Nullable Map<String, Object> message) {
+        boolean isWanted = !Collections.disjoint(wanted, OF_ENTRIES);
+        if (isWanted && message != null && message.get("entries") instanceof List<?> entries) {
+            for (Object each : entries) {
+                if (each instanceof Entry entry) {
+                    entry(entry);
+                }
+            }
+        }
+    }
+
+    /** Also adds its value to the constants. */
     private TlaValue entry(Entry entry) {
         Voters voters = entry.voters();
         TlaValue value = NO_OP;

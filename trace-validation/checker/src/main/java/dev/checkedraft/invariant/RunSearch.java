@@ -41,6 +41,14 @@ public final class RunSearch {
         }
     }
 
+    /**
+     * What a run has shown, by formula.
+     *
+     * @param failing shortened
+     * @param omitted why a formula could not be evaluated in some state
+     */
+    public record Outcome(Map<String, FailingRun> failing, Map<String, String> omitted) {}
+
     private final Formulas formulas;
     private final Evaluator evaluator;
 
@@ -54,9 +62,12 @@ public final class RunSearch {
         return new FormulaMonitor(formulas, evaluator, names, header);
     }
 
-    /** Makes the random run with this seed, of 1 to 7 servers; returns by formula those that fail in it, shortened. */
-    public Map<String, FailingRun> randomRun(long seed, List<String> names) {
-        Plan plan = formulas.isOfMembers() ? Plan.ofMembers(seed, STEPS) : Plan.of(seed, STEPS);
+    /** Makes the random run with this seed, of 1 to 7 servers. */
+    public Outcome randomRun(long seed, List<String> names) {
+        return randomRun(formulas.isOfMembers() ? Plan.ofMembers(seed, STEPS) : Plan.of(seed, STEPS), names);
+    }
+
+    Outcome randomRun(Plan plan, List<String> names) {
         FormulaMonitor monitor = monitor(names, plan.setup());
         Schedule schedule;
         try (Simulation simulation = new Simulation(plan.setup(), monitor, StepChecker.NONE)) {
@@ -64,14 +75,31 @@ public final class RunSearch {
             plan.run(simulation, UnaryOperator.identity());
             schedule = simulation.outcome(null).schedule();
         }
+        return outcome(monitor, schedule);
+    }
+
+    /** Runs a schedule to its end. */
+    Outcome wholeRun(Schedule schedule, List<String> names) {
+        FormulaMonitor monitor = monitor(names, schedule.setup());
+        try (Simulation simulation = new Simulation(schedule.setup(), monitor, StepChecker.NONE)) {
+            schedule.decisions().forEach(simulation::step);
+        }
+        return outcome(monitor, schedule);
+    }
+
+    private Outcome outcome(FormulaMonitor monitor, Schedule schedule) {
         Map<String, FailingRun> failing = new LinkedHashMap<>();
+        Map<String, String> omitted = new LinkedHashMap<>();
         for (FormulaMonitor.Watch watch : monitor.watches()) {
             FailingRun run = watch.failure() == null ? null : shortest(schedule, watch.name());
+            String why = watch.omitted();
             if (run != null) {
                 failing.put(watch.name(), run);
+            } else if (why != null) {
+                omitted.put(watch.name(), why);
             }
         }
-        return failing;
+        return new Outcome(failing, omitted);
     }
 
     /** Runs a schedule; if the formula fails, returns the shortest schedule that is found to fail alike. Else null. */
@@ -88,16 +116,6 @@ public final class RunSearch {
 
     private static boolean isAlike(@Nullable FailingRun run, FailingRun first) {
         return run != null && run.failure.isFalse() == first.failure.isFalse();
-    }
-
-    /** Why the formula cannot be evaluated in some state of this schedule's run; null if it can in all. */
-    @Nullable
-    String omitted(Schedule schedule, String name) {
-        FormulaMonitor monitor = monitor(List.of(name), schedule.setup());
-        try (Simulation simulation = new Simulation(schedule.setup(), monitor, StepChecker.NONE)) {
-            schedule.decisions().forEach(simulation::step);
-        }
-        return monitor.watches().get(0).omitted();
     }
 
     /** Runs a schedule until the formula fails; null if it does not. */

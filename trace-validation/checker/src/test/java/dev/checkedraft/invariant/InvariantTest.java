@@ -5,6 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.sim.search.RandomSchedules.Plan;
+import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -51,6 +57,24 @@ class InvariantTest {
         Schedule shortest = Schedule.parse(message.substring(message.lastIndexOf("\n\n")));
         assertEquals(1, shortest.size(), message);
         MATCH.mustHold(election);
+    }
+
+    @Example
+    void randomRunSaysWhatItOmits() throws IOException {
+        String text = "Sent == Cardinality(messages) >= 0\nServers == Server # {}";
+        Formulas formulas = Formulas.parse(SpecFiles.extract(), text, "formula", false);
+        Schedule many = Schedule.parse("nodes 9\n" + "timeout n1\n".repeat(630));
+        Plan plan = new Plan(many.setup(), Plan.of(1, 0).profile(), 1, many.size(), many.decisions(), List.of());
+        RunSearch.Outcome outcome = new RunSearch(formulas).randomRun(plan, formulas.names());
+        assertEquals(Map.of("Sent", "the trace has more than 5000 different messages"), outcome.omitted());
+        String message = assertThrows(AssertionError.class, () -> Invariant.mustHold(outcome))
+                .getMessage();
+        assertTrue(message.startsWith("Sent cannot be checked"), message);
+    }
+
+    @Example
+    void refusesAScheduleThatBeginsInALaterTerm() {
+        assertThrows(IllegalArgumentException.class, () -> MATCH.mustHold(Schedule.parse("nodes 3\nbase-term 5\n")));
     }
 
     @Example

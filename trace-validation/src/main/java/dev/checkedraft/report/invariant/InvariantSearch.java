@@ -53,6 +53,9 @@ public final class InvariantSearch {
     /** For each formula, where it was found to hold. */
     private final Map<String, List<String>> holds = new HashMap<>();
 
+    /** For each formula, the number of runs that omit what it reads in some state. */
+    private final Map<String, Integer> incomplete = new HashMap<>();
+
     private int runsMade;
 
     /** Why nothing can be proved; null if the prover can be used. */
@@ -124,7 +127,9 @@ public final class InvariantSearch {
                 && (given != null || processorTime() < end)
                 && !evaluable().isEmpty()) {
             line.show("%,d random runs", runsMade);
-            core.randomRun(++runsMade, evaluable()).forEach((name, failing) -> {
+            RunSearch.Outcome outcome = core.randomRun(++runsMade, evaluable());
+            outcome.omitted().keySet().forEach(name -> incomplete.put(name, incomplete.getOrDefault(name, 0) + 1));
+            outcome.failing().forEach((name, failing) -> {
                 if (failing.failure().isFalse()) {
                     answers.put(name, refuted(failing));
                 } else {
@@ -258,11 +263,12 @@ public final class InvariantSearch {
             return withoutValue(noValue);
         }
         List<String> details = new ArrayList<>();
-        if (runsMade > 0) {
+        int complete = runsMade - incomplete.getOrDefault(name, 0);
+        if (complete > 0) {
             details.add(String.format(
                     Locale.ROOT,
                     "It holds after each step of %,d random runs of the core, with up to 7 servers.",
-                    runsMade));
+                    complete));
         }
         details.addAll(holds.getOrDefault(name, List.of()));
         String unsupported = proof == null ? null : proof.unsupported(name);

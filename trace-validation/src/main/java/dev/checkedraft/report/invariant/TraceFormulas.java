@@ -160,6 +160,9 @@ public final class TraceFormulas {
         for (Watch watch : monitor.watches()) {
             results.add(failed.getOrDefault(watch.name(), held(watch, states)));
         }
+        for (String name : spec.formulas.helpers()) {
+            results.add(new Result(name, ExitCode.OK, 0, List.of(name + " is not checked, since it is a helper")));
+        }
         return results;
     }
 
