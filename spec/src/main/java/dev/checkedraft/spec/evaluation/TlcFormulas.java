@@ -92,7 +92,7 @@ final class TlcFormulas {
         if (node instanceof LetInNode let) {
             return failure(let.getBody(), context, bound);
         } else if (node instanceof SubstInNode instance) {
-            return failure(instance.getBody(), within(instance, context), bound);
+            return inBody(instance.getBody(), within(instance, context), bound);
         }
         if (!(node instanceof OpApplNode application)) {
             return null;
@@ -101,7 +101,7 @@ final class TlcFormulas {
         OpDefNode definition = Nodes.ownDefinition(node);
         if (definition != null) {
             // An operator with arguments says more by its name than by its parts.
-            return args.length == 0 ? failure(definition.getBody(), context, bound) : null;
+            return args.length == 0 ? inBody(definition.getBody(), context, bound) : null;
         }
         return switch (Nodes.operator(node)) {
             case "$ConjList", "\\land" -> inConjuncts(application, context, bound);
@@ -111,6 +111,11 @@ final class TlcFormulas {
             case "$BoundedForall" -> inInstances(application, context, bound);
             default -> null;
         };
+    }
+
+    /** An instance's substitution is no part to show: its text is that of the INSTANCE. */
+    private @Nullable Failure inBody(SemanticNode body, Context context, Map<String, TlaValue> bound) {
+        return body instanceof SubstInNode ? inPart(body, context, bound) : failure(body, context, bound);
     }
 
     private @Nullable Failure inConjuncts(OpApplNode node, Context context, Map<String, TlaValue> bound) {
