@@ -75,38 +75,38 @@ macro "by_witness" : tactic => `(tactic|
     Witness.commits⟩)
 
 theorem _root_.proof : Claim where
-  «Raft!Safety» β _ spec := by
+  «Raft!Safety holds» β _ spec := by
     let := OfRaft.quorums
     unfold Raft!Spec at spec
     have run : Run β := by is_run OfRaft.next
     simp only [run.typeOK, run.invariants, and_self, implies_true]
-  «RaftProperties!THEOREM1» β _ spec := by
+  «RaftProperties!THEOREM1 holds» β _ spec := by
     let := OfRaft.quorums
     unfold RaftProperties!HistorySpec at spec
     have : Run β := by is_run OfRaft.next
     have run : RecordedRun β := by is_recorded
     simp only [run.invariants, run.properties, run.committedEntriesSurvive, and_self, implies_true]
-  «RaftMembership!Safety» β assumed spec := by
+  «RaftMembership!Safety holds» β assumed spec := by
     have : OfMembership.Proper := by clear spec; constructor <;> simp_all
     let := OfMembership.quorums
     unfold RaftMembership!Spec at spec
     have run : Run β := by is_run OfMembership.next
     simp only [run.invariants, and_self, implies_true]
-  «RaftMembershipProperties!MembersSafety» β assumed spec := by
+  «RaftMembershipProperties!MembersSafety holds» β assumed spec := by
     have : OfMembership.Proper := by clear spec; constructor <;> simp_all
     let := OfMembership.quorums
     unfold RaftMembershipProperties!MembersSpec at spec
     have : Run β := by is_run OfMembership.next
     have run : RecordedRun β := by is_recorded
     simp only [run.invariants, run.properties, and_self, implies_true]
-  «RaftMembership!Config!isConfiguration» l := by
+  «RaftMembership!Config is a configuration» l := by
     have last := (OfMembership.lastConfig_spec l).1
     dsimp only
     split
     · exact ⟨_, rfl⟩
     · obtain ⟨-, -, config, -, is⟩ := last.resolve_left ‹_›
       exact ⟨config, is.symm⟩
-  «Raft!Safety!witness» := by by_witness
-  «RaftProperties!THEOREM1!witness» := by by_witness
-  «RaftMembership!Safety!witness» := by by_witness
-  «RaftMembershipProperties!MembersSafety!witness» := by by_witness
+  «Raft!Safety has a witness» := by by_witness
+  «RaftProperties!THEOREM1 has a witness» := by by_witness
+  «RaftMembership!Safety has a witness» := by by_witness
+  «RaftMembershipProperties!MembersSafety has a witness» := by by_witness

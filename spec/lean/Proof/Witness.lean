@@ -78,5 +78,6 @@ theorem steps : ∀ τ, IsStep (run τ) (run (τ + 1))
 
 theorem init : Raft!Init (run 0) ∧ RaftProperties!HistoryInit (run 0) := by decide +kernel
 
-theorem commits : ∃ (τ : Nat) (i j : ServerId), i ≠ j ∧ (run τ).commitIndex i > 0 :=
+theorem commits : ∃ (τ : Nat) (i j : ServerId),
+    i ≠ j ∧ (run 0).commitIndex i = 0 ∧ (run τ).commitIndex i > 0 :=
   ⟨6, leader, follower, by decide +kernel⟩

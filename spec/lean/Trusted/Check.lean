@@ -12,7 +12,16 @@ open Lean
 
 def standardAxioms : List Name := [``propext, ``Classical.choice, ``Quot.sound]
 
-def isOfLean (module : Name) : Bool := module.getRoot ∈ [`Init, `Std, `Lean]
+/-- Lean takes the parts of a module's name as parts of a path, so others could lead anywhere. -/
+def isPlain : Name → Bool
+  | .anonymous => true
+  | .str parent part => isPlain parent && !part.isEmpty && part.all fun c => c.isAlphanum || c == '_'
+  | .num .. => false
+
+/-- Only these modules are not checked anew. What counts is where the file really is. -/
+def isOfLean (library : System.FilePath) (module : Name) : IO Bool := do
+  let file ← IO.FS.realPath (← findOLean module)
+  return module.getRoot ∈ [`Init, `Std, `Lean] && library.components.isPrefixOf file.components
 
 /-- Adds a declaration, and all that it rests on. -/
 partial def visit (env : Kernel.Environment) (name : Name) : StateM NameSet Unit := do
@@ -22,19 +31,24 @@ partial def visit (env : Kernel.Environment) (name : Name) : StateM NameSet Unit
       visit env used
 
 def check (folder : System.FilePath) : IO (List Name) := do
+  let library ← IO.FS.realPath (← getLibDir (← findSysroot))
   -- Lean's own modules come first, so that no file in the folder can replace them.
-  searchPathRef.set ((← getBuiltinSearchPath (← findSysroot)) ++ [folder])
+  searchPathRef.set [library, folder]
   -- This fails if the proof declares a name of the printed spec a second time.
   let loaded ← importModules #[{module := `Printed.Spec}, {module := `Proof}] {}
   let mut declared : Std.HashMap Name ConstantInfo := {}
+  let mut ofLean : Array Import := #[]
   for module in loaded.header.moduleNames, data in loaded.header.moduleData do
-    unless isOfLean module do
+    unless isPlain module do
+      throw (.userError s!"{module} is no plain name of a module")
+    if ← isOfLean library module then
+      ofLean := ofLean.push {module}
+    else
       unless data.constNames == data.constants.map (·.name) do
         throw (.userError s!"{module} declares other names than it lists")
       -- Two modules may both have a lemma that Lean generates. The printed spec comes first.
       for info in data.constants do
         declared := declared.insertIfNew info.name info
-  let ofLean := (loaded.header.moduleNames.filter isOfLean).map fun module => ({module} : Import)
   let env := (← (← importModules ofLean {}).replay declared).toKernelEnv
   let some (.thmInfo proof) := env.find? `proof
     | throw (.userError "there is no theorem `proof`")

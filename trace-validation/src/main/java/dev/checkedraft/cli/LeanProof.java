@@ -21,7 +21,7 @@ import picocli.CommandLine.Model.OptionSpec;
 final class LeanProof {
     private static final Pattern ERROR = Pattern.compile("(?m)^error: (\\S+\\.lean):(\\d+):\\d+: (.*)");
     private static final Pattern DECLARATION =
-            Pattern.compile("^(?:@\\[.*] )?(?:theorem|def) ([^\\s:]+)|^ {2}«(\\S+!\\S+)»");
+            Pattern.compile("^(?:@\\[.*] )?(?:theorem|def) ([^\\s:]+)|^ {2}«(\\S+![^»]+)»");
 
     private LeanProof() {}
 

@@ -122,7 +122,7 @@ public final class LeanProject {
         if (!spec.succeeded) {
             return new Verdict(Result.UNTYPED, spec.output);
         }
-        // Compiling a proof runs it as a program, which could write files.
+        // Compiling a proof runs it as a program, which could write files. Only a sandbox stops one that is hostile.
         String judge = Files.readString(packaged.resolve("Trusted/Check.lean"));
         String toolchain = Files.readString(packaged.resolve("lean-toolchain"));
         Map<Path, byte[]> statement = new HashMap<>();

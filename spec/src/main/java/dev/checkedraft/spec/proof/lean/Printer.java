@@ -58,8 +58,12 @@ final class Printer {
                     "Configurations \\subseteq SUBSET SUBSET Server",
                     "(IsSubset Configurations (SUBSET (SUBSET Server)))"));
 
-    /** Some run of each THEOREM must do this, or it might be true because nothing can happen. */
-    private static final String COMMITS = "∃ (τ : Nat) (i j : ServerId), i ≠ j ∧ (β τ).commitIndex i > 0";
+    /**
+     * Some run of each THEOREM must do this, or it might be true because nothing can happen. It takes a step of the spec, since
+     * the spec must give commitIndex all its values.
+     */
+    private static final String COMMITS =
+            "∃ (τ : Nat) (i j : ServerId), i ≠ j ∧ (β 0).commitIndex i = (0 : Int) ∧ (β τ).commitIndex i > 0";
 
     /** By the level of a definition: its first parameters, and the states that it may read. */
     private static final List<String> BINDERS = List.of("", " (σ : State)", " (σ σ' : State)", " (β : Nat → State)");
@@ -119,6 +123,9 @@ final class Printer {
         if (!Symbols.builtIn(theorem).equals("=>")) {
             throw unknown(theorem, "a THEOREM that does not have the form Spec => Property");
         }
+        if (Stream.of(module.getVariableDecls()).noneMatch(one -> one.getName().equals("commitIndex"))) {
+            throw unknown(theorem, "a THEOREM whose module lacks the variable commitIndex, which its witness needs,");
+        }
         Scope start = new Scope(Scope.START, Instance.NONE, Set.of(), "");
         SemanticNode spec = arguments(theorem)[0];
         String assumed = assumptions(module, theorem);
@@ -136,14 +143,14 @@ final class Printer {
             }
         }
         theorems.add(Nodes.place(theorem));
-        claim(name, "∀ [Constants] (β : Nat → State),\n%s →\n%s →\n%s".formatted(assumed, hypothesis, conclusion));
-        claim(
-                name + "!witness",
-                "∃ (_ : Constants) (β : Nat → State),\n%s ∧\n%s ∧\n%s".formatted(assumed, hypothesis, COMMITS));
+        String holds = "∀ [Constants] (β : Nat → State),\n%s →\n%s →\n%s".formatted(assumed, hypothesis, conclusion);
+        String witness = "∃ (_ : Constants) (β : Nat → State),\n%s ∧\n%s ∧\n%s".formatted(assumed, hypothesis, COMMITS);
+        claim(name + " holds", theorem, holds);
+        claim(name + " has a witness", theorem, witness);
     }
 
-    private void claim(String name, String formula) {
-        claim.append("  «%s» :\n%s".formatted(name, indented(formula)));
+    private void claim(String name, SemanticNode node, String formula) {
+        claim.append("  «%s» :\n%s".formatted(Name.CLAIM.checked(name, node), indented(formula)));
     }
 
     /** The ASSUMEs of a module and of those that it extends, except those that the types hold, which it must have. */
@@ -167,13 +174,13 @@ final class Printer {
 
     /** Prints a definition after those that it uses, unless that is done. A formula also gets a way to be evaluated. */
     void define(Definition definition) {
-        String name = definition.name();
         LevelNode body = definition.body();
+        String name = Name.DEFINITION.checked(definition.name(), body);
         Definition before = printed.putIfAbsent(name, definition);
         if (before != null && before.equals(definition)) {
             return;
-        } else if (before != null || !name.matches("[A-Za-z]\\w*(![A-Za-z]\\w*)+")) {
-            throw unknown(body, "the name " + name + ", or a second definition with it,");
+        } else if (before != null) {
+            throw unknown(body, "a second definition with the name " + name);
         }
         int level = Assignments.level(definition);
         if (level == LevelConstants.TemporalLevel && !definition.parameters().isEmpty()) {
@@ -187,7 +194,8 @@ final class Printer {
         String type = types.of("result").getOrDefault(name, isFormula ? "Prop" : "");
         if (type.equals("Configuration")) {
             claim(
-                    name + "!isConfiguration",
+                    name + " is a configuration",
+                    body,
                     "∀ [Constants]%s, ∃ config, (%s : ValueId) = ValueId.of config".formatted(head, text));
             text = "AsConfiguration (%s : ValueId)".formatted(text);
         }

@@ -55,11 +55,8 @@ record Scope(List<String> states, Instance instance, Set<SymbolNode> bound, Stri
         return "β";
     }
 
-    /** A bound name in Lean. It ends with "_", as no keyword does, and no other name that the printer prints. */
+    /** A bound name in Lean. */
     static String name(SymbolNode symbol) {
-        if (!symbol.getName().toString().matches("[A-Za-z]\\w*")) {
-            throw Nodes.unknown(symbol, "the name " + symbol.getName());
-        }
-        return symbol.getName() + "_";
+        return Name.BOUND.checked(symbol.getName() + "_", symbol);
     }
 }

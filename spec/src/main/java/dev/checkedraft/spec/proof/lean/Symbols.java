@@ -29,7 +29,7 @@ final class Symbols {
         static final Instance NONE = new Instance("", Map.of());
     }
 
-    /** A definition as an instance has it. Its name in Lean contains a "!", so no bound name can capture it. */
+    /** A definition as an instance has it. */
     record Definition(String name, List<FormalParamNode> parameters, LevelNode body, Instance instance) {}
 
     private Symbols() {}

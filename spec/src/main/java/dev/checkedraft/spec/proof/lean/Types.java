@@ -45,12 +45,12 @@ final class Types {
         }
     }
 
-    /** A field or variable begins with a small letter, since in Lean it would hide a type with its name. */
+    /** The names of parameters and results are only looked up, and never printed. */
     private void add(String kind, String name, String type, int line) {
-        String expected =
-                RECORDS.contains(kind) ? "[a-z]\\w*\\??" : kind.equals("variable") ? "[a-z]\\w*" : "[A-Za-z][\\w!.]*";
-        if (!name.matches(expected)) {
-            throw new IllegalArgumentException("types.txt:" + line + ": expected a name of the form " + expected);
+        boolean isPrinted = RECORDS.contains(kind) || kind.equals("variable");
+        if (isPrinted && !Name.FIELD.fits(RECORDS.contains(kind) ? name.replaceFirst("\\?$", "") : name)) {
+            throw new IllegalArgumentException(
+                    "types.txt:" + line + ": expected a name that begins with a small letter and does not end with _");
         }
         of(kind).put(name, type);
     }
@@ -105,7 +105,7 @@ final class Types {
             of(record).forEach((field, type) -> {
                 if (field.endsWith("?")) {
                     out.append("  «%s» : Option (%s) := Option.none\n".formatted(field, type));
-                    selectors.append("def %1$s.«%2$s» (r : %1$s) := r.«%2$s?».getD (Tla.unspecified (r, \"%2$s\"))\n"
+                    selectors.append("def %1$s.«%2$s» (ρ : %1$s) := ρ.«%2$s?».getD (Tla.unspecified (ρ, \"%2$s\"))\n"
                             .formatted(record, field.replace("?", "")));
                 } else {
                     out.append("  «%s» : %s\n".formatted(field, type));

@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -143,6 +146,29 @@ class PrinterTest {
     }
 
     @Test
+    void noNameIsOfTwoKinds() {
+        Set<Name> seen = EnumSet.noneOf(Name.class);
+        for (int seed = 0; seed < 20_000; seed++) {
+            Random random = new Random(seed);
+            StringBuilder name = new StringBuilder();
+            random.ints(1 + seed % 6, 0, 9).forEach(k -> name.append("aA1_! .»σ".charAt(k)));
+            List<Name> kinds = Stream.of(Name.values())
+                    .filter(kind -> kind.fits(name.toString()))
+                    .toList();
+            assertTrue(kinds.size() <= 1, "seed " + seed + ": " + name + " is " + kinds);
+            seen.addAll(kinds);
+        }
+        assertEquals(EnumSet.allOf(Name.class), seen);
+    }
+
+    /** Its witness could give the variable any values. */
+    @Test
+    void refusesATheoremOfAModuleWithoutCommitIndex() throws IOException {
+        spec.append("ReplicatedLog.tla", "THEOREM Spec => TRUE");
+        assertRefused("lacks the variable commitIndex");
+    }
+
+    @Test
     void blanksInTheTableAreNoName() {
         assertEquals(Map.of("x", "Bool"), new Types(List.of("variable x  : Bool")).of("variable"));
     }
@@ -176,10 +202,10 @@ class PrinterTest {
         assertTrue(message.contains(reason) && message.matches(".* at \\w+\\.tla:\\d+"), message);
     }
 
-    /** The field of the printed claim with this name. */
+    /** The field of the printed claim that says that the THEOREM with this name holds. */
     private String claim(String name) throws IOException {
         String text = spec.print();
-        int start = text.indexOf("\n  " + name + " :");
+        int start = text.indexOf("\n  " + name.replace("»", " holds» :"));
         assertTrue(start > 0, name);
         return text.substring(start, text.indexOf("\n  «", start + 1));
     }
