@@ -70,7 +70,8 @@ class Section7SnapshotTest {
             InvalidInputException e =
                     assertThrows(InvalidInputException.class, () -> Compaction.snapshotFor(node, "c", applied));
             assertEquals(
-                    "a cannot have applied the entries up to " + applied + ": expected an index from 3 to 5",
+                    "a cannot have applied the entries up to " + applied + ": expected an index from 3 to 5"
+                            + ". After a restart, send the saved snapshot, of index 3",
                     e.getMessage());
         }
         assertNull(Compaction.snapshotFor(node, "c", 3));
