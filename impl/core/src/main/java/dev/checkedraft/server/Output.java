@@ -16,11 +16,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *   <li>Pass on the {@link #answers}. For a read that is done, read the state machine now, or at any later time.
  *   <li>Delete the {@link #unusedSnapshots}.
  * </ol>
+ *
+ * <p>Later Outputs may be saved and sent while steps 3 to 6 of this one are still under way.
  */
 public final class Output {
     private final @Nullable SavedRecord record;
     private final List<Packet> packets;
     private final @Nullable String restore;
+private final long restoreIndex;
     private final List<Command> commands;
     private final long appliedIndex;
     private final List<Answer> answers;
@@ -29,14 +32,14 @@ public final class Output {
     Output(
             @Nullable SavedRecord record,
             List<Packet> packets,
-            @Nullable String restore,
-            List<Command> commands,
+            @Nullable String restore, long restoreIndex, List<Command> commands,
             long appliedIndex,
             List<Answer> answers,
             List<String> unusedSnapshots) {
         this.record = record;
         this.packets = packets;
         this.restore = restore;
+this.restoreIndex = restoreIndex;
         this.commands = commands;
         this.appliedIndex = appliedIndex;
         this.answers = answers;
@@ -67,6 +70,11 @@ public final class Output {
      */
     public @Nullable String restore() {
         return restore;
+    }
+
+    /** The index that the state machine has reached right after the {@link #restore}; 0 if there is none. */
+    public long restoreIndex() {
+        return restoreIndex;
     }
 
     /** The commands to apply, in order. */

@@ -255,7 +255,7 @@ public final class RaftServer {
 
     /**
      * Requests that another voter leads, for example before this server is stopped. It is done when this server has
-     * heard from the successor as the leader. Until the answer, for an election timeout at most, writes are refused.
+     * heard from the successor as the leader. Until the answer, for the longest election timeout at most, writes are refused.
      *
      * @return the number of the request
      */

@@ -91,7 +91,10 @@ public final class ServerBuilder {
         return this;
     }
 
-    /** How many bytes a leader sends to one follower before it waits for an acknowledgement, 8 MiB by default. */
+    /**
+     * How many bytes a leader sends to one follower before it waits for an acknowledgement, 8 MiB by default. A follower
+     * gets no more in one round trip, so it never catches up if clients write more.
+     */
     public ServerBuilder maxBytesInFlight(long bytes) {
         maxBytesInFlight = checked("maxBytesInFlight", bytes, 1, Decoder.LIMIT);
         return this;
@@ -168,8 +171,8 @@ public final class ServerBuilder {
      * @param records the {@link Output#record}s that were saved and not replaced, in their order. Leave out a tail
      *     that a crash left incomplete
      * @param appliedIndex the index up to which the state machine has applied the log: 0 if it starts empty, as one in
-     *     memory does. One on disk saves the index of each command together with its effect, or {@link
-     *     Output#appliedIndex} after a restore
+     *     memory does. One on disk saves the index of each command together with its effect, and {@link
+     *     Output#restoreIndex} together with a snapshot that it restores
      * @throws IllegalArgumentException if the records are damaged, incomplete, of another server or of other first
      *     voters, or if the settings contradict each other or the records
      */

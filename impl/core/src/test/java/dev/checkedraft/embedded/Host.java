@@ -1,5 +1,6 @@
 package dev.checkedraft.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -171,6 +172,9 @@ final class Host {
         if (output.restore() != null) {
             assertTrue(snapshot(output.restore()).index() > machine.index(), "a snapshot takes the state machine back");
             machine = snapshot(output.restore());
+assertEquals(machine.index(), output.restoreIndex());
+} else {
+assertEquals(0, output.restoreIndex());
         }
         for (Command command : output.commands()) {
             assertTrue(command.index() > machine.index(), () -> id + " gets " + command + " twice");
