@@ -37,21 +37,25 @@ sealed interface Body {
         }
     }
 
-    /** @param released whether the candidate stands because it got a {@link TimeoutNow} */
+    /** A request for a vote. It is {@code released} if the candidate stands because it got a {@link TimeoutNow}. */
     record Vote(RequestVote message, boolean released) implements OfCore {}
 
     record VoteResponse(RequestVoteResponse message) implements OfCore {}
 
     /**
+     * Entries, or a heartbeat.
+     *
      * @param attempt how often the leader has begun to send to this follower; the response repeats it
      * @param acknowledged the last index that the follower has acknowledged, by which it notices that it lost data
      */
     record Append(AppendEntries message, long attempt, long acknowledged) implements OfCore {}
 
-    /** @param attempt that of the request; 0 if that was a snapshot, or of an earlier term */
+    /** A response with the request's {@code attempt}; with 0 if that was a snapshot, or of an earlier term. */
     record AppendResponse(AppendEntriesResponse message, long attempt) implements OfCore {}
 
     /**
+     * A snapshot, whose data the caller carries.
+     *
      * @param target the voters of the snapshot or, in joint consensus, the new ones
      * @param name the sender's name for the snapshot
      */
@@ -76,7 +80,7 @@ sealed interface Body {
         }
     }
 
-    /** @param term that of the election which would start; the response repeats it */
+    /** Asks for a PreVote. Its {@code term} is that of the election which would start; the response repeats it. */
     record PreVote(long term, String from, String to, long lastLogIndex, long lastLogTerm) implements Body {}
 
     record PreVoteResponse(long term, String from, String to, boolean voteGranted) implements Body {}

@@ -18,7 +18,7 @@ final class Outbox {
     private final List<Answer> written = new ArrayList<>();
 
     private @Nullable String restore;
-private long restoreIndex = 0;
+    private long restoreIndex = 0;
 
     /** The index that the state machine reaches by the Outputs taken so far, and by the next one. */
     private long appliedIndex;
@@ -74,7 +74,7 @@ private long restoreIndex = 0;
     /** Replaces the state machine. The caller then has no result for the commands that it was about to get. */
     void restore(String snapshot, long index, @Nullable String leader) {
         restore = snapshot;
-restoreIndex = index;
+        restoreIndex = index;
         committedIndex = index;
         commands.clear();
         written.forEach(write -> fail(write.request(), Outcome.UNKNOWN, Reason.NOT_LEADER, leader));
@@ -108,10 +108,17 @@ restoreIndex = index;
         }
         appliedIndex = committedIndex;
         Output output = new Output(
-                record, take(packets), restore, restoreIndex, take(commands), appliedIndex, take(answers), unusedSnapshots);
+                record,
+                take(packets),
+                restore,
+                restoreIndex,
+                take(commands),
+                appliedIndex,
+                take(answers),
+                unusedSnapshots);
         restore = null;
-restoreIndex = 0;
-return output;
+        restoreIndex = 0;
+        return output;
     }
 
     private static <T extends Object> List<T> take(List<T> list) {

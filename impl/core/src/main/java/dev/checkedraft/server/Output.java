@@ -23,7 +23,7 @@ public final class Output {
     private final @Nullable SavedRecord record;
     private final List<Packet> packets;
     private final @Nullable String restore;
-private final long restoreIndex;
+    private final long restoreIndex;
     private final List<Command> commands;
     private final long appliedIndex;
     private final List<Answer> answers;
@@ -32,14 +32,16 @@ private final long restoreIndex;
     Output(
             @Nullable SavedRecord record,
             List<Packet> packets,
-            @Nullable String restore, long restoreIndex, List<Command> commands,
+            @Nullable String restore,
+            long restoreIndex,
+            List<Command> commands,
             long appliedIndex,
             List<Answer> answers,
             List<String> unusedSnapshots) {
         this.record = record;
         this.packets = packets;
         this.restore = restore;
-this.restoreIndex = restoreIndex;
+        this.restoreIndex = restoreIndex;
         this.commands = commands;
         this.appliedIndex = appliedIndex;
         this.answers = answers;

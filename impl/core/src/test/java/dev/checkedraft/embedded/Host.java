@@ -172,9 +172,9 @@ final class Host {
         if (output.restore() != null) {
             assertTrue(snapshot(output.restore()).index() > machine.index(), "a snapshot takes the state machine back");
             machine = snapshot(output.restore());
-assertEquals(machine.index(), output.restoreIndex());
-} else {
-assertEquals(0, output.restoreIndex());
+            assertEquals(machine.index(), output.restoreIndex());
+        } else {
+            assertEquals(0, output.restoreIndex());
         }
         for (Command command : output.commands()) {
             assertTrue(command.index() > machine.index(), () -> id + " gets " + command + " twice");
