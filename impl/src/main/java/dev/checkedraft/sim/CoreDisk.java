@@ -33,6 +33,9 @@ final class CoreDisk implements Server.Disk {
     @Override
     public void write(Object record, long step) {
         Ready ready = (Ready) record;
+        if (!ready.mustPersist()) {
+            return;
+        }
         HardState changed = ready.hardState();
         hardState = changed == null ? hardState : changed;
         LogChange change = ready.log();
