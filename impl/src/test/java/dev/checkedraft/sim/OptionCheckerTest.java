@@ -17,16 +17,20 @@ import dev.checkedraft.schedule.Setup;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Checks when a server may refuse a PreVote to a candidate whose log is up to date. */
+/** Checks when a server may refuse or grant a PreVote to a candidate whose log is up to date. */
 class OptionCheckerTest {
     private final Setup setup = Setup.of(3, 0);
     private final RaftNode node = RaftNode.restart(setup.config(1), DurableState.INITIAL);
     private final OptionChecker checker = new OptionChecker(setup, 1);
 
     private void hearLeader() {
+        hearLeader(false);
+    }
+
+    private void hearLeader(boolean mayBeDropped) {
         Message heartbeat = new AppendEntries(1, "n2", "n1", 0, 0, List.of(), 0);
         Deliver input = new Deliver(new MessageRef(2, 1, MessageKind.APPEND_ENTRIES, 1));
-        checker.beforeInput(1, input, heartbeat, heartbeat, node);
+        checker.beforeInput(1, input, heartbeat, heartbeat, mayBeDropped, node);
         node.step(heartbeat);
     }
 
@@ -44,6 +48,17 @@ class OptionCheckerTest {
     void serverWithLeaderMayRefuse() {
         hearLeader();
         refusePreVote();
+    }
+
+    @Test
+    void onlyMessageThatSurelyArrivedForbidsToGrant() {
+        PreVoteResponse granted = new PreVoteResponse(2, "n1", "n3", true);
+        PreVote request = new PreVote(2, "n3", "n1", 0, 0);
+        hearLeader(true);
+        refusePreVote();
+        checker.checkSent(granted, request, node);
+        hearLeader(false);
+        assertThrows(SafetyViolation.class, () -> checker.checkSent(granted, request, node));
     }
 
     @Test

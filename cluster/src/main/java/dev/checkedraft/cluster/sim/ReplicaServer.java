@@ -126,6 +126,11 @@ final class ReplicaServer implements Server {
     }
 
     @Override
+    public boolean mayDrop(Object message) {
+        return message instanceof Input.SnapshotTransfer;
+    }
+
+    @Override
     public void handle(Decision.Input input, @Nullable Object message, Effects now) {
         effects = now;
         unreported.forEach(now::reached);
