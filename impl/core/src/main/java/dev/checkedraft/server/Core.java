@@ -72,8 +72,9 @@ final class Core {
         long first = node.snapshot().index();
         configurations = new Configurations(node.snapshot(), saved.base().target());
         configurations.logChanged(new LogChange(first + 1, saved.durable().log()));
-        if (snapshotName != null && outbox.committedIndex() < first) {
-            outbox.restore(snapshotName, first, null);
+        String name = saved.base().snapshotName();
+        if (name != null && outbox.committedIndex() < first) {
+            outbox.restore(name, first, null);
         }
         observer.started(node, records == 0);
     }

@@ -5,6 +5,7 @@ import dev.checkedraft.server.Answer.Outcome;
 import dev.checkedraft.server.Answer.Reason;
 import java.util.ArrayList;
 import java.util.List;
+import org.checkerframework.checker.nullness.qual.NonNull;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects the packets, commands and answers of the next {@link Output}. */
@@ -121,7 +122,7 @@ final class Outbox {
         return output;
     }
 
-    private static <T extends Object> List<T> take(List<T> list) {
+    private static <T extends @NonNull Object> List<T> take(List<T> list) {
         List<T> taken = switch (list.size()) {
             case 0 -> List.of();
             case 1 -> List.of(list.get(0));

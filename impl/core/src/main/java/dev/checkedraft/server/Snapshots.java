@@ -148,10 +148,14 @@ final class Snapshots {
             return List.of();
         }
         hasChanged = false;
-        List<String> unused =
-                indexes.keySet().stream().filter(name -> !isUsed(name)).toList();
+        List<String> unused = new ArrayList<>();
+        for (String name : indexes.keySet()) {
+            if (!isUsed(name)) {
+                unused.add(name);
+            }
+        }
         unused.forEach(indexes::remove);
-        return unused;
+        return List.copyOf(unused);
     }
 
     private boolean isUsed(String name) {

@@ -29,8 +29,8 @@ final class Host {
         static final Machine EMPTY = new Machine(0, 0, "");
     }
 
-    /** A packet on its way, as bytes, with the data of its snapshot if it has one. */
-    record Parcel(Packet packet, byte[] bytes, Machine snapshot, RaftServer sender) {}
+    /** A packet on its way, with the data of its snapshot if it has one. */
+    record Parcel(Packet packet, Machine snapshot, RaftServer sender) {}
 
     /** Is told of what the host does. */
     interface Listener {
@@ -96,7 +96,7 @@ final class Host {
     }
 
     void receive(Parcel parcel) {
-        Packet packet = Packet.decode(parcel.bytes());
+        Packet packet = Packet.decode(parcel.packet().encode());
         if (packet.snapshot() == null) {
             server.receive(packet);
         } else {
@@ -167,7 +167,7 @@ final class Host {
     private void finish(Output output) {
         for (Packet packet : output.packets()) {
             Machine data = packet.snapshot() == null ? null : snapshot(packet.snapshot());
-            network.accept(new Parcel(packet, packet.encode(), data, server));
+            network.accept(new Parcel(packet, data, server));
         }
         if (output.restore() != null) {
             assertTrue(snapshot(output.restore()).index() > machine.index(), "a snapshot takes the state machine back");
