@@ -32,7 +32,7 @@ class CodecTest {
     private record Samples(Map<String, byte[]> packets, List<byte[]> records) {}
 
     private static Samples samples() {
-        Lab lab = new Lab("abc", 10, builder -> {});
+        Lab lab = new Lab("abc", 10);
         lab.await("a", lab.propose("a", "x"));
         lab.host("a").compact();
         names("de").forEach(lab::add);

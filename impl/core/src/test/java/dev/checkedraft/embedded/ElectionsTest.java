@@ -15,11 +15,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.server.Answer.Reason;
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.RaftServer;
-import dev.checkedraft.server.ServerBuilder;
 import dev.checkedraft.server.Status;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Elections, stepping down, transfers and leases. */
 class ElectionsTest {
-    private static final Consumer<ServerBuilder> DEFAULTS = builder -> {};
-
     @Test
     void serverThatWasCutOffDeposesNoLeader() {
         Lab lab = new Lab("abc");
@@ -119,7 +115,7 @@ class ElectionsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 10})
     void transferAmongFiveTakesNoTick(int lease) {
-        Lab lab = new Lab("abcde", lease, DEFAULTS);
+        Lab lab = new Lab("abcde", lease);
         lab.run(3);
         long transfer = lab.server("a").transferLeadership("d");
         assertEquals("d", lab.server("a").status().successor());
@@ -169,7 +165,7 @@ class ElectionsTest {
 
     @Test
     void failedTransferEndsLeaseButNotReads() {
-        Lab lab = new Lab("abc", 10, DEFAULTS);
+        Lab lab = new Lab("abc", 10);
         lab.run(3);
         assertTrue(lab.server("a").status().hasLease());
         lab.isolate("c");
@@ -184,7 +180,7 @@ class ElectionsTest {
 
     @Test
     void leaseAnswersWithoutPacketsUntilItEnds() {
-        Lab lab = new Lab("abc", 10, DEFAULTS);
+        Lab lab = new Lab("abc", 10);
         lab.run(2);
         lab.isolate("a");
         lab.host("a").isPaused = true;
@@ -200,7 +196,7 @@ class ElectionsTest {
 
     @Test
     void restartWithShorterLeaseKeepsOldPromise() {
-        Lab lab = new Lab("abc", 100, DEFAULTS);
+        Lab lab = new Lab("abc", 100);
         lab.run(2);
         lab.host("a").isPaused = true;
         for (int restart = 0; restart < 2; restart++) {
@@ -216,7 +212,7 @@ class ElectionsTest {
 
     @Test
     void leasesAreTurnedOffByWayOfDurationZero() {
-        Lab lab = new Lab("a", 10, DEFAULTS);
+        Lab lab = new Lab("a", 10);
         Host a = lab.host("a");
         Executable withoutClock = () -> RaftServer.builder("a", names("a")).start(a.records, 0);
         a.builder = () -> lab.leases(lab.builder("a"), 0);

@@ -51,7 +51,11 @@ final class Lab implements Host.Listener {
         this(voters, 0, settings);
     }
 
-    /** @param lease the duration of leases in ticks; 0 for none */
+    Lab(String voters, int lease) {
+        this(voters, lease, builder -> {});
+    }
+
+    /** Servers with leases of so many ticks; with none if that is 0. */
     Lab(String voters, int lease, Consumer<ServerBuilder> settings) {
         this.firstVoters = names(voters);
         this.settings = lease == 0 ? settings : settings.andThen(builder -> leases(builder, lease));

@@ -116,7 +116,7 @@ public final class RandomCluster {
             long origin = random.nextLong();
             double rate = clockRates.get(id);
             int ticks = List.of(0, 5, 10, 40, 40, 40).get(random.nextInt(6));
-            Duration duration = Duration.ofNanos(ticks * STEPS_PER_TICK * STEP_NANOS);
+            Duration duration = Duration.ofNanos(STEP_NANOS * STEPS_PER_TICK * ticks);
             builder.leases(() -> origin + (long) (rate * step * STEP_NANOS), duration, duration.dividedBy(10));
         }
         tracing.starts(id, builder);

@@ -103,7 +103,7 @@ class SlipsTest {
 
     @Test
     void clockThatGoesBack() {
-        Lab lab = new Lab("abc", 10, builder -> {});
+        Lab lab = new Lab("abc", 10);
         lab.run(5);
         lab.now--;
         assertSays(IllegalStateException.class, "gone back", lab.server("a")::readIndex);
