@@ -42,7 +42,7 @@ public class ServerPropertyTest {
             long seed = k * 0x9E3779B97F4A7C15L;
             List<Fault> faults = new Random(~seed)
                     .ints(20, 0, Fault.values().length)
-                    .mapToObj(number -> Fault.values()[number])
+                    .mapToObj(List.of(Fault.values())::get)
                     .toList();
             try {
                 new RandomCluster(seed, clockError, RandomCluster.Tracing.NONE).run(faults);
