@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -57,6 +58,7 @@ public final class RandomCluster {
     private final boolean hasSmallLimits;
     private final double diskSpeed;
     private double load = 0.2;
+    private boolean startsWithoutPromises = false;
     private long step = 0;
 
     /** @param clockError by how much a clock may be slow or fast; the leases allow for 0.05 */
@@ -115,7 +117,8 @@ public final class RandomCluster {
         if (hasLeases) {
             long origin = random.nextLong();
             double rate = clockRates.get(id);
-            int ticks = List.of(0, 5, 10, 40, 40, 40).get(random.nextInt(6));
+            int ticks =
+                    startsWithoutPromises ? 0 : List.of(0, 5, 10, 40, 40, 40).get(random.nextInt(6));
             Duration duration = Duration.ofNanos(STEP_NANOS * STEPS_PER_TICK * ticks);
             builder.leases(() -> origin + (long) (rate * step * STEP_NANOS), duration, duration.dividedBy(10));
         }
@@ -137,6 +140,9 @@ public final class RandomCluster {
             inject(fault);
             runFor(1 + random.nextInt(random.nextBoolean() ? 10 : 45));
             clients.checkAnswered(2 * REQUEST_TIMEOUT + 20);
+        }
+        if (hasLearners && random.nextBoolean()) {
+            leaveBestLogToLearner();
         }
         recoverWithBareQuorum();
     }
@@ -172,7 +178,9 @@ public final class RandomCluster {
             case RESTART_ALL -> hosts.values().forEach(this::start);
             case RESTART_FOLLOWERS -> {
                 isolate(Set.of(leader.id));
+                startsWithoutPromises = random.nextBoolean();
                 hosts.values().stream().filter(host -> host != leader).forEach(this::start);
+                startsWithoutPromises = false;
                 hosts.values().forEach(host -> ifRuns(host, () -> host.server.campaign()));
             }
             case LATE_VOTES -> delayVotes(leader);
@@ -207,9 +215,7 @@ public final class RandomCluster {
         network.heal();
         runFor(3);
         leader.isPaused = leader.server != null;
-        for (int k = 0; k < 300 && hosts.values().stream().noneMatch(stands); k++) {
-            runSteps(1);
-        }
+        runUntil(() -> hosts.values().stream().anyMatch(stands));
         network.hold(pick(stands));
         leader.isPaused = false;
         runFor(5);
@@ -302,6 +308,32 @@ public final class RandomCluster {
     }
 
     // The end of a run ------------------------------------------------------------------------------------------------
+
+    /**
+     * A leader is cut off as it appends a learner's vote, and its successor reaches only that learner. Some bare quorums
+     * can then elect no voter.
+     */
+    private void leaveBestLogToLearner() {
+        network.calm();
+        hosts.values().forEach(this::start);
+        runUntil(() -> hosts.values().stream().anyMatch(Host::leads));
+        Host first = pick(Host::leads);
+        Set<String> voters = new TreeSet<>(first.server.status().voters());
+        Host learner = pick(host -> !voters.contains(host.id));
+        voters.add(learner.id);
+        clients.change(first, voters);
+        runUntil(() -> first.server.status().voters().equals(voters));
+        isolate(Set.of(first.id));
+        runUntil(() -> hosts.values().stream().anyMatch(host -> host != first && host.leads()));
+        isolate(new TreeSet<>(List.of(pick(host -> host != first && host.leads()).id, learner.id)));
+        runFor(3);
+    }
+
+    private void runUntil(BooleanSupplier condition) {
+        for (int k = 0; k < 300 && !condition.getAsBoolean(); k++) {
+            runSteps(1);
+        }
+    }
 
     private void recoverWithBareQuorum() {
         network.calm();
