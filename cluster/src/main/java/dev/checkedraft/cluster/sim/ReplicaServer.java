@@ -126,7 +126,7 @@ final class ReplicaServer implements Server {
     }
 
     @Override
-    public boolean mayDrop(Object message) {
+    public boolean mayDrop(@Nullable Object message) {
         return message instanceof Input.SnapshotTransfer;
     }
 
