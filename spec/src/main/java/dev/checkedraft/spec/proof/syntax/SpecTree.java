@@ -41,6 +41,10 @@ public final class SpecTree {
     private static final Set<String> STANDARD =
             Set.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC", "Reals");
 
+    /** TLC also replaces the definitions of a module with one of these names, so it would read another spec. */
+    private static final Set<String> OVERRIDDEN_BY_TLC =
+            Set.of("AnySet", "Bags", "Randomization", "Strings", "TransitiveClosure");
+
     private final ModuleNode module;
     private final List<ModuleNode> modules;
     private final Path folder;
@@ -77,7 +81,9 @@ public final class SpecTree {
         if (!Files.isRegularFile(file)) {
             throw new NoSuchFileException(file.toString());
         }
-        for (String standard : STANDARD) {
+        List<String> reserved = new ArrayList<>(STANDARD);
+        reserved.addAll(OVERRIDDEN_BY_TLC);
+        for (String standard : reserved) {
             if (Files.exists(folder.resolve(standard + ".tla"))) {
                 throw new IOException(folder.resolve(standard + ".tla") + " has the name of a standard module");
             }
