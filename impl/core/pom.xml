@@ -91,6 +91,9 @@
     <!-- Mutation testing of the core, see ../README.md; the report is in target/pit-reports. -->
     <profile>
       <id>pit</id>
+      <properties>
+        <raft.mutate>core.*</raft.mutate>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -98,8 +101,7 @@
             <artifactId>pitest-maven</artifactId>
             <configuration>
               <targetClasses>
-                <param>dev.checkedraft.core.*</param>
-                <param>dev.checkedraft.server.*</param>
+                <param>dev.checkedraft.${raft.mutate}</param>
               </targetClasses>
               <targetTests>
                 <param>dev.checkedraft.core.*</param>
