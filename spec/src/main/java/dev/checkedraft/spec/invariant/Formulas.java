@@ -21,7 +21,6 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpArgNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
@@ -76,7 +75,7 @@ public final class Formulas {
                 .toList();
         Set<Integer> used = new HashSet<>();
         for (OpDefNode formula : formulas(own)) {
-            if (isAboutSteps(formula.getBody(), new HashSet<>())) {
+            if (formula.getLevel() > LevelConstants.VariableLevel) {
                 throw wrong(
                         formula,
                         "is about steps or runs: write what holds in each state, without primes, UNCHANGED, [] and <>",
@@ -169,17 +168,6 @@ public final class Formulas {
             collectUsed(definition.getBody(), used);
         }
         Nodes.children(node).forEach(part -> collectUsed(part, used));
-    }
-
-    /** Looks at each part, since the parser takes some operators, such as {@code *}, for constant whatever they get. */
-    private static boolean isAboutSteps(SemanticNode node, Set<Integer> seen) {
-        if (!seen.add(node.getUid()) || Nodes.operator(node).equals("ENABLED")) {
-            return false;
-        }
-        OpDefNode definition = definition(node);
-        return (node instanceof LevelNode part && part.getLevel() > LevelConstants.VariableLevel)
-                || (definition != null && isAboutSteps(definition.getBody(), seen))
-                || Nodes.children(node).stream().anyMatch(child -> isAboutSteps(child, seen));
     }
 
     /** The definition that a node applies, or passes as an argument; null if none, or a built-in one. */

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -196,11 +197,29 @@ class PlanTest {
                 "step; [](messages = {}); is said to be about a step, but has no prime",
                 "invariant; messages' = {}; is said to be about one state",
                 "consequence; messages' = {}; is said to be about one state",
+                "invariant; \\A i \\in Server : 1 * currentTerm'[i] = 0; is said to be about one state",
             })
     void aClaimOfAnotherSortIsRefused(String sort, String formula, String reason) throws IOException {
         Path spec = with("RaftInduction", "Lie == " + formula, claim("Lie", sort, List.of()));
         IOException e = assertThrows(IOException.class, () -> Proof.read(spec, "RaftInduction"));
         assertTrue(String.valueOf(e.getMessage()).contains(".json: Lie " + reason), e::toString);
+    }
+
+    /** A plan could assume such an ASSUME of each state, and such a [] would be translated as if it were not there. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "ASSUME Quiet == \\A i \\in Server : 1 * currentTerm[i] = 0\nLie == \\A i \\in Server : currentTerm[i] <= 1",
+                "Lie == messages = {} => 1 * (IF [](messages = {}) THEN 1 ELSE 0) = 1",
+            })
+    void aProductHidesNoVariableFromTheParser(String definitions) throws IOException {
+        Path spec = with("RaftInduction", definitions, claim("Lie", "invariant", List.of()));
+        IOException e = assertThrows(IOException.class, () -> Proof.read(spec, "RaftInduction"));
+        assertTrue(
+                Pattern.compile("Level error|about one state")
+                        .matcher(e.toString())
+                        .find(),
+                e::toString);
     }
 
     /** A symbol of the solver has the value of its argument in only one state. */

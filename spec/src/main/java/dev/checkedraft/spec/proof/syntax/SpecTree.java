@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.drivers.FrontEndException;
@@ -118,6 +119,10 @@ public final class SpecTree {
 
     /** Searches for modules in these directories, and elsewhere only for standard modules. */
     public static final class InFolder extends SimpleFilenameToStream {
+        /** The heads of the definitions in SANY's standard modules that leave out a parameter. */
+        private static final Pattern WITHOUT_PARAMETER = Pattern.compile(
+                "^(?:a\\*b|(?:Print|PrintT|Assert|TLCGet|TLCSet)\\(([\\w, ]+)\\)) *==", Pattern.MULTILINE);
+
         private final List<Path> folders;
 
         public InFolder(Path... folders) {
@@ -154,12 +159,24 @@ public final class SpecTree {
                 Path directory = Files.createTempDirectory("checked-raft-modules-");
                 directory.toFile().deleteOnExit();
                 Path copy = directory.resolve(file);
-                Files.copy(in, copy);
+                Files.writeString(copy, withAllParameters(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
                 copy.toFile().deleteOnExit();
                 return copy;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
+        }
+
+        /**
+         * Makes each definition of a standard module mention all its parameters. SANY computes from a definition whether a
+         * use of it is about constants, a state, a step or a run, and so takes {@code 2 * x'} for a constant. The values
+         * do not matter: TLC and the translators have their own meaning for these operators.
+         */
+        private static String withAllParameters(String module) {
+            return WITHOUT_PARAMETER.matcher(module).replaceAll(head -> {
+                String parameters = head.group(1) == null ? "a, b" : head.group(1);
+                return "$0 IF <<" + parameters + ">> = << >> THEN FALSE ELSE";
+            });
         }
     }
 

@@ -1,0 +1,33 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tla2sany.semantic.OpDefNode;
+
+class SpecTreeTest {
+    /** The prover takes SANY's word for whether a formula is about constants, a state, a step or a run. */
+    @Test
+    void eachStandardOperatorHasTheLevelOfItsArguments(@TempDir Path folder) throws IOException {
+        Files.writeString(
+                folder.resolve("All.tla"), "---- MODULE All ----\nEXTENDS Reals, Sequences, FiniteSets, TLC\n====\n");
+        SpecTree tree = SpecTree.read(folder, "All");
+        assertTrue(tree.defines("*") && tree.defines("Cardinality"));
+        List<String> ignored = new ArrayList<>();
+        for (OpDefNode operator : tree.definitions()) {
+            for (int k = 0; k < operator.getArity(); k++) {
+                if (operator.getWeight(k) == 0) {
+                    ignored.add(operator.getParams()[k].getName() + " of " + operator.getName());
+                }
+            }
+        }
+        assertEquals(List.of(), ignored);
+    }
+}
