@@ -113,6 +113,18 @@ class PrinterTest {
         assertTrue(assertThrows(IOException.class, spec::print).getMessage().contains("only Naturals, Sequences"));
     }
 
+    /** TLC would put its own definitions in place of the module's, and so check another spec than the one that is proved. */
+    @ParameterizedTest
+    @ValueSource(strings = {"AnySet", "Bags", "Randomization", "Strings", "TransitiveClosure", "Naturals", "TLC"})
+    void refusesAModuleThatTlcOverrides(String module) throws IOException {
+        Path file = spec.root().resolve(module + ".tla");
+        Files.writeString(file, "---- MODULE %s ----\nEmptyBag == TRUE\n====\n".formatted(module));
+        spec.replace("Raft.tla", "EXTENDS ", "EXTENDS " + module + ", ");
+        assertEquals(
+                file + " has the name of a standard module",
+                assertThrows(IOException.class, spec::print).getMessage());
+    }
+
     @Test
     void reportsASyntaxErrorInSanysWords() throws IOException {
         spec.append("Raft.tla", "Broken == (");
