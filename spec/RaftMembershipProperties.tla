@@ -18,7 +18,14 @@ ASSUME ConfigurationsAreNoValues == \A config \in Configurations : config \notin
 
 Members == INSTANCE RaftMembership
 
-MembersSpec == Init /\ HistoryInit /\ [][Members!Next /\ HistoryNext]_<<vars, history>>
+\* The history variables record each step that changes anything else. This rules out no run.
+RecordStep == HistoryNext /\ ~UNCHANGED vars
+Recorded   == HistoryInit /\ [][RecordStep]_<<vars, history>>
+
+\* HistorySpec restates Spec, in the form that `raft prove` needs. So it could miss a run of Spec.
+THEOREM HistoryMissesNoRun == Spec /\ Recorded => HistorySpec
+
+MembersSpec == Members!Spec /\ Recorded
 
 THEOREM MembersSafety == MembersSpec =>
     /\ [](ElectionSafety /\ LeaderCompleteness /\ StateMachineSafety)

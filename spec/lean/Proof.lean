@@ -70,8 +70,8 @@ end
 macro "by_witness" : tactic => `(tactic|
   exact ⟨Witness.constants, Witness.run, by decide +kernel, by
     simp only [Raft!Spec, RaftProperties!HistorySpec, RaftMembership!Spec,
-      RaftMembershipProperties!MembersSpec, Witness.init, Witness.steps, and_self, true_or,
-      implies_true],
+      RaftMembershipProperties!MembersSpec, Witness.init, Witness.steps, Witness.recorded,
+      and_self, true_or, implies_true],
     Witness.commits⟩)
 
 theorem _root_.proof : Claim where
@@ -92,12 +92,20 @@ theorem _root_.proof : Claim where
     unfold RaftMembership!Spec at spec
     have run : Run β := by is_run OfMembership.next
     simp only [run.invariants, and_self, implies_true]
+  «RaftMembershipProperties!HistoryMissesNoRun holds» β _ := fun ⟨spec, empty, records⟩ => by
+    refine ⟨⟨spec.1, empty⟩, fun τ => (records τ).imp_left fun ⟨recorded, changes⟩ => ?_⟩
+    exact ⟨(spec.2 τ).resolve_right changes, recorded⟩
   «RaftMembershipProperties!MembersSafety holds» β assumed spec := by
     have : OfMembership.Proper := by clear spec; constructor <;> simp_all
     let := OfMembership.quorums
-    unfold RaftMembershipProperties!MembersSpec at spec
-    have : Run β := by is_run OfMembership.next
-    have run : RecordedRun β := by is_recorded
+    have : Run β := by
+      replace spec := spec.1
+      unfold RaftMembership!Spec at spec
+      is_run OfMembership.next
+    have run : RecordedRun β := by
+      replace spec := spec.2
+      unfold RaftMembershipProperties!Recorded RaftMembershipProperties!RecordStep at spec
+      is_recorded
     simp only [run.invariants, run.properties, and_self, implies_true]
   «RaftMembership!Config is a configuration» l := by
     have last := (OfMembership.lastConfig_spec l).1
@@ -109,4 +117,5 @@ theorem _root_.proof : Claim where
   «Raft!Safety has a witness» := by by_witness
   «RaftProperties!THEOREM1 has a witness» := by by_witness
   «RaftMembership!Safety has a witness» := by by_witness
+  «RaftMembershipProperties!HistoryMissesNoRun has a witness» := by by_witness
   «RaftMembershipProperties!MembersSafety has a witness» := by by_witness

@@ -78,6 +78,10 @@ theorem steps : ∀ τ, IsStep (run τ) (run (τ + 1))
 
 theorem init : Raft!Init (run 0) ∧ RaftProperties!HistoryInit (run 0) := by decide +kernel
 
+theorem recorded : RaftMembershipProperties!Recorded run := ⟨init.2, fun
+  | 0 | 1 | 2 | 3 | 4 | 5 => .inl (by decide +kernel)
+  | _ + 6 => .inr (by simp [run])⟩
+
 theorem commits : ∃ (τ : Nat) (i j : ServerId),
     i ≠ j ∧ (run 0).commitIndex i = 0 ∧ (run τ).commitIndex i > 0 :=
   ⟨6, leader, follower, by decide +kernel⟩

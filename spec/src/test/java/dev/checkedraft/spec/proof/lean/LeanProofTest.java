@@ -94,6 +94,44 @@ class LeanProofTest {
         assertTrue(run.output().contains("error: Proof/Witness.lean"), run.output());
     }
 
+    /** A step back to the initial state keeps every invariant that needs no history. No repair of the proof may let it pass. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', textBlock = """
+        Raft           ; Wipe      ; claim.«RaftProperties!THEOREM1 holds» wiped (by decide +kernel) \
+        (claim.«RaftMembershipProperties!HistoryMissesNoRun holds» wiped (by decide +kernel) ⟨spec, isRecorded⟩)
+        RaftMembership ; Raft!Wipe ; claim.«RaftMembershipProperties!MembersSafety holds» wiped (by decide +kernel) ⟨spec, isRecorded⟩
+        """)
+    void anUnsafeStepBesideNextMakesTheClaimFalse(String module, String wipe, String properties) throws Exception {
+        EditedSpec spec = EditedSpec.in(directory)
+                .replace("Raft.tla", "\nSpec ==", """
+
+                        Wipe ==
+                            /\\ currentTerm' = [i \\in Server |-> 0] /\\ commitIndex' = [i \\in Server |-> 0]
+                            /\\ votedFor' = [i \\in Server |-> Nil] /\\ log' = [i \\in Server |-> << >>]
+                            /\\ role' = [i \\in Server |-> Follower] /\\ matchIndex' = [i \\in Server |-> NoMatch]
+                            /\\ votesGranted' = [i \\in Server |-> {}] /\\ votesRefused' = [i \\in Server |-> {}]
+                            /\\ messages' = {}
+                        Spec ==""")
+                .replace(module + ".tla", "[][Next]_", "[][Next \\/ " + wipe + "]_");
+        Files.writeString(directory.resolve("lean/Proof.lean"), """
+                import Proof.Witness
+                open Tla Witness
+                noncomputable def wiped : Nat → State | 1 => standing | _ => initial
+                theorem spec : %s!Spec wiped := ⟨by decide +kernel, fun
+                  | 0 | 1 => .inl (by decide +kernel)
+                  | _ + 2 => .inr (by simp [wiped])⟩
+                theorem isRecorded : RaftMembershipProperties!Recorded wiped := ⟨by decide +kernel, fun
+                  | 0 | 1 => .inl (by decide +kernel)
+                  | _ + 2 => .inr (by simp [wiped])⟩
+                example (claim : Claim) : False := by
+                  have properties := %s
+                  have rises : RaftProperties!TermNeverGoesBack wiped := by simp only [properties]
+                  exact absurd (rises 1) (by decide +kernel)
+                """.formatted(module, properties));
+        LeanProject.Run run = spec.project(project).run("lake", "build", "Proof");
+        assertTrue(run.succeeded(), run.output());
+    }
+
     private void assertRejected(String proof, String reason) throws Exception {
         EditedSpec spec = EditedSpec.in(directory);
         Files.writeString(directory.resolve("lean/Proof.lean"), proof);

@@ -37,5 +37,5 @@ Damage == \E i, j \in Server, value \in Value :
            /\ matchIndex'  = IF what = 4 THEN [matchIndex EXCEPT ![i] = NoMatch] ELSE matchIndex
 
 SpecOfNext        == HistorySpec
-SpecOfMembersNext == MembersSpec
+SpecOfMembersNext == Init /\ HistoryInit /\ [][Members!Next /\ HistoryNext]_<<vars, history>>
 =============================================================================
