@@ -70,7 +70,7 @@ func (s *server) confirmIndexes() {
 }
 
 const misplacedCommand = "by its prevLogIndex, a request has a command at index %d for which Start has returned %d. " +
-	"Either your leader sends the wrong entries, or -field prevLogIndex=NAME must name another field"
+	"Your leader may send the wrong entries, or Start may not count your no-ops, or -field prevLogIndex=NAME must name another field"
 
 // confirmLog compares the position of the log with the calls of Snapshot and Start, and with applyCh.
 func (s *server) confirmLog() {

@@ -24,7 +24,7 @@ const (
 )
 
 func (l level) String() string {
-	return []string{"nothing, so only applied commands are checked", "only votes", "messages, but no state", "messages and state"}[l]
+	return []string{"nothing of messages and disks, so few rules are checked", "only votes", "messages, but no state", "messages and state"}[l]
 }
 
 // knowledge is what the probe has found out. `conform` passes it to all processes, as the settings of each start.
