@@ -39,6 +39,9 @@ public record Judgement(
         } else if (verdict instanceof Verdict.Undecided open) {
             reasons.add(open.where() + ": undecided: " + open.limit());
         }
+        if (stopped != null) {
+            reasons.add("not validated to its end: " + stopped);
+        }
         violations().stream()
                 .filter(acceptance::fails)
                 .forEach(violation -> reasons.add("unsafe: " + violation.at()

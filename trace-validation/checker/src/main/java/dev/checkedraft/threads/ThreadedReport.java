@@ -2,7 +2,7 @@ package dev.checkedraft.threads;
 
 import dev.checkedraft.explain.Finding;
 import dev.checkedraft.explain.Judge;
-import dev.checkedraft.explain.WholeTrace;
+import dev.checkedraft.explain.Judgement;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.safety.rules.Acceptance;
@@ -55,16 +55,21 @@ public record ThreadedReport(
                         Stream.of(Rule.values()).map(Rule::label).filter(Judge::isName))
                 .filter(isKnown)
                 .collect(Collectors.toSet());
-        Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), true);
-        WholeTrace.Result steps = new WholeTrace.Result(verdict, findings, null, null);
-        List<String> failures = new ArrayList<>(
-                judge.ofEvents(nameOf(header), header, events, steps).reasons());
-        failures.addAll(wrong);
-        return failures;
+        return failures(judge(header, events, known));
+    }
+
+    private List<String> failures(Judgement trace) {
+        return Stream.concat(trace.reasons().stream(), wrong.stream()).toList();
+    }
+
+    /** Judges a run's trace as {@code raft validate --go-on} does. */
+    static Judgement judge(TraceHeader header, List<TraceEvent> events, Set<String> known) {
+        return new Judge(ValidatorOptions.DEFAULT.anyRaft(), new Acceptance(known, Grade.DEVIATES), true)
+                .ofEvents(nameOf(header), header, events);
     }
 
     /** The name of a run's trace in locations. */
-    static String nameOf(TraceHeader header) {
+    private static String nameOf(TraceHeader header) {
         return header.about().getOrDefault("faults", "trace") + "-"
                 + header.about().getOrDefault("seed", "0");
     }
@@ -72,12 +77,15 @@ public record ThreadedReport(
     /** The full report, line by line. */
     public List<String> lines() {
         List<String> lines = new ArrayList<>();
-        List<String> failures = failures(name -> false);
-        lines.add(
-                !failures.isEmpty()
-                        ? "does not conform to AnyRaft.tla"
-                        : acknowledged == 0 ? "undecided: no write was acknowledged" : "conforms to AnyRaft.tla");
-        failures.forEach(failure -> lines.add("  " + failure));
+        Judgement trace = judge(header, events, Set.of());
+        if (trace.outcome() == Acceptance.Outcome.FAILED || !wrong.isEmpty()) {
+            lines.add("does not conform to AnyRaft.tla");
+        } else if (trace.outcome() == Acceptance.Outcome.UNDECIDED) {
+            lines.add("undecided: the trace could not be checked to its end");
+        } else {
+            lines.add(acknowledged == 0 ? "undecided: no write was acknowledged" : "conforms to AnyRaft.tla");
+        }
+        failures(trace).forEach(failure -> lines.add("  " + failure));
         lines.add("  " + events.size() + " events, " + acknowledged + " writes acknowledged, " + reads
                 + " reads answered");
         if (!behind.isEmpty()) {

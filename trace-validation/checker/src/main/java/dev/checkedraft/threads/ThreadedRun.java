@@ -1,10 +1,7 @@
 package dev.checkedraft.threads;
 
 import dev.checkedraft.emit.Emitter;
-import dev.checkedraft.explain.Judge;
 import dev.checkedraft.explain.Judgement;
-import dev.checkedraft.replay.ValidatorOptions;
-import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceSink;
@@ -105,8 +102,7 @@ public final class ThreadedRun {
         synchronized (sink) {
             recorded = List.copyOf(events);
         }
-        Judgement trace = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, true)
-                .ofEvents(ThreadedReport.nameOf(header), header, recorded);
+        Judgement trace = ThreadedReport.judge(header, recorded, Set.of());
         return new ThreadedReport(
                 List.copyOf(decisions),
                 history.acknowledged(),
