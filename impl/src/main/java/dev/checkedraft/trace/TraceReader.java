@@ -66,6 +66,11 @@ public final class TraceReader implements Closeable {
         }
     }
 
+    /** Whether servers are {@linkplain #leaveOut left out}. */
+    public boolean lacksServers() {
+        return filter != null;
+    }
+
     public TraceHeader header() {
         return header;
     }

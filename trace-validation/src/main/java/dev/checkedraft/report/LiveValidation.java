@@ -66,7 +66,7 @@ public final class LiveValidation {
         /**
          * Opens a trace. Reads wait at its end for as long as more may come.
          *
-         * @param isStopped whether the validation was stopped, so that reads must not wait any longer
+         * @param isStopped whether the validation has ended, so that reads must not wait any longer
          */
         InputStream open(String name, BooleanSupplier isStopped) throws IOException;
     }
@@ -157,7 +157,7 @@ public final class LiveValidation {
 
     private void read(Run run, int trace) {
         String name = run.names.get(trace);
-        try (InputStream in = source.open(name, () -> stopped);
+        try (InputStream in = source.open(name, () -> stopped || run.endsWhileWaiting());
                 TraceInput input =
                         new TraceInput(in, name.equals("-") ? "standard input" : name, TraceLimits.DEFAULT)) {
             if (run.isStandardInput() && input.isMessageLog()) {
@@ -217,6 +217,9 @@ public final class LiveValidation {
         private long events;
         private int endedTraces;
 
+        /** The number of events when the trace last waited for more. */
+        private long eventsAtPause = -1;
+
         /** For each trace, the memory taken by its largest event so far. */
         private final long[] largest;
 
@@ -251,7 +254,7 @@ public final class LiveValidation {
             header = its;
             validator = made;
             merger = names.size() == 1 ? null : new Merger(made, names.size());
-            rules = isStandardInput() ? new TraceRules(its, false, false) : null;
+            rules = isStandardInput() ? new TraceRules(its, name, false, false) : null;
         }
 
         /** Validates the next event of a trace; returns false once the run is over. */
@@ -283,13 +286,25 @@ public final class LiveValidation {
             return goesOn;
         }
 
+        /** A conflict with the initial states does not end the replay, so it is looked for whenever a single trace pauses. */
+        synchronized boolean endsWhileWaiting() {
+            TraceValidator only = validator;
+            if (!isOver && only != null && merger == null && events > eventsAtPause) {
+                eventsAtPause = events;
+                if (only.verdict() instanceof Verdict.Unsafe) {
+                    end(verdict());
+                }
+            }
+            return isOver;
+        }
+
         private void grade(TraceEvent event, TraceLocation where) {
             TraceRules checked = rules;
             TraceHeader its = header;
             if (checked != null && (events <= MAX_GRADED || failsOnlyIfUnsafe)) {
                 checked.add(event, where);
             } else if (checked != null && its != null && events == MAX_GRADED + 1) {
-                rules = new TraceRules(its, false, false);
+                rules = new TraceRules(its, name(), false, false);
             }
         }
 

@@ -3,6 +3,7 @@ package dev.checkedraft.truth;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.cli.CommandRun;
 import dev.checkedraft.explain.Finding;
 import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.ValidatorOptions;
@@ -11,12 +12,16 @@ import dev.checkedraft.report.LiveValidation;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The smallest inputs in which one fact shows harm, although other fields are missing. {@link TruthTest} varies them. */
 class StatedHarmTest {
@@ -65,6 +70,14 @@ class StatedHarmTest {
         stale-read-with-late-commit-index  | 1 | the log of a ends at index 1
         read-by-a-deposed-leader-unreported | 3 | may be stale
         candidate-asks-with-two-logs       | 1 | :9: unsafe: c asks for votes
+        initial-leader-with-an-empty-log   | 1 | b leads term 2 without that entry
+        followers-restart-without-committed-entries | 1 | so that a quorum lacks it
+        loss-beside-a-server-that-began-empty | 1 | so that a quorum lacks it
+        initial-commit-without-a-quorum    | 3 | a quorum of logs lacks that entry
+        initial-conflict-before-a-gap      | 1 | MatchIndexIsTrue
+        second-answer-to-a-read            | 3 | lacks their arrival
+        answer-after-a-restart             | 3 | lacks their arrival
+        role-one-step-too-long-without-msg | 3 | incomplete
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
         TraceReport report = files(new Acceptance(Set.of(), Grade.UNSAFE), false)
@@ -89,14 +102,36 @@ class StatedHarmTest {
     }
 
     @Test
-    void conformingTraceIsComparedWithItsInitialStatesAlsoIfReadOnlyOnce() throws InterruptedException {
+    void knownRuleDoesNotAcceptALogThatWasNotCheckedInFull() {
+        TraceReport report = files(new Acceptance(Set.of("VoteRule"), Grade.DEVIATES), true)
+                .run(List.of("src/test/resources/stated/two-votes-in-an-incomplete-log.ndjson"));
+        assertEquals(3, report.exit(), report.explanation());
+    }
+
+    @Test
+    void serversThatAreLeftOutMayHaveTheCommittedEntries() {
+        Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, false);
+        TraceReport report = new CompleteTraces(judge, Set.of("a", "e"))
+                .run(List.of("src/test/resources/stated/two-of-five-restart-without-committed-entries.ndjson"));
+        assertEquals(0, report.exit(), report.explanation());
+    }
+
+    @Test
+    void lineThatIsCutShortDoesNotHideALossInAPipe() throws IOException {
+        Path trace = Path.of("src/test/resources/stated/all-restart-without-committed-entries.ndjson");
+        CommandRun piped =
+                CommandRun.withInput(Files.readString(trace) + "{\"event\":", "validate", "--fail-on=unsafe", "-");
+        assertEquals(1, piped.exit(), piped::toString);
+    }
+
+    /** The file may still grow, so only the conflict ends the validation. */
+    @ParameterizedTest
+    @ValueSource(strings = {"sender-beside-the-initial-leader", "followers-restart-without-committed-entries"})
+    void followedTraceEndsAtAConflictWithItsInitialStates(String name) throws InterruptedException {
         List<TraceReport> reports = new ArrayList<>();
-        List<String> files = List.of("src/test/resources/stated/sender-beside-the-initial-leader.ndjson");
-        LiveValidation.of(files, false, false, ValidatorOptions.DEFAULT, reports::add)
+        List<String> files = List.of("src/test/resources/stated/" + name + ".ndjson");
+        LiveValidation.of(files, false, true, ValidatorOptions.DEFAULT.anyRaft(), reports::add)
                 .run();
-        reports.add(files(Acceptance.NOTHING, false).run(files));
-        assertEquals(
-                List.of("unsafe", "unsafe"),
-                reports.stream().map(TraceReport::grade).toList());
+        assertEquals(List.of("unsafe"), reports.stream().map(TraceReport::grade).toList());
     }
 }

@@ -99,11 +99,7 @@ final class WaysIn {
             }
             TraceValidator validator = TraceValidator.open(reader.header(), ValidatorOptions.DEFAULT.anyRaft(), "t");
             events.forEach(validator::feed);
-            // A validator sees each event once, so it cannot give the trace to the rules afterwards.
-            boolean needsRules = plain.json.path("property").asText().equals("CommitRule");
-            if (!needsRules) {
-                assertEquals(passes, validator.verdict() instanceof Verdict.Accepted, asFile);
-            }
+            assertEquals(passes, validator.verdict() instanceof Verdict.Accepted, asFile);
             CommandRun strict = raft("validate", "--strict", trace.toString());
             if (strict.exit() != 2) {
                 assertEquals(strict.exit() == 0, holds(() -> TraceAssertions.assertConforms(trace)), strict::toString);

@@ -13,7 +13,6 @@ import dev.checkedraft.safety.rules.Acceptance.Outcome;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.text.Plurals;
-import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -84,20 +83,15 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
     /** Judges events that are in memory, as if they were the lines of a file with this name. */
     public Judgement ofEvents(String name, TraceHeader header, List<TraceEvent> events) {
         TraceValidator validator = TraceValidator.open(header, options, name);
+        WholeTrace.Result steps;
         if (goesOn) {
-            return ofEvents(name, header, events, WholeTrace.validate(validator, name, events, acceptance.known()));
+            steps = WholeTrace.validate(validator, name, events, acceptance.known());
+        } else {
+            events.forEach(validator::feed);
+            steps = WholeTrace.Result.upTo(validator.verdict());
         }
-        int next = 0;
-        while (next < events.size() && validator.feed(events.get(next))) {
-            next++;
-        }
-        return ofEvents(name, header, events, WholeTrace.Result.upTo(validator.verdict()));
-    }
-
-    /** The same for events that were replayed before. */
-    public Judgement ofEvents(String name, TraceHeader header, List<TraceEvent> events, WholeTrace.Result steps) {
         return decide(header, List.of(name), steps, () -> {
-            TraceRules rules = new TraceRules(header, false, false);
+            TraceRules rules = new TraceRules(header, name, false, false);
             for (int k = 0; k < events.size(); k++) {
                 rules.add(events.get(k), new TraceLocation(name, k + 2L));
             }
@@ -126,7 +120,7 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
     }
 
     private static TraceRules readAgain(TraceHeader header, List<String> files, Set<String> ignored) {
-        TraceRules rules = new TraceRules(header, files.size() > 1, !ignored.isEmpty());
+        TraceRules rules = new TraceRules(header, files.get(0), files.size() > 1, !ignored.isEmpty());
         for (String file : files) {
             if (!Files.isRegularFile(Path.of(file))) {
                 rules.leaveOut("the rules, because " + file + " can be read only once: use a file");
@@ -141,7 +135,8 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
                 }
             } catch (IOException e) {
                 // The other files would seem to lack the causes of their events.
-                TraceRules readable = files.size() == 1 ? rules : new TraceRules(header, true, !ignored.isEmpty());
+                TraceRules readable =
+                        files.size() == 1 ? rules : new TraceRules(header, files.get(0), true, !ignored.isEmpty());
                 readable.leaveOut("the rest, which cannot be read: " + e.getMessage());
                 return readable;
             }
@@ -155,11 +150,6 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
         Verdict verdict = steps.verdict();
         Evidence evidence = verdict.evidence();
         boolean conforms = steps.findings().isEmpty();
-        TraceRules all = null;
-        if (conforms && verdict instanceof Verdict.Accepted && beginsWithCommits(header)) {
-            all = trace.get();
-            verdict = firstViolation(all.verdict(true), verdict);
-        }
         if (conforms && !(verdict instanceof Verdict.Unsafe)) {
             String doubt = verdict instanceof Verdict.Accepted ? uncheckedByReplay(header, files, evidence) : null;
             verdict = doubt == null
@@ -168,7 +158,7 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
             Outcome outcome = acceptance.outcome(List.of(), verdict instanceof Verdict.Undecided);
             return new Judgement(verdict, List.of(), null, null, acceptance, outcome);
         }
-        all = all == null ? trace.get() : all;
+        TraceRules all = trace.get();
         RuleVerdict rules = all.verdict(conforms);
         List<Graded> findings = new ArrayList<>(rules.violations());
         steps.findings().stream()
@@ -196,23 +186,6 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
                             unsafe.where(), unsafe.property() + " is known, but not all was checked", evidence);
         }
         return new Judgement(verdict, steps.findings(), steps.stopped(), rules, acceptance, outcome);
-    }
-
-    /** The proofs begin with empty logs, so they do not show that steps of the spec keep such entries. */
-    private static boolean beginsWithCommits(TraceHeader header) {
-        return header.initial().values().stream()
-                .anyMatch(state -> ReportedState.of(state).commitIndex() > 0);
-    }
-
-    private static Verdict firstViolation(RuleVerdict rules, Verdict accepted) {
-        for (RuleVerdict.Violation violation : rules.violations()) {
-            RuleVerdict.Line at = violation.at();
-            TraceEvent event = at.event();
-            if (violation.rule() == Rule.COMMIT && event != null) {
-                return new Verdict.Unsafe(at.where(), event, violation.name(), at.text(), accepted.evidence());
-            }
-        }
-        return accepted;
     }
 
     /** Whether the question is if the run is safe, and not only if anything is wrong with what its record has. */

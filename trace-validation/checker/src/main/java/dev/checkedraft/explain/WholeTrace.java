@@ -64,7 +64,7 @@ public final class WholeTrace {
 
     /** Validates a trace. Divergences whose names are in {@code known} do not count as failures. */
     public static Result validate(TraceReader reader, ValidatorOptions options, Set<String> known) throws IOException {
-        return new WholeTrace(known).run(reader, TraceValidator.open(reader.header(), options, reader.name()));
+        return new WholeTrace(known).run(reader, TraceValidator.open(reader, options));
     }
 
     /**

@@ -23,7 +23,7 @@ public final class MergedRun {
             Merger.checkSame(header, trace.header(), trace.name());
         }
         this.traces = traces;
-        merger = new Merger(TraceValidator.open(header, options, traces.get(0).name()), traces.size());
+        merger = new Merger(TraceValidator.open(traces.get(0), options), traces.size());
     }
 
     /** Validates up to the end of the traces or the first event that decides the verdict. */

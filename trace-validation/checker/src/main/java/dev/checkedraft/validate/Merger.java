@@ -33,6 +33,9 @@ public final class Merger {
         this.validator = validator;
         search = new MergeSearch(validator, traces);
         ended = new boolean[traces];
+        if (traces > 1) {
+            validator.expectSeveralFiles();
+        }
     }
 
     /**
@@ -43,7 +46,7 @@ public final class Merger {
     public void add(int source, TraceEvent event, TraceLocation where) {
         claim(source, event, where);
         search.add(source, event, where);
-        validator.addFacts(event, where);
+        validator.addToRules(event, where);
     }
 
     private void claim(int source, TraceEvent event, TraceLocation where) {
@@ -88,7 +91,7 @@ public final class Merger {
 
     /** The verdict on the events replayed so far. */
     public Verdict verdict() {
-        return validator.withFacts(search.verdict());
+        return validator.withRules(search.verdict());
     }
 
     /**
@@ -107,7 +110,7 @@ public final class Merger {
 
     /** See {@link MergeSearch#resume}. */
     boolean resume() {
-        validator.forgetFacts();
+        validator.forgetRules();
         return search.resume();
     }
 

@@ -7,7 +7,7 @@ import dev.checkedraft.replay.anyraft.UnknownValues;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.TlcValues;
-import dev.checkedraft.safety.recorded.StatedFacts;
+import dev.checkedraft.safety.recorded.TraceRules;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
@@ -77,10 +77,25 @@ public final class TraceValidator {
 
     private boolean isDecided;
 
-    /** Null if no conflict can arise from the initial states, and after a divergence. */
-    private @Nullable StatedFacts facts;
+    /** Compares the events with the initial states. Null if there are none, and after a divergence. */
+    private @Nullable TraceRules rules;
 
-    private TraceValidator(TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec, int likely) {
+    private final boolean lacksServers;
+
+    private TraceValidator(
+            TraceHeader header,
+            ValidatorOptions options,
+            String name,
+            SpecEvaluator spec,
+            int likely,
+            boolean lacksServers) {
+        Membership membership = spec.membership();
+        boolean asInRaft =
+                spec.isFixed() || (membership.onAppend() && membership.quorums().isEmpty());
+        if (options.strict() && !asInRaft) {
+            throw new IllegalArgumentException(name + ":1:1: expected \"votersTakeEffect\":\"appended\" and no"
+                    + " \"quorums\": --strict uses RaftMembership.tla, which allows nothing else");
+        }
         this.name = name;
         this.header = header;
         this.options = options;
@@ -88,7 +103,8 @@ public final class TraceValidator {
         cluster = spec.cluster();
         unknownValues = new UnknownValues(header);
         this.likely = likely;
-        facts = StatedFacts.ofConforming(header, name);
+        this.lacksServers = lacksServers;
+        rules = header.initial().isEmpty() ? null : new TraceRules(header, name, false, lacksServers);
         replay = new Replay(header, options, spec, likely);
         boolean reportsDisks = header.observes().contains(TraceEvent.STORED);
         triesRaftFirst = !options.strict() && spec.hasMajorities() && !reportsDisks;
@@ -120,14 +136,22 @@ public final class TraceValidator {
      */
     public static TraceValidator open(
             TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec, int likely) {
-        Membership membership = spec.membership();
-        boolean asInRaft =
-                spec.isFixed() || (membership.onAppend() && membership.quorums().isEmpty());
-        if (options.strict() && !asInRaft) {
-            throw new IllegalArgumentException(name + ":1:1: expected \"votersTakeEffect\":\"appended\" and no"
-                    + " \"quorums\": --strict uses RaftMembership.tla, which allows nothing else");
-        }
-        return new TraceValidator(header, options, name, spec, likely);
+        return new TraceValidator(header, options, name, spec, likely, false);
+    }
+
+    /** Opens a validator for the events of this reader. */
+    public static TraceValidator open(TraceReader reader, ValidatorOptions options) {
+        TraceHeader header = reader.header();
+        return new TraceValidator(
+                header, options, reader.name(), SpecEvaluator.of(header), Replay.LIKELY, reader.lacksServers());
+    }
+
+    /** Opens a validator that only replays the steps, for a caller that checks the rules itself. */
+    public static TraceValidator ofSteps(
+            TraceHeader header, ValidatorOptions options, String name, SpecEvaluator spec) {
+        TraceValidator validator = open(header, options, name, spec);
+        validator.forgetRules();
+        return validator;
     }
 
     /**
@@ -166,7 +190,7 @@ public final class TraceValidator {
         }
         eventsBefore += ended;
         divergedReplay = replay;
-        forgetFacts();
+        forgetRules();
         retry = new ReplayRetry(options, triesRaftFirst, header.late().contains("commitIndex"));
         replay = replay(false);
         isDecided = false;
@@ -206,7 +230,7 @@ public final class TraceValidator {
      *     events before the error
      */
     public static Verdict validate(TraceReader reader, ValidatorOptions options) throws IOException {
-        TraceValidator validator = open(reader.header(), options, reader.name());
+        TraceValidator validator = open(reader, options);
         TraceEvent event = reader.next();
         while (event != null && validator.feed(event, new TraceLocation(reader.name(), reader.line()))) {
             event = reader.next();
@@ -231,7 +255,7 @@ public final class TraceValidator {
         try (ReadAhead<EventValues> ahead =
                 ReadAhead.of(reader, event -> new EventValues(unknownValues.removeFrom(event), cluster))) {
             // The trace is read while the evaluator is being created.
-            TraceValidator validator = open(reader.header(), options, reader.name());
+            TraceValidator validator = open(reader, options);
             EventValues values = ahead.next();
             while (values != null && validator.feed(values, new TraceLocation(reader.name(), ahead.line()))) {
                 if (validator.replay.events() % PROGRESS == 0) {
@@ -272,7 +296,7 @@ public final class TraceValidator {
         if (membership != null && given.event.action() == TraceAction.CHANGE_VOTERS && !options.strict()) {
             repeatedVoters.note(given.event, membership, server(given.event.node()));
         }
-        addFacts(given.event, where);
+        addToRules(given.event, where);
         EventValues values =
                 repeatedVoters.exist() ? new EventValues(repeatedVoters.asNoOps(given.event), cluster) : given;
         if (!retry.add(values, where)) {
@@ -314,21 +338,26 @@ public final class TraceValidator {
 
     /** The verdict on the events so far. */
     public Verdict verdict() {
-        return withFacts(replay.verdict());
+        return withRules(replay.verdict());
     }
 
-    void addFacts(TraceEvent event, TraceLocation where) {
-        if (facts != null) {
-            facts.addConforming(event, where);
+    /** Notes, before the first event, that the events come from several files, which do not show their order. */
+    void expectSeveralFiles() {
+        rules = rules == null ? null : new TraceRules(header, name, true, lacksServers);
+    }
+
+    void addToRules(TraceEvent event, TraceLocation where) {
+        if (rules != null) {
+            rules.add(event, where);
         }
     }
 
-    void forgetFacts() {
-        facts = null;
+    void forgetRules() {
+        rules = null;
     }
 
     /** The verdict of a replay, unless that accepts events which conflict with the initial states. */
-    Verdict withFacts(Verdict replayed) {
-        return facts == null ? replayed : facts.qualify(replayed);
+    Verdict withRules(Verdict replayed) {
+        return rules == null ? replayed : rules.qualify(replayed);
     }
 }

@@ -79,7 +79,7 @@ class ReportedTracesTest {
     }
 
     private static RuleVerdict rules(SampleTrace trace) {
-        TraceRules rules = new TraceRules(trace.header(), false, false);
+        TraceRules rules = new TraceRules(trace.header(), "t", false, false);
         for (int k = 0; k < trace.events().size(); k++) {
             rules.add(trace.events().get(k), new TraceLocation("t", k + 2L));
         }

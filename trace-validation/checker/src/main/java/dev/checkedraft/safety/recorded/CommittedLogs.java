@@ -60,11 +60,18 @@ final class CommittedLogs {
                 .forEach(state -> committedAtStart =
                         Math.max(committedAtStart, ReportedState.of(state).commitIndex()));
         committed = committedAtStart;
-        header.initial().forEach((name, state) -> {
+        for (String name : header.servers()) {
             Server server = server(name);
-            update(server, ReportedState.of(state), committed, source);
+            server.length = header.observes().contains("log") ? 0 : UNKNOWN; // an empty log is left out
+            update(server, ReportedState.of(header.initial().getOrDefault(name, Map.of())), committed, source);
             server.heldAtStart = Math.min(server.length, committed);
-        });
+        }
+        long lacking = servers.values().stream()
+                .filter(server -> server.shortfall != null)
+                .count();
+        if (quorums != null && lacking >= quorums.election()) {
+            doubt = "the commit of index " + committed + " in \"initial\", where a quorum of logs lacks that entry";
+        }
     }
 
     private Server server(String name) {

@@ -248,7 +248,11 @@ final class RecordedPromises implements Promises {
             term.hasLeader = true;
             term.leaders.putIfAbsent(server, source);
             term.isLedAtStart = true;
-            term.carried.put("", last == null ? 0 : last.index());
+            Position end = last == null ? Position.EMPTY : last;
+            if (end.isKnown() && end.term() < term.term && term.base == null) {
+                term.base = new Mark(end, source); // it has appended nothing since its election
+            }
+            term.carried.put("", end.index());
             state.matchIndex().forEach((peer, match) -> {
                 if (!peer.equals(server)) {
                     term.mayAcknowledge(peer, match, source);

@@ -10,7 +10,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param order its number among the lines of all files, in the order in which they were read
  * @param time as the line has it; empty if it has none
- * @param event that of the line, or for the header the first; null in a log of messages
+ * @param event that of the line; null for a header, and in a log of messages
  */
 record Source(
         TraceLocation where,

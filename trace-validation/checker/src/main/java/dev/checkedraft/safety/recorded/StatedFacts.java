@@ -4,8 +4,6 @@ import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
-import dev.checkedraft.replay.Verdict;
-import dev.checkedraft.safety.recorded.RuleVerdict.Line;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Position;
 import dev.checkedraft.safety.rules.Rule;
@@ -14,7 +12,6 @@ import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
-import dev.checkedraft.trace.TraceLocation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -34,7 +31,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * infers nothing from quorums or from the logs of leaders, so no missing field turns it off. A fact that needs an earlier
  * line is never dropped: it only gets a weaker {@link Basis}.
  */
-public final class StatedFacts {
+final class StatedFacts {
     /** What a fact rests on, the most certain first. */
     enum Basis {
         /** Its own line. */
@@ -104,44 +101,7 @@ public final class StatedFacts {
         values = new EntryValues(header.witnesses());
     }
 
-    /**
-     * For a trace whose events are all steps of the spec; null if the proofs exclude any conflict. They begin with empty
-     * logs, so they do not exclude those that an initial state causes.
-     */
-    public static @Nullable StatedFacts ofConforming(TraceHeader header, String file) {
-        if (header.initial().isEmpty()) {
-            return null;
-        }
-        StatedFacts facts = new StatedFacts(header);
-        facts.start(new Source(new TraceLocation(file, 1), 0, ""));
-        return facts;
-    }
-
-    public void addConforming(TraceEvent event, TraceLocation where) {
-        if (!event.action().isRead()) {
-            Source line = new Source(where, source.order() + 1, "", event);
-            add(withoutOutdated(TraceStep.of(event), line), false, line);
-        }
-    }
-
-    /** The verdict on the events so far, given that of their replay. */
-    public Verdict qualify(Verdict replayed) {
-        if (!(replayed instanceof Verdict.Accepted)) {
-            return replayed;
-        }
-        for (Violation conflict : conflicts(Basis.CONFORMING)) {
-            Line at = conflict.at();
-            TraceEvent event = at.event();
-            event = event != null ? event : stateOf(header.servers().get(0), Map.of());
-            return new Verdict.Unsafe(at.where(), event, conflict.name(), at.text(), replayed.evidence());
-        }
-        List<String> doubts = values.doubts();
-        return doubts.isEmpty()
-                ? replayed
-                : new Verdict.Undecided(source.where(), "not checked: " + doubts.get(0), replayed.evidence());
-    }
-
-    private static TraceEvent stateOf(String server, Map<String, Object> state) {
+    static TraceEvent stateOf(String server, Map<String, Object> state) {
         return new TraceEvent(TraceAction.IGNORE, server, null, null, null, state);
     }
 

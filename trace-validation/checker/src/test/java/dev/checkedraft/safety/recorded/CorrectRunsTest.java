@@ -187,7 +187,7 @@ class CorrectRunsTest {
     }
 
     static RuleVerdict check(TraceHeader header, List<TraceEvent> events, boolean isSplit) {
-        TraceRules rules = new TraceRules(header, isSplit, false);
+        TraceRules rules = new TraceRules(header, "t", isSplit, false);
         for (int k = 0; k < events.size(); k++) {
             rules.add(events.get(k), new TraceLocation(isSplit ? events.get(k).node() : "t", k + 2L));
         }
