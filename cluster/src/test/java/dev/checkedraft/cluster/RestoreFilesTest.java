@@ -3,9 +3,11 @@ package dev.checkedraft.cluster;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.cluster.disk.DatabaseFiles;
 import dev.checkedraft.cluster.disk.NodeIdentity;
 import dev.checkedraft.cluster.disk.SqliteStore;
 import dev.checkedraft.cluster.disk.StoreException;
@@ -153,7 +155,7 @@ class RestoreFilesTest {
         Path killed = killedNode();
         Path file = killed.resolve("raft.db");
         Path copy = Files.copy(file, directory.resolve("copy.db"));
-        assertRefused(copy, "copy.db-wal and copy.db-saves are missing");
+        assertRefused(copy, "copy.db-wal is missing");
         assertRefused(copy, " --as-is");
         try (SingleNode node = restored(copy, "as-is", "--as-is")) {
             assertEquals(1, node.keys());
@@ -162,6 +164,7 @@ class RestoreFilesTest {
         assertRefused(file, file + ": has lost saved data");
         Files.delete(killed.resolve("raft.db-saves"));
         assertRefused(file, file + ": may have lost saved data");
+        assertRefused(file, " --as-is --data=");
     }
 
     /** What {@code sqlite3 DATABASE ".backup COPY"} does. */
@@ -273,6 +276,48 @@ class RestoreFilesTest {
         Path copy = Files.copy(killedNode().resolve("raft.db"), directory.resolve("copy.db"));
         Files.writeString(directory.resolve("copy.db-saves"), "");
         assertRefused(copy, " --as-is");
+    }
+
+    /** The files of an earlier copy are still there when a later one replaces the database. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cp", "vacuum into", ".backup"})
+    void refusesLogOfAnEarlierCopy(String kind) throws StoreException, IOException, SQLException {
+        Path killed = killedNode();
+        try (SingleNode node = new SingleNode(directory.resolve("n1"))) {
+            assertEquals(200, node.put(0, "later"));
+        }
+        Path copy = copy(kind, directory.resolve("n1/raft.db"), directory.resolve("copy.db"));
+        Files.copy(killed.resolve("raft.db-wal"), directory.resolve("copy.db-wal"));
+        Files.copy(killed.resolve("raft.db-saves"), directory.resolve("copy.db-saves"));
+        assertRefused(copy, "copy.db-wal is older");
+        assertRefused(copy, "copy.db-wal is older", "--as-is");
+        Files.delete(directory.resolve("copy.db-wal"));
+        try (SingleNode node = restored(copy, "restored")) {
+            assertEquals(KEYS + 1, node.keys());
+        }
+    }
+
+    @Test
+    void refusesPlainCopyBesideNumberOfSavesOfAnEarlierCopy() throws StoreException, IOException {
+        Path data = directory.resolve("n1");
+        try (SingleNode node = new SingleNode(data)) {
+            assertEquals(200, node.put(0, "copied"));
+        }
+        Files.copy(data.resolve("raft.db-saves"), directory.resolve("copy.db-saves"));
+        try (SingleNode node = new SingleNode(data)) {
+            assertEquals(200, node.put(0, "later"));
+            assertRefused(Files.copy(data.resolve("raft.db"), directory.resolve("copy.db")), " --as-is");
+        }
+    }
+
+    @Test
+    void warnsIfNothingShowsThatTheLogIsWhole() throws StoreException, IOException {
+        Path database = killedNode().resolve("raft.db");
+        assertNull(DatabaseFiles.warning(database));
+        Files.writeString(database.resolveSibling("raft.db-saves"), "");
+        assertTrue(String.valueOf(DatabaseFiles.warning(database)).contains("raft.db-wal was cut short"));
+        Files.delete(database.resolveSibling("raft.db-wal"));
+        assertTrue(String.valueOf(DatabaseFiles.warning(database)).contains("raft.db-wal was removed"));
     }
 
     /** Makes a stopped node's database one that an earlier version has left: in WAL mode, and without a mark. */

@@ -5,7 +5,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
+import java.nio.file.StandardCopyOption;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -18,9 +18,6 @@ public final class DatabaseFiles {
 
     private static final String SAVES = "-saves";
 
-    /** What SQLite and {@link SaveCount} append to the name of a database for the files that belong to it. */
-    private static final List<String> SUFFIXES = List.of("", "-wal", "-journal", SAVES);
-
     private DatabaseFiles() {}
 
     private static Path beside(Path database, String suffix) {
@@ -28,7 +25,7 @@ public final class DatabaseFiles {
     }
 
     /** Whether a database was in use, and has neither its write-ahead log nor the number of its transactions. */
-    static boolean isIncomplete(Path database) throws IOException {
+    public static boolean isIncomplete(Path database) throws IOException {
         return WriteAheadLog.isUsedBy(database) && !hasLog(database) && !Files.exists(beside(database, SAVES));
     }
 
@@ -38,12 +35,15 @@ public final class DatabaseFiles {
      */
     public static @Nullable String refusal(Path database) throws IOException {
         Path file = database.toRealPath();
-        if (isOfNode(file) || hasLog(file) || !isUncounted(file)) {
+        // The number of saves alone shows nothing, since it may remain from an earlier copy.
+        boolean hasAllFiles = hasLog(file) || (Files.exists(WriteAheadLog.of(file)) && !isUncounted(file));
+        if (isOfNode(file) || hasAllFiles || !mayNeedLog(file)) {
             return null;
         }
         String name = String.valueOf(database.getFileName());
-        return "may have lost saved data: " + name + "-wal and " + name + SAVES + " are missing. If cp made it from a"
-                + " node that ran or was killed, put them beside it. If .backup of sqlite3 made it, it is whole, but "
+        return "may have lost saved data: " + name
+                + "-wal is missing. If cp made it from a node that ran or was killed, copy"
+                + " it again, with its -wal and " + SAVES + " files. If .backup of sqlite3 made it, it is whole, but "
                 + (FileMark.isOfEarlierVersion(file)
                         ? "that cannot be told in a file of an earlier version"
                         : "was written over an earlier copy, whose mark of a node's own file it has kept");
@@ -67,12 +67,18 @@ public final class DatabaseFiles {
         return !WriteAheadLog.isEmpty(WriteAheadLog.of(file));
     }
 
-    /** Whether a node may have saved transactions beside this file, and nothing says how many. */
-    private static boolean isUncounted(Path file) throws IOException {
-        return WriteAheadLog.isUsedBy(file) && !FileMark.isBackup(file) && SaveCount.read(beside(file, SAVES)) == 0;
+    /** Whether a node may have saved transactions beside this file. */
+    private static boolean mayNeedLog(Path file) throws IOException {
+        return WriteAheadLog.isUsedBy(file) && !FileMark.isBackup(file);
     }
 
-    private static boolean isOfNode(Path file) {
+    /** The same, if nothing says how many. */
+    private static boolean isUncounted(Path file) throws IOException {
+        return mayNeedLog(file) && SaveCount.read(beside(file, SAVES)) == 0;
+    }
+
+    /** Whether a database is in the directory of its node. */
+    public static boolean isOfNode(Path file) {
         return file.endsWith(SqliteStore.FILE) && Files.exists(file.resolveSibling(LOCK));
     }
 
@@ -102,15 +108,27 @@ public final class DatabaseFiles {
                 throw new StoreException(database + ": in use by its node: stop the node, or make a backup with"
                         + " VACUUM INTO of sqlite3");
             }
-            for (String suffix : SUFFIXES) {
-                if (Files.exists(beside(file, suffix))) {
-                    Path copy = Files.copy(beside(file, suffix), directory.resolve(SqliteStore.FILE + suffix));
-                    copy.toFile().setWritable(true); // a backup may be read-only
-                }
+            Path copy = directory.resolve(SqliteStore.FILE);
+            copyFiles(file, copy, "", "-journal", SAVES);
+            long savesWithoutLog = hasLog(file) ? SqliteStore.savesIn(copy) : 0;
+            copyFiles(file, copy, "-wal");
+            // SQLite applies any log that it finds, and an older one would undo the file's later transactions.
+            if (hasLog(file) && (!WriteAheadLog.isUsedBy(file) || SqliteStore.savesIn(copy) < savesWithoutLog)) {
+                throw new StoreException(database + ": " + database.getFileName() + "-wal is older than this file, and"
+                        + " would undo its last writes: move it away if it belongs to an earlier copy");
             }
         }
         if (asIs || (!isOfNode && isIncomplete(file))) {
             Files.write(directory.resolve(SaveCount.FILE), new byte[0]); // expects no transactions
+        }
+    }
+
+    private static void copyFiles(Path file, Path copy, String... suffixes) throws IOException {
+        for (String suffix : suffixes) {
+            if (Files.exists(beside(file, suffix))) {
+                Files.copy(beside(file, suffix), beside(copy, suffix), StandardCopyOption.REPLACE_EXISTING);
+                beside(copy, suffix).toFile().setWritable(true); // a backup may be read-only
+            }
         }
     }
 

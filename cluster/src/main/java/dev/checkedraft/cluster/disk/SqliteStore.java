@@ -4,6 +4,7 @@ import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.threads.Machine;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -201,6 +202,15 @@ public final class SqliteStore implements Store {
                 throw new StoreException(file + ": has lost saved data: expected at least " + expected
                         + " transactions, found " + found + "; " + FILE + "-wal was damaged, truncated or removed");
             }
+        }
+    }
+
+    /** The number of transactions in a database; 0 if it does not count them, or cannot be read. */
+    static long savesIn(Path file) throws IOException {
+        try (Connection db = connectForCheck(file)) {
+            return hasColumn(db, "hard_state", "saves") ? saves(db) : 0;
+        } catch (SQLException e) {
+            return 0; // an interrupted checkpoint leaves a file that is only readable with its log
         }
     }
 
