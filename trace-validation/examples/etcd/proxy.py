@@ -95,9 +95,10 @@ async def head(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> tu
     return start.split()[1], {name.lower(): value.strip() for name, value in (line.split(":", 1) for line in rest)}
 
 
-def say(text: str, to: IO[str] = sys.stderr) -> None:
+def say(text: str, to: IO[str] | None = sys.stderr) -> None:
     with suppress(OSError):  # the terminal may have closed
-        os.write(to.fileno(), (text + "\n").encode(errors="replace"))
+        if to is not None:  # or it was closed from the start
+            os.write(to.fileno(), (text + "\n").encode(errors="replace"))
 
 
 class Recording:
