@@ -78,6 +78,14 @@ class StatedHarmTest {
         second-answer-to-a-read            | 3 | lacks their arrival
         answer-after-a-restart             | 3 | lacks their arrival
         role-one-step-too-long-without-msg | 3 | incomplete
+        stale-read-after-a-commit-in-a-message | 1 | 3 entries were committed
+        quorum-of-voters-loses-committed-entries | 1 | so that a quorum lacks it
+        loss-without-observed-logs         | 1 | so that a quorum lacks it
+        loser-beside-the-initial-leader    | 0 | accepted
+        commit-after-a-follower-cuts-its-log | 3 | a quorum of logs lacks that entry
+        initial-leader-behind-its-follower | 1 | a leads term 2 without that entry
+        read-by-a-deposed-leader-without-commits | 3 | may be stale
+        loss-after-a-change-of-voters      | 3 | the voters may have changed
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
         TraceReport report = files(new Acceptance(Set.of(), Grade.UNSAFE), false)

@@ -46,7 +46,8 @@ public final class UnknownValues {
                     : Optional.of(server).equals(state.get("votedFor"));
             if (leads && state.get("currentTerm") instanceof Long term) {
                 long length = log instanceof LogChange change ? change.entries().size() : 0;
-                leaderLogLengths.put(term, log instanceof LogSize size ? size.length() : length);
+                // A server that has lost the election may look like its winner.
+                leaderLogLengths.merge(term, log instanceof LogSize size ? size.length() : length, Math::max);
             }
         });
     }

@@ -305,15 +305,16 @@ public final class ReadSafety {
     }
 
     /**
-     * Whether the last event may be a stale answer, although nothing is wrong with it: the trace shows neither what it
-     * includes, nor its confirmations, and there may be a later leader.
+     * Whether the last event may be a stale answer, although nothing is wrong with it: the trace lacks what it
+     * includes or what was committed, has no confirmations of it, and there may be a later leader.
      */
     public boolean mayBeStale(EventValues values, List<TLCState> states) {
         boolean isConfirmed = hasConfirmations && values.event.action() == TraceAction.ANSWER_READ;
         return hasOrder
+                && values.event.action().answersRead()
                 && !isOfEarlierRead
                 && !isConfirmed
-                && !isDecided(values.event)
+                && (!isDecided(values.event) || commits.mayLackCommits())
                 && !states.stream().allMatch(state -> leadsLastTerm(state, values.node));
     }
 

@@ -2,11 +2,14 @@ package dev.checkedraft.replay.safety;
 
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceMessage;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -24,6 +27,9 @@ public final class ReportedCommits {
     private final Map<String, Long> commits = new HashMap<>();
 
     private final Map<String, Long> lengths = new HashMap<>();
+    /** The servers whose last event does not show whether they have committed more. */
+    private final Set<String> silent = new HashSet<>();
+
     private long committed = 0;
 
     public ReportedCommits(TraceHeader header) {
@@ -44,6 +50,15 @@ public final class ReportedCommits {
         if (event.state().get(COMMIT_INDEX) instanceof Long index) {
             commits.put(server, index);
             committed = Math.max(committed, index);
+            silent.remove(server);
+        } else if (!keeps(event, COMMIT_INDEX)) {
+            silent.add(server);
+        }
+        Map<String, Object> msg = event.msg();
+        if (msg != null && msg.get("leaderCommit") instanceof Long index && index > committed) {
+            // The receiver may ignore a commit index beyond the entries that the message covers.
+            long covered = ReportedMessage.of(TraceMessage.APPEND_ENTRIES, msg).lastIndex();
+            committed = Math.max(committed, Math.min(index, covered));
         }
         if (event.state().containsKey(COMMIT_INDEX) ? isCommitLate : !keeps(event, COMMIT_INDEX)) {
             commits.remove(server);
@@ -63,7 +78,12 @@ public final class ReportedCommits {
                 || event.action().isSend();
     }
 
-    /** The highest commit index that any server has reported. */
+    /** Whether a server may have committed more than the trace says. */
+    public boolean mayLackCommits() {
+        return !silent.isEmpty();
+    }
+
+    /** The highest commit index that any server has reported, or has sent. */
     public long committed() {
         return committed;
     }

@@ -16,7 +16,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Finds stale reads by the lines of a trace alone, whatever steps its servers take. */
 final class AnsweredReads {
     /** @param mayLead whether its server may have led when it arrived */
-    private record Read(long committed, boolean mayLead, Source source) {}
+    private record Read(long committed, boolean mayLackCommits, boolean mayLead, Source source) {}
 
     private final ReportedCommits commits;
     /** The reads without an answer, by server and name. */
@@ -37,11 +37,11 @@ final class AnsweredReads {
     void add(TraceEvent event, boolean mayLead, boolean isOrdered, Source source) {
         Map<String, Read> own = pending.computeIfAbsent(event.node(), first -> new HashMap<>());
         String name = String.valueOf(event.value());
-        Read now = new Read(commits.committed(), mayLead, source);
+        Read now = new Read(commits.committed(), commits.mayLackCommits(), mayLead, source);
         switch (event.action()) {
             case START_READ -> own.put(name, now);
             case ANSWER_READ -> answer(event, answered(own, name), now, isOrdered);
-            case LEASE_READ -> answer(event, new Read(now.committed, true, source), now, isOrdered);
+            case LEASE_READ -> answer(event, new Read(now.committed, now.mayLackCommits, true, source), now, isOrdered);
             case CONFIRM_READ -> {}
             default -> commits.add(event);
         }
@@ -75,6 +75,8 @@ final class AnsweredReads {
             whyNot = "the trace lacks their arrival";
         } else if (why == null && !commits.shows(event)) {
             whyNot = "the trace lacks their index, and their server's commitIndex";
+        } else if (why == null && read.mayLackCommits) {
+            whyNot = "the trace lacks the commitIndex of some server when they arrived";
         }
         checked.count(Subject.READS, 1, whyNot);
 

@@ -2,14 +2,17 @@ package dev.checkedraft.safety.recorded;
 
 import static dev.checkedraft.trace.ReportedMessage.UNKNOWN;
 
+import dev.checkedraft.core.LogChange;
 import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,15 +43,19 @@ final class CommittedLogs {
 
     private final TraceHeader header;
     private final @Nullable Quorums quorums;
+    private final boolean lacksServers;
     private final Map<String, Server> servers = new LinkedHashMap<>();
     private long committedAtStart;
     private long committed;
+    private boolean hasChangedVoters;
 
     private @Nullable Violation violation;
+    private @Nullable String uncounted;
     private @Nullable String doubt;
 
-    /** @param quorums null if they cannot be counted */
-    CommittedLogs(TraceHeader header, @Nullable Quorums quorums) {
+    /** @param quorums null if the voters may change, or servers are left out */
+    CommittedLogs(TraceHeader header, @Nullable Quorums quorums, boolean lacksServers) {
+        this.lacksServers = lacksServers;
         this.header = header;
         this.quorums = quorums;
     }
@@ -62,16 +69,38 @@ final class CommittedLogs {
         committed = committedAtStart;
         for (String name : header.servers()) {
             Server server = server(name);
-            server.length = header.observes().contains("log") ? 0 : UNKNOWN; // an empty log is left out
-            update(server, ReportedState.of(header.initial().getOrDefault(name, Map.of())), committed, source);
+            ReportedState state = ReportedState.of(header.initial().getOrDefault(name, Map.of()));
+            LogChange log = state.log();
+            hasChangedVoters |= log != null && log.entries().stream().anyMatch(entry -> entry.voters() != null);
+            server.length = header.initial().isEmpty() ? UNKNOWN : 0; // "initial" leaves an empty log out
+            update(server, state, committed, source);
             server.heldAtStart = Math.min(server.length, committed);
         }
-        long lacking = servers.values().stream()
-                .filter(server -> server.shortfall != null)
-                .count();
-        if (quorums != null && lacking >= quorums.election()) {
-            doubt = "the commit of index " + committed + " in \"initial\", where a quorum of logs lacks that entry";
+        checkHeld(source);
+    }
+
+    /** The servers that seem to lack a newly committed entry may have got it in lines that are missing. */
+    private void checkHeld(Source source) {
+        List<String> lacking = servers.keySet().stream()
+                .filter(name -> server(name).length != UNKNOWN && server(name).length < committed)
+                .toList();
+        if (doubt == null && isQuorum(lacking)) {
+            doubt = "the commit of index " + committed + " at " + source.where()
+                    + ", where a quorum of logs lacks that entry";
         }
+    }
+
+    /** Whether these servers can certainly elect a leader. */
+    private boolean isQuorum(Collection<String> some) {
+        Membership membership = header.membership();
+        if (quorums != null) {
+            return some.size() >= quorums.election();
+        } else if (lacksServers || membership == null) {
+            return false;
+        }
+        return hasChangedVoters
+                ? some.size() == servers.size()
+                : membership.isQuorum(membership.voters(), Quorums::election, some::contains);
     }
 
     private Server server(String name) {
@@ -93,6 +122,8 @@ final class CommittedLogs {
         if (step.action() == TraceAction.RESTART) {
             server.own = 0;
         }
+        hasChangedVoters |= step.action() == TraceAction.CHANGE_VOTERS;
+        boolean commitsMore = state.commitIndex() > committed;
         committed = Math.max(committed, state.commitIndex());
         update(server, state, isOrdered ? committed : committedAtStart, source);
         // With a lower commit index, or none, the line may follow a restart that the trace lacks.
@@ -104,6 +135,9 @@ final class CommittedLogs {
         } else if (log != null && (before == UNKNOWN || log.length() < before)) {
             checkQuorum(name, source);
         }
+        if (uncounted == null && hasChangedVoters && log != null && log.length() < server.heldAtStart) {
+            uncounted = "the loss of committed entries at " + source.where() + ", because the voters may have changed";
+        }
         if (doubt == null && log != null && log.length() < server.heldAtStart) {
             doubt = "the loss of committed entries at " + source.where() + ", which " + name
                     + " may have acknowledged before the trace begins";
@@ -112,6 +146,9 @@ final class CommittedLogs {
                     + " may have restarted";
         } else if (doubt == null && server.length != UNKNOWN && state.commitIndex() > server.length) {
             doubt = "the commit at " + source.where() + ", because the log of " + name + " ends before that index";
+        }
+        if (commitsMore && isOrdered) {
+            checkHeld(source);
         }
     }
 
@@ -129,9 +166,8 @@ final class CommittedLogs {
 
     /** Each quorum includes a server on whose copy the commit depended, and that has to keep it for ever. */
     private void checkQuorum(String name, Source source) {
-        Quorums sizes = quorums;
         Shortfall own = server(name).shortfall;
-        if (sizes == null || own == null || !own.source.equals(source)) {
+        if (own == null || !own.source.equals(source)) {
             return;
         }
         for (Server some : servers.values()) {
@@ -144,7 +180,7 @@ final class CommittedLogs {
                     lacking.put(other, shortfall);
                 }
             });
-            if (lacking.size() >= sizes.election() && lacking.remove(name) != null) {
+            if (isQuorum(lacking.keySet()) && lacking.remove(name) != null) {
                 broken(
                         source.says(
                                 name + " loses the committed entry at index " + index + ", so that a quorum lacks it"),
@@ -166,6 +202,12 @@ final class CommittedLogs {
     @Nullable
     Violation violation() {
         return violation;
+    }
+
+    /** The first loss of an entry that was committed at the start, while quorums cannot be counted; null if there is none. */
+    @Nullable
+    String uncounted() {
+        return uncounted;
     }
 
     /** The first line that may be such a loss; null if there is none. */

@@ -489,7 +489,9 @@ public final class RuleMonitor {
         if (position.index() > (before == null ? 0 : before.getValue().index())) {
             announced.tailMap(term).values().removeIf(later -> later.index() <= position.index());
             announced.put(term, position);
-            logs.termsFrom(term + 1).forEach(later -> checkHas(later, term, position));
+            // The leader of that term has had every entry of an earlier term since its election.
+            long first = position.isKnown() && position.term() < term ? term : term + 1;
+            logs.termsFrom(first).forEach(later -> checkHas(later, term, position));
         }
     }
 
