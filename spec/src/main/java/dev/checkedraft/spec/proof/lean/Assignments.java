@@ -62,15 +62,6 @@ record Assignments(boolean ofSteps) {
         };
     }
 
-    /** The level of a definition. SANY's own can be too low, since its module Naturals defines {@code a * b} without a and b. */
-    static int level(Definition definition) {
-        boolean readsNext =
-                !mentioned(definition.body(), definition.instance(), false).isEmpty();
-        boolean reads =
-                !mentioned(definition.body(), definition.instance(), true).isEmpty();
-        return Math.max(definition.body().getLevel(), readsNext ? 2 : reads ? 1 : 0);
-    }
-
     /** Adds a variable, or those of a tuple. */
     private static Set<String> with(Set<String> known, SemanticNode node, Instance instance) {
         Definition definition = Symbols.definition(node, instance);

@@ -136,7 +136,7 @@ record Expressions(Types types, Consumer<Definition> define) {
             words.add(Scope.name(use.getOperator()));
         } else if (definition != null && !Symbols.isOfLet(use)) {
             define.accept(definition);
-            int level = Assignments.level(definition);
+            int level = definition.body().getLevel();
             words.add(definition.name());
             words.addAll(
                     level == LevelConstants.TemporalLevel ? List.of(scope.behavior(use)) : scope.states(level, use));

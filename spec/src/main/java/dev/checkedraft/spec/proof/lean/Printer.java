@@ -182,7 +182,7 @@ final class Printer {
         } else if (before != null) {
             throw unknown(body, "a second definition with the name " + name);
         }
-        int level = Assignments.level(definition);
+        int level = body.getLevel();
         if (level == LevelConstants.TemporalLevel && !definition.parameters().isEmpty()) {
             throw unknown(body, "a temporal formula with parameters");
         }

@@ -174,7 +174,7 @@ class AgainstTlcTest {
         return List.of(
                         "decide %s",
                         "decide (%s σ)", "decide (%s σ σ')", "first (%s fun τ => if τ = 0 then σ else σ') rfl")
-                .get(Assignments.level(definition))
+                .get(definition.body().getLevel())
                 .formatted(definition.name());
     }
 

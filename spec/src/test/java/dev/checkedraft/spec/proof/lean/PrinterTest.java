@@ -50,6 +50,14 @@ class PrinterTest {
         assertTrue(claim("«" + module + "!Never»").contains("messages» = (Set.of [])"));
     }
 
+    /** With the module Naturals as SANY brings it, a product would be a constant. */
+    @Test
+    void aProductOfAVariableDependsOnTheState() throws IOException {
+        spec.append(
+                "Raft.tla", "Twice(i) == 2 * currentTerm[i]\nTHEOREM Spec => [](\\A i \\in Server : Twice(i) >= 0)");
+        assertTrue(spec.print().contains("def Raft!Twice (σ : State)"));
+    }
+
     /** An instance neither gives its ASSUMEs to the module that has it, nor gets that module's. */
     @Test
     void aTheoremHasTheAssumptionsOfItsOwnModule() throws IOException {
