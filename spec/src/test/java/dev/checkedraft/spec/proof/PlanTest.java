@@ -9,6 +9,7 @@ import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Plan.Claim;
 import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -276,6 +277,18 @@ class PlanTest {
         Files.writeString(plan, text.replace(right, wrong));
         IOException e = assertThrows(IOException.class, () -> Proof.read(copy.root(), "RaftInduction"));
         assertTrue(String.valueOf(e.getMessage()).contains(reason), e::toString);
+    }
+
+    /** In such a run, one action may change its variables while the other's stay: that is no step of both. */
+    @Test
+    void aTheoremWithTwoKindsOfStepsIsRefused() throws IOException {
+        String split = "THEOREM ProofInit /\\ [][Next]_vars /\\ [][HistoryNext]_history"
+                + " /\\ [][TermLogNext]_termLog => []LeaderLed";
+        Path spec = with("RaftInduction", split + "\nTrue == TRUE", claim("True", "consequence", List.of()));
+        UntranslatableException e = assertThrows(
+                UntranslatableException.class,
+                () -> Proof.read(spec, "RaftInduction").listed(name -> false, action -> false));
+        assertTrue(String.valueOf(e.getMessage()).contains("more than one [][Next]_v"), e::toString);
     }
 
     private static String claim(String name, String sort, List<String> uses) {
