@@ -304,7 +304,7 @@ final class Guess implements Loop.Invariant {
                 && plus(ite.argument(1), ite.argument(2)).equals(ONE)) {
             Term counts = ite.argument(1).equals(ONE) ? ite.argument(0) : Term.not(ite.argument(0));
             for (Term.Apply element : elements(counts)) {
-                if (element.is("at.Server") && first.equals(ONE)) {
+                if (isNextServer(element) && first.equals(ONE)) {
                     return j -> sequences.count(element.argument(0), minus(j, ONE), k -> in(counts, k));
                 }
             }
@@ -351,10 +351,16 @@ final class Guess implements Loop.Invariant {
     private Term.@Nullable Apply key(Term formula) {
         return Term.applies(formula, "=")
                         && Term.solved(formula, anyServer) instanceof Term.Apply element
-                        && element.is("at.Server")
-                        && element.free().contains(round)
+                        && isNextServer(element)
                 ? element
                 : null;
+    }
+
+    /** Whether the round chooses this element, from a list of servers that is the same in all rounds. */
+    private boolean isNextServer(Term.Apply element) {
+        return element.is("at.Server")
+                && element.free().contains(round)
+                && !element.argument(0).free().contains(round);
     }
 
     private static boolean isNumber(Prim prim) {

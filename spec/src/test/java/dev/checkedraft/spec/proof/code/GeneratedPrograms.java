@@ -77,15 +77,19 @@ final class GeneratedPrograms {
 
     /** Makes the methods, and compiles them in a directory, unless they are there already. */
     GeneratedPrograms(long seed, int count, Path directory) throws IOException, ReflectiveOperationException {
+        this(seed, programs(seed, count), directory);
+    }
+
+    /** The same with given methods. The seed chooses their arguments. */
+    GeneratedPrograms(long seed, List<Program> programs, Path directory)
+            throws IOException, ReflectiveOperationException {
         this.seed = seed;
-        programs = Stream.generate(new JavaGrammar(new Random(seed))::program)
-                .limit(count)
-                .toList();
+        this.programs = programs;
         if (!Files.exists(directory.resolve("Programs.class"))) {
             StringBuilder text =
                     new StringBuilder(Files.readString(JavaGrammar.RESOURCES.resolve("Programs.java.txt")));
             text.setLength(text.lastIndexOf("}"));
-            for (int k = 0; k < count; k++) {
+            for (int k = 0; k < programs.size(); k++) {
                 text.append("static Result p" + k + programs.get(k).text() + "\n");
             }
             Files.writeString(Files.createDirectories(directory).resolve("Programs.java"), text + "}\n");
@@ -94,6 +98,12 @@ final class GeneratedPrograms {
         source = Source.read(directory);
         Refusal.throwFor(new Subset(source).refusals());
         compiled = new URLClassLoader(new URL[] {directory.toUri().toURL()}).loadClass("Programs");
+    }
+
+    static List<Program> programs(long seed, int count) throws IOException {
+        return Stream.generate(new JavaGrammar(new Random(seed))::program)
+                .limit(count)
+                .toList();
     }
 
     /** Compares all calls. */

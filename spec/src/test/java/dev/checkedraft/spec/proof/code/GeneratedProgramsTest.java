@@ -1,19 +1,24 @@
 package dev.checkedraft.spec.proof.code;
 
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.proof.code.GeneratedPrograms.Judged;
 import dev.checkedraft.spec.proof.code.GeneratedPrograms.Verdict;
+import dev.checkedraft.spec.proof.code.JavaGrammar.Program;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
@@ -51,10 +56,32 @@ class GeneratedProgramsTest {
         assertTrue(2 * verdicts.get(Verdict.EXACT) > calls, "seed " + seed + ": " + verdicts);
     }
 
+    /** The guesses for a map and for a count are about one list, not about a new one in each round. */
+    @Example
+    void aLoopMayMakeAListInEachRound() throws IOException, ReflectiveOperationException {
+        String head = "(Box box, int a, long b, boolean p, int n, String x, String y, List<String> names,"
+                + " List<Point> points) { int i = 0; TreeSet<String> set = new TreeSet<>(names);"
+                + " TreeMap<String, Point> map = new TreeMap<>(); for (String s : names) ";
+        String tail = " return new Result(i, b, p, x, new Point(n), box, new ArrayList<>(), set, map, new long[0]); }";
+        check(
+                1,
+                Stream.of(
+                                "map.put(s, map.put(List.copyOf(set).get(0), new Point(n)));",
+                                "map.put(List.copyOf(set).get(0), new Point(n));",
+                                "if (List.copyOf(set).get(0).equals(s)) i++;")
+                        .map(body -> new Program(head + body + tail, Set.of()))
+                        .toList());
+        assertFalse(verdicts.containsKey(Verdict.REFUSED), verdicts::toString);
+    }
+
     private void check(long seed, int count) throws IOException, ReflectiveOperationException {
+        check(seed, GeneratedPrograms.programs(seed, count));
+    }
+
+    private void check(long seed, List<Program> programs) throws IOException, ReflectiveOperationException {
         Path directory = Cleanup.temporaryDirectory("programs");
         try {
-            for (Judged judged : new GeneratedPrograms(seed, count, directory).judge()) {
+            for (Judged judged : new GeneratedPrograms(seed, programs, directory).judge()) {
                 assertNotEquals(Verdict.WRONG, judged.verdict(), () -> "seed " + seed + ": " + judged);
                 verdicts.merge(judged.verdict(), 1, Integer::sum);
                 if (judged.verdict() == Verdict.EXACT) {
