@@ -13,9 +13,11 @@ import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import dev.checkedraft.spec.proof.code.Execution.Ending;
 import dev.checkedraft.spec.proof.code.Machine.Cell;
 import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Query;
 import dev.checkedraft.spec.proof.smt.Term;
+import dev.checkedraft.spec.proof.translation.Translation.Scalar;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -151,6 +153,10 @@ class RealCallsTest {
                     query.addAll(given, "given");
                     input.forEach(query::add);
                     query.add(agreement.constantsDiffer());
+                    // In a call's proof, the check of a contract makes the solver use what is assumed of Voters.
+                    for (Term constant : List.copyOf(agreement.constants.values())) {
+                        query.hint(spec.formula("IsConfig", List.of(new Scalar(constant, Kinds.VALUE))));
+                    }
                     execution.deny(claims, query);
                     return Execution.isRefuted(query.text(proof.spec.kinds), EFFORT, context);
                 };
