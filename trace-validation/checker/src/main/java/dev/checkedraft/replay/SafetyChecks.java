@@ -129,7 +129,7 @@ final class SafetyChecks {
                 ? new Verdict.Accepted(evidence)
                 : new Verdict.Undecided(
                         read,
-                        "this answer to a read may be stale: report its \"index\", or the commitIndex of each event on time",
+                        "this answer to a read may be stale: report the commitIndex in each event, and the answer's \"index\" if that field is late",
                         evidence);
     }
 
