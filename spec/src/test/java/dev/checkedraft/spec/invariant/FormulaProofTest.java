@@ -34,6 +34,23 @@ class FormulaProofTest {
         assertTrue(proof.uses("Own").contains("Others"), () -> proof.uses("Own").toString());
     }
 
+    @Test
+    void committedEntriesAreOnAMajority() throws IOException, InterruptedException {
+        Formulas formulas = Formulas.parse(SPEC, """
+                Same == \\A i \\in Server : \\A k \\in 1..commitIndex[i] :
+                            IsMajority({j \\in Server : k <= Len(log[j]) /\\ log[j][k] = log[i][k]})
+                Long == \\A i \\in Server : commitIndex[i] > 0 => IsMajority({j \\in Server : Len(log[j]) >= commitIndex[i]})
+                Known == \\A i \\in Server : commitIndex[i] > 0 => IsMajority({j \\in Server : commitIndex[j] >= commitIndex[i]})
+                """, "mine.tla", false);
+        FormulaProof proof = FormulaProof.of(formulas, formulas.names());
+        assertEquals(
+                List.of("Same", "Long"),
+                formulas.names().stream().filter(proof::isProved).toList());
+        assertTrue(
+                proof.uses("Same").contains("CommittedOnMajority"),
+                () -> proof.uses("Same").toString());
+    }
+
     /** Each of these follows from the one before it, or from all together, but none holds. */
     @Test
     void nothingIsProvedFromAFormulaWithoutProof() throws IOException, InterruptedException {
