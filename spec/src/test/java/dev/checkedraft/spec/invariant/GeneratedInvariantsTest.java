@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.invariant;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.evaluation.Evaluator;
@@ -11,6 +12,7 @@ import dev.checkedraft.spec.result.TlaValue;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -29,6 +32,9 @@ class GeneratedInvariantsTest {
 
     /** A false one costs seconds, since every plan is tried: ask for more with -Draft.formulas=100. */
     private static final int FORMULAS = Integer.getInteger("raft.formulas", 12);
+
+    /** So many of them are false. */
+    private static final int FALSE = 2 * FORMULAS / 3;
 
     /** So many are in one file, where each proof may assume the others, also the false ones. */
     private static final int TOGETHER = 4;
@@ -41,6 +47,9 @@ class GeneratedInvariantsTest {
             "\\A i, j \\in Server : role[i] = Leader /\\ currentTerm[i] >= currentTerm[j] => commitIndex[j] <= Len(log[i])",
             "\\A i \\in Server : role[i] = Candidate => LastTerm(log[i]) < currentTerm[i]",
             "\\A i \\in Server : role[i] = Leader => IsMajority({j \\in Server : currentTerm[j] >= currentTerm[i]})",
+            "\\A i, j \\in Server : role[i] = Leader /\\ role[j] = Leader /\\ currentTerm[i] = currentTerm[j] => i = j",
+            "\\A i, j \\in Server : role[i] = Candidate /\\ j \\in votesGranted[i] => currentTerm[j] >= currentTerm[i]",
+            "\\A i \\in Server : commitIndex[i] > 0 => IsMajority({j \\in Server : Len(log[j]) >= commitIndex[i]})",
             "\\A m \\in messages : m.term > 0 /\\ m.term <= currentTerm[m.from]",
             "\\A m \\in messages : m.type = \"AppendEntries\" => m.prevLogTerm <= m.term");
 
@@ -59,76 +68,88 @@ class GeneratedInvariantsTest {
 
     @Test
     void noRefutedFormulaIsProved() throws IOException, InterruptedException {
-        Set<String> mutants = new LinkedHashSet<>();
-        while (mutants.size() < FORMULAS) {
-            String mutant = mutated(TRUE.get(random.nextInt(TRUE.size())));
-            // The name j must be bound, and only numbers have an order.
-            boolean isIllTyped = (mutant.contains("[j]") && !mutant.contains("i, j"))
-                    || Pattern.compile("(role\\[.]|votedFor\\[.]|type| i) [<>]=? ")
-                            .matcher(mutant)
-                            .find();
-            if (!isIllTyped && !TRUE.contains(mutant)) {
-                mutants.add(mutant);
+        List<String> mutants = mutants();
+        Collections.shuffle(mutants, random);
+        List<String> drawn = mutants.subList(0, Math.min(mutants.size(), 3 * FORMULAS));
+        Set<String> refuted = refuted(drawn);
+        // Only a false formula can fail this test. The others show that the prover does not just refuse everything.
+        List<String> chosen = new ArrayList<>();
+        drawn.stream().filter(refuted::contains).limit(FALSE).forEach(chosen::add);
+        drawn.stream()
+                .filter(mutant -> !refuted.contains(mutant))
+                .limit(FORMULAS - FALSE)
+                .forEach(chosen::add);
+        assertEquals(FORMULAS, chosen.size(), "too few mutants of a kind, seed " + SEED);
+        Collections.shuffle(chosen, random);
+        int proved = 0;
+        for (int from = 0; from < FORMULAS; from += TOGETHER) {
+            List<String> some = chosen.subList(from, Math.min(FORMULAS, from + TOGETHER));
+            Formulas formulas = parse(some);
+            FormulaProof proof = FormulaProof.withoutSimpleFacts(formulas, formulas.names());
+            for (int k = 0; k < some.size(); k++) {
+                if (proof.isProved(name(k))) {
+                    assertFalse(
+                            refuted.contains(some.get(k)),
+                            "proved, but false: " + some.get(k) + "\nin the file " + some + ", seed " + SEED);
+                    proved++;
+                }
             }
         }
-        List<String> all = List.copyOf(mutants);
-        Set<String> refuted = refuted(all);
-        List<String> proved = new ArrayList<>();
-        for (int from = 0; from < FORMULAS; from += TOGETHER) {
-            Formulas some = parse(all, from, Math.min(FORMULAS, from + TOGETHER));
-            FormulaProof proof = FormulaProof.withoutSimpleFacts(some, some.names());
-            some.names().stream().filter(proof::isProved).forEach(proved::add);
-            System.out.println("proved of the first " + (from + TOGETHER) + ": " + proved + "; refuted of these: "
-                    + proved.stream().filter(refuted::contains).toList());
-        }
-        System.out.println("seed " + SEED + ": " + refuted.size() + " refuted, " + proved.size() + " proved");
-        assertEquals(
-                List.of(),
-                proved.stream()
-                        .filter(refuted::contains)
-                        .map(name -> all.get(Integer.parseInt(name.substring(1))))
-                        .toList(),
-                "seed " + SEED);
-        assertTrue(refuted.size() >= FORMULAS / 3 && proved.size() >= FORMULAS / 10, "too few of a kind, seed " + SEED);
+        String counts = "seed " + SEED + ": " + FALSE + " refuted, " + proved + " proved, "
+                + (FORMULAS - FALSE - proved) + " neither";
+        System.out.println(counts);
+        assertTrue(proved >= FORMULAS / 10, counts);
     }
 
-    private String mutated(String formula) {
-        List<String> group = GROUPS.get(random.nextInt(GROUPS.size()));
-        String token = group.get(random.nextInt(group.size()));
-        List<MatchResult> places =
-                Pattern.compile(Pattern.quote(token)).matcher(formula).results().toList();
-        if (places.isEmpty()) {
-            return formula;
+    /** All formulas that differ from a true one in one token. */
+    private static List<String> mutants() {
+        Set<String> mutants = new LinkedHashSet<>();
+        for (String formula : TRUE) {
+            for (List<String> group : GROUPS) {
+                String tokens = group.stream().map(Pattern::quote).collect(Collectors.joining("|"));
+                for (MatchResult place :
+                        Pattern.compile(tokens).matcher(formula).results().toList()) {
+                    group.forEach(other ->
+                            mutants.add(formula.substring(0, place.start()) + other + formula.substring(place.end())));
+                }
+            }
         }
-        MatchResult place = places.get(random.nextInt(places.size()));
-        String other = group.get(random.nextInt(group.size()));
-        String mutant = formula.substring(0, place.start()) + other + formula.substring(place.end());
-        // TLA+ wants parentheses where these meet.
-        return (mutant.contains(" /\\ ") && mutant.contains(" \\/ ")) || mutant.matches(".* => .* => .*")
-                ? formula
-                : mutant;
+        mutants.removeIf(mutant -> TRUE.contains(mutant) || !isWellFormed(mutant));
+        return new ArrayList<>(mutants);
     }
 
-    private static Formulas parse(List<String> all, int from, int to) throws IOException {
+    /** The name j must be bound, only numbers have an order, and TLA+ wants parentheses where some operators meet. */
+    private static boolean isWellFormed(String formula) {
+        return (!formula.contains("[j]") || formula.contains("i, j"))
+                && !formula.matches(".*(role\\[.]|votedFor\\[.]|type| i) [<>]=? .*")
+                && !(formula.contains(" /\\ ") && formula.contains(" \\/ "))
+                && !formula.matches(".* => .* => .*");
+    }
+
+    private static String name(int position) {
+        return "F" + position;
+    }
+
+    private static Formulas parse(List<String> all) throws IOException {
         StringBuilder text = new StringBuilder();
-        for (int k = from; k < to; k++) {
-            text.append("F" + k + " == " + all.get(k) + "\n");
+        for (int k = 0; k < all.size(); k++) {
+            text.append(name(k) + " == " + all.get(k) + "\n");
         }
         return Formulas.parse(SpecFiles.in(Path.of("")), text.toString(), "mutants", false);
     }
 
-    /** The names of those that are false in some state of a random run of 1 to 3 servers. */
+    /** Those that are false in some state of a random run of 1 to 3 servers. */
     private Set<String> refuted(List<String> all) throws IOException {
-        Formulas formulas = parse(all, 0, all.size());
+        Formulas formulas = parse(all);
         Evaluator tlc = formulas.evaluator();
         Set<String> refuted = new HashSet<>();
         for (int run = 0; run < 30; run++) {
             State state = initial(tlc, 1 + run % 3);
             for (int step = 0; step < 60; step++) {
-                for (String name : formulas.names()) {
-                    Failure failure = refuted.contains(name) ? null : state.failure(name);
+                for (int k = 0; k < all.size(); k++) {
+                    Failure failure = refuted.contains(all.get(k)) ? null : state.failure(name(k));
                     if (failure != null && failure.isFalse()) {
-                        refuted.add(name);
+                        refuted.add(all.get(k));
                     }
                 }
                 state = next(state);
