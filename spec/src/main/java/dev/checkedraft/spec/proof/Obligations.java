@@ -72,6 +72,7 @@ final class Obligations {
     private final Expressions expressions;
     private final TranslatedSpec spec;
     private final Theory theory;
+    private final List<ActionPath> steps;
     private final Predicate<String> chosen;
     /** The chosen claims and refinements. */
     private final List<Claim> claims;
@@ -89,6 +90,7 @@ final class Obligations {
             Expressions expressions,
             TranslatedSpec spec,
             Theory theory,
+            List<ActionPath> steps,
             Predicate<String> chosen,
             boolean withText) {
         this.known = known;
@@ -96,6 +98,7 @@ final class Obligations {
         this.expressions = expressions;
         this.spec = spec;
         this.theory = theory;
+        this.steps = steps;
         this.chosen = chosen;
         this.claims =
                 plan.claims().stream().filter(one -> chosen.test(one.name())).toList();
@@ -106,7 +109,7 @@ final class Obligations {
     }
 
     /** The obligations for these actions, which include "Init" and "". */
-    List<Obligation> all(List<ActionPath> steps, Predicate<String> actions) {
+    List<Obligation> all(Predicate<String> actions) {
         if (actions.test("Init")) {
             init();
         }
@@ -129,7 +132,7 @@ final class Obligations {
     }
 
     /** Of these, only those of the chosen claims and refinements, and not those of the initial state. */
-    List<Obligation> ofClaims(List<ActionPath> steps, Predicate<String> actions) {
+    List<Obligation> ofClaims(Predicate<String> actions) {
         if (actions.test("")) {
             consequences();
         }
@@ -310,8 +313,7 @@ final class Obligations {
         Match match = refinement.steps().stream()
                 .filter(one -> one.action().equals(step.action()))
                 .findFirst()
-                .orElseThrow(() ->
-                        new UntranslatableException(refinement.name() + " does not say what " + step.action() + " is"));
+                .orElseThrow(() -> unmatched(refinement, step));
         Map<String, Translation> names = new HashMap<>(step.names());
         match.witnesses()
                 .forEach((name, expression) ->
@@ -331,6 +333,15 @@ final class Obligations {
         };
         Place at = Place.of(refinement.name(), step, number, refinement.uses());
         show(at, NormalForm.goals(taken), assumed, match.hints(), match.cases(), step.names());
+    }
+
+    private UntranslatableException unmatched(Refinement refinement, ActionPath step) {
+        List<String> unused =
+                new ArrayList<>(refinement.steps().stream().map(Match::action).toList());
+        steps.forEach(one -> unused.remove(one.action()));
+        return new UntranslatableException(refinement.name() + " does not say what " + step.action() + " is: in "
+                + known + ", give one of its \"steps\" the \"action\" \"" + step.action() + "\""
+                + (unused.isEmpty() ? "" : "; no step of the spec is called " + String.join(" or ", unused)));
     }
 
     // ------------------------------------------------------------------------------------------------ definedness

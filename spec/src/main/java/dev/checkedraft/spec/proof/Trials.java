@@ -55,8 +55,8 @@ final class Trials {
     }
 
     private List<Obligation> of(Claims trial, String name, Predicate<String> actions, int servers) {
-        return new Obligations(trial, expressions, spec, spec.theory(servers), name::equals, true)
-                .ofClaims(steps, actions);
+        return new Obligations(trial, expressions, spec, spec.theory(servers), steps, name::equals, true)
+                .ofClaims(actions);
     }
 
     /** The claims about one state that the proof of a claim of this sort may use of the state before a step. */

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof.code;
 
 import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Kinds;
+import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
@@ -15,6 +16,8 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -77,11 +80,21 @@ record CodeSpec(SpecTree tree, Translator tla) {
                     Term.and(some.stream().map(part -> part.formula(tla)).toList()),
                     isWhole ? definition : "in " + definition + ": " + tree.text(first),
                     some.stream()
-                            .flatMap(part -> details.apply(part).stream())
+                            .flatMap(part -> Lists.join(advice(part.node()), details.apply(part)).stream())
                             .distinct()
                             .toList(),
                     isWhole);
         }
+    }
+
+    /** Nothing tells the solver which of the steps that a spec allows the code has chosen. */
+    private static List<String> advice(SemanticNode conjunct) {
+        boolean isChoice = Nodes.operator(conjunct).equals("$BoundedExists")
+                && ((LevelNode) conjunct).getLevel() == LevelConstants.ActionLevel;
+        return isChoice
+                ? List.of("the solver may not find the value for this \\E: make it a parameter of the action, and give"
+                        + " the argument in RaftCode.tla")
+                : List.of();
     }
 
     /** Also splits under a prime, and under "for all". The machine demands a formula for all of its free variables. */
