@@ -85,6 +85,7 @@ final class Samples {
             state = next;
         }
         samples.add(new Sample(differentCommits(), state, false));
+        samples.add(new Sample(falseMatches(), state, false));
         return samples;
     }
 
@@ -100,6 +101,20 @@ final class Samples {
         state.put("log", new Fun(logs));
         state.put("commitIndex", new Fun(commits));
         return state;
+    }
+
+    /** The same state, in which each server also leads, and believes that the others have its entry. */
+    private Map<String, Object> falseMatches() {
+        Map<String, Object> state = differentCommits();
+        state.put("role", ofEachServer("Leader"));
+        state.put("matchIndex", ofEachServer(ofEachServer(1)));
+        return state;
+    }
+
+    private Fun ofEachServer(Object value) {
+        Map<Object, Object> map = new TreeMap<>();
+        tlc.servers().forEach(server -> map.put(server, value));
+        return new Fun(map);
     }
 
     /** Pairs of states in which each variable has any value of its kind, or after which one is different. */

@@ -71,10 +71,10 @@ class TranslationTest {
             }
         });
         assertEquals(List.of(), never, "ways that no step takes");
-        for (String name : ComparedFormulas.formulas()) {
-            assertTrue(varied.contains(name + " true"), () -> name + " never holds");
-            assertTrue(varied.contains(name + " false"), () -> name + " always holds");
-        }
+        Set<String> unseen = new TreeSet<>();
+        ComparedFormulas.formulas().forEach(name -> unseen.addAll(List.of(name + " true", name + " false")));
+        unseen.removeAll(varied);
+        assertEquals(Set.of(), unseen, "values that no sample gives");
     }
 
     /** The same on a few steps, without a count of what they reach. */
