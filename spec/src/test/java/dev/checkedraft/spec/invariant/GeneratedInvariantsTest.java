@@ -13,12 +13,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -70,12 +71,11 @@ class GeneratedInvariantsTest {
     void noRefutedFormulaIsProved() throws IOException, InterruptedException {
         List<String> mutants = mutants();
         Collections.shuffle(mutants, random);
-        List<String> drawn = mutants.subList(0, Math.min(mutants.size(), 3 * FORMULAS));
-        Set<String> refuted = refuted(drawn);
+        List<String> refuted = refuted(mutants);
         // Only a false formula can fail this test. The others show that the prover does not just refuse everything.
-        List<String> chosen = new ArrayList<>();
-        drawn.stream().filter(refuted::contains).limit(FALSE).forEach(chosen::add);
-        drawn.stream()
+        // Those that were refuted last are nearly true, and so are the ones that a faulty prover would prove.
+        List<String> chosen = new ArrayList<>(refuted.subList(Math.max(0, refuted.size() - FALSE), refuted.size()));
+        mutants.stream()
                 .filter(mutant -> !refuted.contains(mutant))
                 .limit(FORMULAS - FALSE)
                 .forEach(chosen::add);
@@ -138,12 +138,12 @@ class GeneratedInvariantsTest {
         return Formulas.parse(SpecFiles.in(Path.of("")), text.toString(), "mutants", false);
     }
 
-    /** Those that are false in some state of a random run of 1 to 3 servers. */
-    private Set<String> refuted(List<String> all) throws IOException {
+    /** Those that are false in some state of a random run of 1 to 3 servers, in the order of finding. */
+    private List<String> refuted(List<String> all) throws IOException {
         Formulas formulas = parse(all);
         Evaluator tlc = formulas.evaluator();
-        Set<String> refuted = new HashSet<>();
-        for (int run = 0; run < 30; run++) {
+        Set<String> refuted = new LinkedHashSet<>();
+        for (int run = 0; run < 18; run++) {
             State state = initial(tlc, 1 + run % 3);
             for (int step = 0; step < 60; step++) {
                 for (int k = 0; k < all.size(); k++) {
@@ -155,22 +155,44 @@ class GeneratedInvariantsTest {
                 state = next(state);
             }
         }
-        return refuted;
+        return List.copyOf(refuted);
     }
 
-    /** Prefers steps that start no election, or no run would commit anything. */
+    /**
+     * Chooses first which variables change, since most steps only send. It mostly avoids steps that disturb, or no run would
+     * commit anything.
+     */
     private State next(State state) {
         Map<String, TlaValue> before = state.variables();
         List<State> successors = state.successors("Next");
-        State next = state;
-        for (int tries = 0; tries < 6; tries++) {
-            next = successors.get(random.nextInt(successors.size()));
+        Map<String, List<State>> calm = new TreeMap<>();
+        for (State next : successors) {
             Map<String, TlaValue> after = next.variables();
-            if (!after.equals(before) && after.get("currentTerm").equals(before.get("currentTerm"))) {
-                break;
+            Set<String> changed = new TreeSet<>(after.keySet());
+            changed.removeIf(name -> after.get(name).equals(before.get(name)));
+            if (!changed.isEmpty() && !disturbs(changed, before, after)) {
+                calm.computeIfAbsent(changed.toString(), key -> new ArrayList<>())
+                        .add(next);
             }
         }
-        return next;
+        return any(calm.isEmpty() || random.nextInt(25) == 0 ? successors : any(List.copyOf(calm.values())));
+    }
+
+    /** Whether a step starts an election, is a restart, or makes long logs longer. */
+    private static boolean disturbs(Set<String> changed, Map<String, TlaValue> before, Map<String, TlaValue> after) {
+        boolean losesRole = count("Follower", after.get("role")) > count("Follower", before.get("role"));
+        boolean stands = changed.containsAll(Set.of("currentTerm", "votesGranted")) && !losesRole;
+        boolean restarts = (losesRole && !changed.contains("currentTerm")) || changed.equals(Set.of("commitIndex"));
+        boolean areLong = count("term", before.get("log")) > 2 * count(":>", before.get("log"));
+        return stands || restarts || (areLong && changed.contains("log"));
+    }
+
+    private static long count(String word, TlaValue value) {
+        return Pattern.compile(word).matcher(value.toString()).results().count();
+    }
+
+    private <T> T any(List<T> list) {
+        return list.get(random.nextInt(list.size()));
     }
 
     private static State initial(Evaluator tlc, int servers) {
