@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 class GeneratedInvariantsTest {
     private static final long SEED = Long.getLong("raft.seed", 1);
 
-    /** A false one costs seconds, since every plan is tried: ask for more with -Draft.formulas=100. */
-    private static final int FORMULAS = Integer.getInteger("raft.formulas", 12);
+    /** A false one costs seconds, since every plan is tried. A dozen are too few to notice a prover that skips actions. */
+    private static final int FORMULAS = Integer.getInteger("raft.formulas", 36);
 
     /** So many of them are false. */
     private static final int FALSE = 2 * FORMULAS / 3;
