@@ -22,9 +22,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public record Cause(int node, int step, String text, String rule, int shown) {
     /** A longer run is not examined, since the time grows with the square of its length. */
-    private static final int MOST_MOMENTS = 20_000;
+    public static final int MOST_MOMENTS = 20_000;
 
     private record Found(Topic topic, Misstep misstep) {}
+
+    /** Whether the run up to a finding is too long to be examined. */
+    public static boolean isTooLong(RunResult run, Failure finding) {
+        return run.history().upTo(finding.step()).size() > MOST_MOMENTS;
+    }
 
     /**
      * Finds the misstep behind a finding.
@@ -33,11 +38,11 @@ public record Cause(int node, int step, String text, String rule, int shown) {
      * @return null if the servers describe too little, or have done nothing that is known to lead to this finding
      */
     public static @Nullable Cause find(RunResult run, Failure finding, @Nullable Loss loss) {
-        int step = finding.step();
-        List<Moment> moments = run.history().upTo(step);
-        if (moments.size() > MOST_MOMENTS) {
+        if (isTooLong(run, finding)) {
             return null;
         }
+        int step = finding.step();
+        List<Moment> moments = run.history().upTo(step);
         boolean knowsLogs = moments.stream().anyMatch(moment -> moment.step() > 0 && moment.log() != null);
         Past past = new Past(run.setup(), knowsLogs);
         List<Found> missteps = new ArrayList<>();

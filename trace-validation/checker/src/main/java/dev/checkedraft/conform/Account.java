@@ -13,6 +13,7 @@ import dev.checkedraft.schedule.NodeIds;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** How a finding has come about: the lost value, the step that has caused it, and the milder findings of its run that matter. */
@@ -88,6 +89,11 @@ final class Account {
         if (found != null) {
             lines.add("cause, " + at(found.step()) + ": " + found.text());
             lines.add("  rule: " + found.rule());
+        } else if (failure.isAtLeast(Grade.UNSAFE) && Cause.isTooLong(failed.result(), failure)) {
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "no cause was looked for, since the run has more than %,d inputs",
+                    Cause.MOST_MOMENTS));
         }
         Loss lost = loss;
         if (lost != null) {

@@ -3,6 +3,7 @@ package dev.checkedraft.conform;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.checkedraft.cause.Cause;
 import dev.checkedraft.drive.transcript.Playback;
 import dev.checkedraft.drive.transcript.TranscriptText;
 import dev.checkedraft.port.Pipe;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -42,6 +44,16 @@ class CauseWordsTest {
                 .filter(line -> line.startsWith("cause") || line.startsWith("lost"))
                 .collect(Collectors.joining("\n"));
         cases.assertOutput(title, words);
+    }
+
+    @Test
+    void saysIfRunIsTooLongForACause() throws IOException, InterruptedException, ProtocolException {
+        String schedule = "nodes 3\n" + "crash n3\nrestart n3\n".repeat(Cause.MOST_MOMENTS / 2)
+                + "timeout n1\ntimeout n2\ndeliver n1 n3 RequestVote\ndeliver n2 n3 RequestVote";
+        ConformReport report = ofPlantedBug("vote-twice", schedule);
+        assertTrue(
+                report.details().stream().anyMatch(line -> line.startsWith("no cause was looked for")),
+                report.details()::toString);
     }
 
     private static ConformReport ofTranscript(String text) throws InterruptedException {

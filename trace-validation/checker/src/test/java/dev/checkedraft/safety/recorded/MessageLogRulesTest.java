@@ -14,6 +14,7 @@ import dev.checkedraft.safety.rules.Rule;
 import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.TraceFormatException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -236,5 +237,16 @@ class MessageLogRulesTest {
             }
         }
         assertTrue(verdicts > seeds / 20 && verdicts < seeds - seeds / 20, verdicts + " verdicts");
+    }
+
+    @Test
+    void logThatFillsTheHeapIsSaidToBeReadOnlyInPart() throws IOException {
+        String later = "b asks 2 2@1; c votes 2 b; c asks 3 2@1; b votes 3 c";
+        String log = MessageLogs.text(SERVERS, Map.of("complete", "run"), messages("START " + later));
+        RuleVerdict verdict = MessageLogs.check(log.getBytes(StandardCharsets.UTF_8), 10_000);
+        assertTrue(verdict.isUndecided(), verdict::toString);
+        assertTrue(
+                String.join("\n", verdict.checked().lines()).contains("not read to its end"),
+                verdict.checked().lines()::toString);
     }
 }

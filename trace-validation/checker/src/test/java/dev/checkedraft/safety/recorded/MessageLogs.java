@@ -95,9 +95,13 @@ public final class MessageLogs {
     }
 
     static RuleVerdict check(byte[] log) throws IOException {
+        return check(log, 1 << 22);
+    }
+
+    static RuleVerdict check(byte[] log, long heap) throws IOException {
         try (TraceInput input = new TraceInput(new ByteArrayInputStream(log), "m", TraceLimits.DEFAULT)) {
             MessageLogReader reader = input.messages();
-            MessageLogRules rules = new MessageLogRules(reader.header(), 1 << 22);
+            MessageLogRules rules = new MessageLogRules(reader.header(), heap);
             for (ReportedMessage message = reader.next(); message != null; message = reader.next()) {
                 rules.add(message, reader.where(), reader.time());
             }
