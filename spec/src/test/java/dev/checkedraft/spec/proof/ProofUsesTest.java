@@ -41,6 +41,11 @@ class ProofUsesTest {
             "MatchIndexNeverGoesBack",
             "CommittedIsAppendOnly",
             "RefinesReplicatedLog",
+            "Raft!OneLeaderPerTerm",
+            "Raft!LogMatching",
+            "Raft!CommittedLogsAgree",
+            "ChosenIsKept",
+            "AppliedNeedsNoAck",
             // What is not sent needs no step.
             "NoHeartbeats",
             "ReadsOK",
@@ -54,6 +59,7 @@ class ProofUsesTest {
             "KeepsLog",
             "KeepsUpToDate",
             "KeepsCommit",
+            "KeepsDisks",
             "ReplacingIsObserved");
 
     private static final Prover PROVER = new Prover(1, Prover.LIMIT / 10, 0);
