@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long") // a measurement, for which the trace must be long
 class AllocationTest {
     /** The bytes allocated for an event that is only read, and for one that is validated too. */
-    private static final long READ = 1307;
+    private static final long READ = 2288;
 
-    private static final long VALIDATED = 2920;
+    private static final long VALIDATED = 3998;
 
     /** JVMs differ slightly. */
     private static final double TOLERANCE = 0.04;

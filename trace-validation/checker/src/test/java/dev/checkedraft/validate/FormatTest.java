@@ -92,7 +92,9 @@ class FormatTest {
                 continue;
             }
             String name = "seed " + seed + ", " + variant + ": ";
-            assertInstanceOf(Verdict.Accepted.class, verdict, () -> name + what(verdict));
+            if (!hasUncheckedRead(variant.header, verdict)) {
+                assertInstanceOf(Verdict.Accepted.class, verdict, () -> name + what(verdict));
+            }
         }
         assertTrue(open <= runs / 200, "the order of " + open + " runs stays open");
     }
@@ -141,12 +143,20 @@ class FormatTest {
                         () -> name + why.headline());
             } else if (verdict instanceof Verdict.Accepted) {
                 assertNull(contradiction, () -> name + "accepted");
-            } else {
+            } else if (!hasUncheckedRead(header, verdict)) {
                 assertInstanceOf(Verdict.Unsafe.class, verdict, () -> name + what(verdict));
             }
         }
         System.out.println(runs + " changed traces, " + contradictions + " with a contradiction: " + fates);
         assertTrue(fates.getOrDefault("Diverged", 0) > runs / 4 && contradictions > runs / 20, fates::toString);
+    }
+
+    /** Whether all events are steps, but the trace has neither the confirmations of a read nor current commit indexes. */
+    private static boolean hasUncheckedRead(TraceHeader header, Verdict verdict) {
+        return verdict instanceof Verdict.Undecided open
+                && open.limit().contains("may be stale")
+                && header.omits().contains("ConfirmRead")
+                && !header.observes().contains("commitIndex");
     }
 
     /** The header with a changed initial state of one server. */

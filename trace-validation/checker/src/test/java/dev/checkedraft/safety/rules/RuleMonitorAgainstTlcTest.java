@@ -135,7 +135,7 @@ class RuleMonitorAgainstTlcTest {
                 broken.add(one.broken);
             }
         }
-        assertEquals(EnumSet.allOf(Rule.class), broken);
+        assertEquals(EnumSet.complementOf(EnumSet.of(Rule.READ)), broken); // RaftMessages.tla has no reads
     }
 
     /** Most messages that break a rule are left out again, so that cases get far. A commit ends its case. */
