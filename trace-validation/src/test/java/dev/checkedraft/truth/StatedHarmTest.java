@@ -117,6 +117,15 @@ class StatedHarmTest {
     }
 
     @Test
+    void stateOutsideTheSpecEndsTheReplayWithAReason() {
+        Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, true);
+        TraceReport report = new CompleteTraces(judge, Set.of())
+                .run(List.of("src/test/resources/stated/commit-index-beyond-an-unreported-log.ndjson"));
+        assertEquals(1, report.exit(), report.explanation());
+        assertTrue(report.explanation().contains("an index beyond its log"), report.explanation());
+    }
+
+    @Test
     void serversThatAreLeftOutMayHaveTheCommittedEntries() {
         Judge judge = new Judge(ValidatorOptions.DEFAULT.anyRaft(), Acceptance.NOTHING, false);
         TraceReport report = new CompleteTraces(judge, Set.of("a", "e"))

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.tool.TLCState;
+import tlc2.value.impl.LogValue;
 
 /**
  * Replays the events of a trace against the spec. It keeps the frontier, which is the set of spec states that explain
@@ -225,7 +226,18 @@ public final class Replay {
         if (isUnsafe(values, where)) {
             return true;
         }
-        EventTrial trial = explain(values, where, skipped);
+        EventTrial trial;
+        try {
+            trial = explain(values, where, skipped);
+        } catch (LogValue.NoSuchEntry e) {
+            if (!isResumed) {
+                throw e; // the proofs exclude this for every state that the spec can reach
+            }
+            stop(
+                    where,
+                    "an earlier divergence has left a server with an index beyond its log, where the spec says nothing");
+            return true;
+        }
         String limit = trial.found().exceeded();
         if (limit != null) {
             stop(where, limit);

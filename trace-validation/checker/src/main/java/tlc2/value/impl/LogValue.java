@@ -1,5 +1,15 @@
 package tlc2.value.impl;
 
+import tlc2.value.impl.Applicable;
+import tlc2.value.impl.Enumerable;
+import tlc2.value.impl.IntValue;
+import tlc2.value.impl.IntervalValue;
+import tlc2.value.impl.ModelValue;
+import tlc2.value.impl.RecordValue;
+import tlc2.value.impl.TupleValue;
+import tlc2.value.impl.Value;
+import tlc2.value.impl.ValueEnumeration;
+import tlc2.value.impl.ValueExcept;
 import java.util.Arrays;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -431,9 +441,18 @@ public final class LogValue extends Value implements Applicable {
     public Value apply(Value index, int control) {
         Value element = select(index);
         if (element == null) {
-            throw new IllegalArgumentException("no entry " + index + " in a log of " + size);
+            throw new NoSuchEntry("no entry " + index + " in a log of " + size);
         }
         return element;
+    }
+
+    /** A formula reads beyond the end of a log. */
+    public static final class NoSuchEntry extends IllegalArgumentException {
+        private static final long serialVersionUID = 1;
+
+        NoSuchEntry(String message) {
+            super(message);
+        }
     }
 
     @Override
