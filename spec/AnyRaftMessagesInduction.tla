@@ -76,7 +76,6 @@ SameTerms   == \A t \in Led : \A k \in DOMAIN termLog[t] : Rules!TermAt(t, k) = 
 SameWritten == \A t \in Led : \A k \in DOMAIN termLog[t] : Rules!Written(t, k) <=> termLog[t][k].term = t
 
 InAcks     == \A t \in Led, s \in Server : \A k \in DOMAIN termLog[t] : Acked(t, s, k) => Rules!Acked(s, t, k)
-OfAcks     == \A t \in Led, s \in Server : \A k \in DOMAIN termLog[t] : Rules!Acked(s, t, k) => Acked(t, s, k)
 
 AllInAcks  == \A t \in Led, s \in Server, k \in Nat : AckedByAll(t, k) => s \in Rules!Holders(t, k)
 AllOfAcks  == \A t \in Led, s \in Server, k \in Nat : Rules!HeldByAll(t, k) => Acked(t, s, k)
