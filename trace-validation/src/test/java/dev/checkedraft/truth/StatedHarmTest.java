@@ -77,6 +77,8 @@ class StatedHarmTest {
         initial-conflict-before-a-gap      | 1 | MatchIndexIsTrue
         second-answer-to-a-read            | 3 | lacks their arrival
         answer-after-a-restart             | 3 | lacks their arrival
+        commits-alone                      | 1 | no quorum of 2
+        commits-alone-and-skips-a-term     | 3 | lines that are missing or repeated
         role-one-step-too-long-without-msg | 3 | incomplete
         stale-read-after-a-commit-in-a-message | 1 | 3 entries were committed
         quorum-of-voters-loses-committed-entries | 1 | so that a quorum lacks it

@@ -265,7 +265,7 @@ class TruthTest {
     private static Map<String, Object> furtherLine(Input input, Random random) {
         Map<String, Object> line = new LinkedHashMap<>(any(input.lines(), random));
         Object other = any((List<?>) input.header().get("servers"), random);
-        return switch (random.nextInt(5)) {
+        return switch (random.nextInt(6)) {
             case 0 -> line;
             case 1 -> Recording.object("event", "Restart", "node", other);
             case 2 ->
@@ -279,6 +279,11 @@ class TruthTest {
                         other,
                         "state",
                         Map.of("currentTerm", 1 + random.nextInt(9), "role", "Leader"));
+            case 4 -> {
+                // A second bug, which looks like a lost line.
+                line.put("state", Map.of("currentTerm", 20 + random.nextInt(9)));
+                yield line;
+            }
             default -> {
                 line.put("node", other);
                 yield line;
