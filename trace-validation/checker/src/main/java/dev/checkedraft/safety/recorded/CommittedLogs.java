@@ -12,10 +12,10 @@ import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
-import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -81,26 +81,23 @@ final class CommittedLogs {
 
     /** The servers that seem to lack a newly committed entry may have got it in lines that are missing. */
     private void checkHeld(Source source) {
-        List<String> lacking = servers.keySet().stream()
-                .filter(name -> server(name).length != UNKNOWN && server(name).length < committed)
-                .toList();
-        if (doubt == null && isQuorum(lacking)) {
+        if (doubt == null && isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
             doubt = "the commit of index " + committed + " at " + source.where()
                     + ", where a quorum of logs lacks that entry";
         }
     }
 
     /** Whether these servers can certainly elect a leader. */
-    private boolean isQuorum(Collection<String> some) {
+    private boolean isQuorum(Predicate<String> some) {
         Membership membership = header.membership();
         if (quorums != null) {
-            return some.size() >= quorums.election();
+            return header.servers().stream().filter(some).count() >= quorums.election();
         } else if (lacksServers || membership == null) {
             return false;
         }
         return hasChangedVoters
-                ? some.size() == servers.size()
-                : membership.isQuorum(membership.voters(), Quorums::election, some::contains);
+                ? header.servers().stream().allMatch(some)
+                : membership.isQuorum(membership.voters(), Quorums::election, some);
     }
 
     private Server server(String name) {
@@ -180,7 +177,7 @@ final class CommittedLogs {
                     lacking.put(other, shortfall);
                 }
             });
-            if (isQuorum(lacking.keySet()) && lacking.remove(name) != null) {
+            if (isQuorum(lacking::containsKey) && lacking.remove(name) != null) {
                 broken(
                         source.says(
                                 name + " loses the committed entry at index " + index + ", so that a quorum lacks it"),
