@@ -1,15 +1,5 @@
 package tlc2.value.impl;
 
-import tlc2.value.impl.Applicable;
-import tlc2.value.impl.Enumerable;
-import tlc2.value.impl.IntValue;
-import tlc2.value.impl.IntervalValue;
-import tlc2.value.impl.ModelValue;
-import tlc2.value.impl.RecordValue;
-import tlc2.value.impl.TupleValue;
-import tlc2.value.impl.Value;
-import tlc2.value.impl.ValueEnumeration;
-import tlc2.value.impl.ValueExcept;
 import java.util.Arrays;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
