@@ -87,7 +87,10 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
         if (goesOn) {
             steps = WholeTrace.validate(validator, name, events, acceptance.known());
         } else {
-            events.forEach(validator::feed);
+            int next = 0;
+            while (next < events.size() && validator.feed(events.get(next))) {
+                next++;
+            }
             steps = WholeTrace.Result.upTo(validator.verdict());
         }
         return decide(header, List.of(name), steps, () -> {
