@@ -33,7 +33,7 @@ abstract class LineParser {
     /** The maximum length of trace text in an error message, in characters. */
     private static final int MAX_SHOWN = 100;
 
-    /** The maximum length of a key or a number, in characters. */
+    /** The maximum length of a key or a number, in bytes. */
     private static final int MAX_LENGTH = 100;
 
     /** The maximum nesting depth of objects and arrays. */
@@ -44,6 +44,9 @@ abstract class LineParser {
      * error, because some languages write it for an empty list, and others for an unknown one.
      */
     private static final Set<String> NULL_IS_A_VALUE = Set.of("votedFor", "entries", "votesGranted", "votesRefused");
+
+    private static final String NOT_UTF8 =
+            "expected UTF-8, found another encoding (iconv -f ENCODING -t UTF-8 rewrites it)";
 
     private final LineReader lines;
     private final String name;
@@ -104,6 +107,9 @@ abstract class LineParser {
             if (in.nextToken() != null) {
                 throw expected("the end of the line (jq -c . writes one object per line)");
             }
+            if (!isAscii(buffer, start, length) && !TextInput.isUtf8(buffer, start, length)) {
+                throw errorAt(0, NOT_UTF8); // the parser accepts overlong forms, such as C1 A1 for "a"
+            }
             return result;
         } catch (TraceFormatException e) {
             throw e;
@@ -111,12 +117,20 @@ abstract class LineParser {
             throw errorAt(length, LineDiagnosis.describeUnfinished(lines));
         } catch (StreamConstraintsException e) {
             throw problem("limit exceeded: keys and numbers have at most " + MAX_LENGTH
-                    + " characters, and objects are nested at most " + MAX_DEPTH + " deep");
+                    + " bytes, and objects are nested at most " + MAX_DEPTH + " deep");
         } catch (IOException e) {
             throw notJson(e, parser);
         } finally {
             parser.close();
         }
+    }
+
+    private static boolean isAscii(byte[] bytes, int from, int length) {
+        int all = 0;
+        for (int k = from; k < from + length; k++) {
+            all |= bytes[k];
+        }
+        return all >= 0;
     }
 
     /** Describes a line that is not valid JSON or not valid UTF-8. */
@@ -129,7 +143,7 @@ abstract class LineParser {
             return problem("found " + other);
         }
         if (!TextInput.isUtf8(lines.buffer(), lines.start(), lines.length())) {
-            return problem("expected UTF-8, found another encoding (iconv -f ENCODING -t UTF-8 rewrites it)");
+            return problem(NOT_UTF8);
         }
         return problem("not JSON: "
                 + firstLine(e instanceof JsonProcessingException p ? p.getOriginalMessage() : e.getMessage()));

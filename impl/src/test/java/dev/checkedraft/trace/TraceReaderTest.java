@@ -22,6 +22,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TraceReaderTest {
     private static final String HEADER =
@@ -338,11 +339,12 @@ class TraceReaderTest {
         assertEquals("v".repeat(200_000), events.get(19).value());
     }
 
-    @Test
-    void rejectsInvalidUtf8() {
-        byte[] bytes =
-                (HEADER + "\n{\"event\":\"Propose\",\"node\":\"n1\",\"value\":\"?\"}").getBytes(StandardCharsets.UTF_8);
-        bytes[bytes.length - 3] = (byte) 0xFF;
+    /** Each character stands for a byte. The last two are overlong forms of "a". */
+    @ParameterizedTest
+    @ValueSource(strings = {"\u00ff", "\u00c1\u00a1", "\u00e0\u0081\u00a1"})
+    void rejectsInvalidUtf8(String value) {
+        byte[] bytes = (HEADER + "\n{\"event\":\"Propose\",\"node\":\"n1\",\"value\":\"" + value + "\"}")
+                .getBytes(StandardCharsets.ISO_8859_1);
         TraceFormatException e = assertThrows(TraceFormatException.class, () -> {
             try (TraceReader reader = open(bytes)) {
                 reader.next();

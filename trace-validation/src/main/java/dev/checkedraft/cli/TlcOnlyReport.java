@@ -1,5 +1,6 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.explain.Judge;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.tlaexport.TlcVerdict;
 import dev.checkedraft.report.tlaexport.TraceModule;
@@ -37,12 +38,13 @@ final class TlcOnlyReport {
             return ExitCode.UNDECIDED;
         }
         if (verdict instanceof TlcVerdict.Explained explained) {
+            if (explained.events() == 0) {
+                System.out.printf("%s: undecided: %s%n", trace, Judge.NO_EVENTS);
+                return ExitCode.UNDECIDED;
+            }
             System.out.printf(
-                    "%s: accepted by TLC: %s%n",
-                    trace,
-                    explained.events() == 0
-                            ? "nothing was checked, because the trace has no events"
-                            : Plurals.of(explained.events(), "events") + ", each a step of RaftTrace.tla");
+                    "%s: accepted by TLC: %s, each a step of RaftTrace.tla%n",
+                    trace, Plurals.of(explained.events(), "events"));
         }
         return ExitCode.OK;
     }

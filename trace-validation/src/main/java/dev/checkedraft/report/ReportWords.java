@@ -26,6 +26,9 @@ final class ReportWords {
     private static final String UNLESS_INCOMPLETE =
             "unless the log lacks messages, although its header says \"complete\"";
 
+    private static final String NEEDS_WHOLE_RUN =
+            "--fail-on passes only a log whose header says \"complete\":\"run\", and in which all was checked";
+
     private final String name;
     private final Judgement judgement;
     private final boolean listsAll;
@@ -92,9 +95,6 @@ final class ReportWords {
         acceptedAfter(Plurals.of(evidence.events(), "events"));
         long choices =
                 evidence.choices().values().stream().mapToLong(Choice::count).sum();
-        if (evidence.events() == 0) {
-            line += ": nothing was checked";
-        }
         if (choices > 0) {
             line += String.format(Locale.ROOT, ", %,d of them steps of AnyRaft.tla, but not of Raft.tla", choices);
         }
@@ -146,6 +146,11 @@ final class ReportWords {
         Checked checked = Checked.of(judgement.verdict().evidence());
         fields.put("checked", checked.fields());
         details += "\n  " + String.join("\n  ", checked.lines());
+        String start = judgement.uncheckedStart();
+        if (start != null) {
+            fields.put("unchecked", List.of(start));
+            details += "\n  not checked: " + start;
+        }
     }
 
     TraceReport ofMessages(long messages) {
@@ -163,6 +168,9 @@ final class ReportWords {
             String limit = messages == 0
                     ? "nothing was checked"
                     : "no rule is certainly broken, but the log does not show that all are kept";
+            if (!grading.verdict().isUndecided() && !grading.verdict().isBroken()) {
+                limit += "; " + NEEDS_WHOLE_RUN;
+            }
             headline(Kind.UNDECIDED, name + ": undecided after " + amount + ": " + limit);
             fields.put("limit", limit);
         } else {

@@ -177,11 +177,18 @@ class CommandsTest {
     }
 
     @Test
-    void emptyTraceIsAcceptedWithNote() throws IOException {
-        CommandRun run = raft("validate", file(HEADER));
-        assertEquals(0, run.exit(), run.err());
-        assertTrue(run.out().contains("accepted, 0 events"), run.out());
-        assertTrue(run.out().contains("nothing was checked"), run.out());
+    void traceWithoutEventsIsUndecided() throws IOException {
+        String page = dir.resolve("empty.html").toString();
+        for (CommandRun run : List.of(
+                raft("validate", file(HEADER)),
+                raft("validate", "--strict", file(HEADER)),
+                raft("validate", "--go-on", "--fail-on=unsafe", file(HEADER)),
+                raft("validate", "--merge", file(HEADER), file(HEADER)),
+                CommandRun.withInput(HEADER, "validate", "-"))) {
+            assertEquals(3, run.exit(), run::toString);
+            assertTrue(run.out().contains("nothing was checked"), run.out());
+        }
+        assertEquals(3, raft("render", file(HEADER), "-o", page).exit());
     }
 
     @Test

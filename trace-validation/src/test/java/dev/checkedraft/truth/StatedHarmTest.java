@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -88,6 +89,8 @@ class StatedHarmTest {
         initial-leader-behind-its-follower | 1 | a leads term 2 without that entry
         read-by-a-deposed-leader-without-commits | 3 | may be stale
         loss-after-a-change-of-voters      | 3 | the voters may have changed
+        read-of-uncommitted-entries        | 3 | the log of a lacks entries up to its "index"
+        read-of-uncommitted-entries-after-a-deviation | 3 | a deposed leader may have other entries
         """)
     void hasExitCodeAndReason(String name, int exit, String reason) {
         TraceReport report = files(new Acceptance(Set.of(), Grade.UNSAFE), false)
@@ -141,6 +144,44 @@ class StatedHarmTest {
         CommandRun piped =
                 CommandRun.withInput(Files.readString(trace) + "{\"event\":", "validate", "--fail-on=unsafe", "-");
         assertEquals(1, piped.exit(), piped::toString);
+    }
+
+    @Test
+    void lineThatIsCutShortDoesNotHideADivergence(@TempDir Path dir) throws IOException {
+        String trace = Files.writeString(dir.resolve("cut.ndjson"), """
+            {"format":"checked-raft-trace","version":1,"servers":["a","b","c"],"observes":[]}
+            {"event":"StartElection","node":"a","state":{"currentTerm":1}}
+            {"event":"StartElection","node":"a","state":{"currentTerm":7}}
+            {"event":"Sta""").toString();
+        CommandRun run = CommandRun.raft("validate", "--go-on", trace);
+        assertEquals(1, run.exit(), run::toString);
+        assertTrue(run.out().contains("found: StartElection: currentTerm"), run.out());
+        assertTrue(run.out().contains("the last line is cut short"), run.out());
+
+        run = CommandRun.raft("validate", "--known", "StartElection: currentTerm", trace);
+        assertEquals(2, run.exit(), run::toString);
+    }
+
+    @Test
+    void initialCommitThatNoQuorumHoldsIsNotChecked() {
+        CommandRun run = CommandRun.withInput("""
+            {"format":"checked-raft-trace","version":2,"servers":["a","b","c"],\
+            "initial":{"a":{"currentTerm":1,"commitIndex":1,"log":{"length":1,"lastTerm":1}}}}
+            {"event":"StartElection","node":"a","state":{"currentTerm":2}}
+            """, "validate", "-");
+        assertEquals(0, run.exit(), run::toString);
+        assertTrue(run.out().contains("not checked: the commit of index 1"), run.out());
+    }
+
+    @Test
+    void undecidedTailSaysThatFailOnNeedsTheWholeRun(@TempDir Path dir) throws IOException {
+        String log = Files.writeString(dir.resolve("tail.ndjson"), """
+            {"format":"checked-raft-messages","version":1,"servers":["a","b","c"],"complete":"tail"}
+            {"type":"RequestVote","term":1,"from":"a","to":"b","lastLogIndex":0,"lastLogTerm":0}
+            """).toString();
+        CommandRun run = CommandRun.raft("validate", "--fail-on=unsafe", log);
+        assertEquals(3, run.exit(), run::toString);
+        assertTrue(run.out().contains("\"complete\":\"run\""), run.out());
     }
 
     /** The file may still grow, so only the conflict ends the validation. */

@@ -4,6 +4,7 @@ import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -99,13 +100,19 @@ final class WaysIn {
             }
             TraceValidator validator = TraceValidator.open(reader.header(), ValidatorOptions.DEFAULT.anyRaft(), "t");
             events.forEach(validator::feed);
-            assertEquals(passes, validator.verdict() instanceof Verdict.Accepted, asFile);
+            assertEquals(passes, !events.isEmpty() && validator.verdict() instanceof Verdict.Accepted, asFile);
             CommandRun strict = raft("validate", "--strict", trace.toString());
             if (strict.exit() != 2) {
-                assertEquals(strict.exit() == 0, holds(() -> TraceAssertions.assertConforms(trace)), strict::toString);
                 assertEquals(
                         strict.exit() == 0,
-                        holds(() -> TraceAssertions.assertConforms(reader.header(), events)),
+                        holds(() -> TraceAssertions.assertConformsStrictly(trace)),
+                        strict::toString);
+                boolean isAsserted = holds(() -> TraceAssertions.assertConforms(trace));
+                assertEquals(isAsserted, holds(() -> TraceAssertions.assertConforms(reader.header(), events)));
+                assertTrue(strict.exit() == 3 || isAsserted == (strict.exit() == 0), strict::toString);
+                assertEquals(
+                        strict.exit() == 0,
+                        holds(() -> TraceAssertions.assertConformsStrictly(reader.header(), events)),
                         strict::toString);
             }
         }

@@ -41,6 +41,12 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param goesOn whether to list all divergences, and not only the first
  */
 public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goesOn) {
+    /** Why a trace without events is undecided. */
+    public static final String NO_EVENTS = "nothing was checked, because the trace has no events";
+
+    /** The advice for a trace that only a strict check leaves undecided. */
+    static final String OMIT_STRICT = "omit --strict";
+
     /** A divergence, or a safety property that does not hold in a replay. */
     record OfReplay(String name, Grade grade) implements Graded {}
 
@@ -77,7 +83,12 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
                             : TraceValidator.validateReadingAhead(first, options, progress));
         }
         List<String> names = files.stream().map(TraceReader::name).toList();
-        return decide(first.header(), names, steps, () -> readAgain(first.header(), names, ignored));
+        Judgement judgement = decide(first.header(), names, steps, () -> readAgain(first.header(), names, ignored));
+        IOException unreadable = steps.unreadable();
+        if (unreadable != null && judgement.outcome() != Outcome.FAILED) {
+            throw unreadable;
+        }
+        return judgement;
     }
 
     /** Judges events that are in memory, as if they were the lines of a file with this name. */
@@ -118,8 +129,8 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
     /** Judges a log of messages, which has no steps to replay. */
     public Judgement ofMessages(RuleVerdict rules) {
         Verdict none = new Verdict.Accepted(Evidence.NONE);
-        return new Judgement(
-                none, List.of(), null, rules, acceptance, acceptance.outcome(rules.violations(), isInDoubt(rules)));
+        Outcome outcome = acceptance.outcome(rules.violations(), isInDoubt(rules));
+        return new Judgement(none, List.of(), null, rules, null, acceptance, outcome);
     }
 
     private static TraceRules readAgain(TraceHeader header, List<String> files, Set<String> ignored) {
@@ -159,7 +170,8 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
                     ? verdict
                     : new Verdict.Undecided(new TraceLocation(files.get(0), 1), doubt, evidence);
             Outcome outcome = acceptance.outcome(List.of(), verdict instanceof Verdict.Undecided);
-            return new Judgement(verdict, List.of(), null, null, acceptance, outcome);
+            String start = TraceRules.uncheckedStart(header, files.get(0));
+            return new Judgement(verdict, List.of(), null, null, start, acceptance, outcome);
         }
         TraceRules all = trace.get();
         RuleVerdict rules = all.verdict(conforms);
@@ -188,7 +200,7 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
                     : new Verdict.Undecided(
                             unsafe.where(), unsafe.property() + " is known, but not all was checked", evidence);
         }
-        return new Judgement(verdict, steps.findings(), steps.stopped(), rules, acceptance, outcome);
+        return new Judgement(verdict, steps.findings(), steps.stopped(), rules, null, acceptance, outcome);
     }
 
     /** Whether the question is if the run is safe, and not only if anything is wrong with what its record has. */
@@ -203,10 +215,12 @@ public record Judge(ValidatorOptions options, Acceptance acceptance, boolean goe
 
     /** What an accepted trace does not show, although the options ask for it; null if there is nothing. */
     private @Nullable String uncheckedByReplay(TraceHeader header, List<String> files, Evidence evidence) {
-        if (files.size() == 1) {
+        if (evidence.events() == 0) {
+            return NO_EVENTS;
+        } else if (files.size() == 1) {
             return options.strict() && evidence.safe() < evidence.events()
                     ? "each event is a step of Raft.tla, but safety was checked after only " + evidence.safe() + " of "
-                            + Plurals.of(evidence.events(), "events") + ": report more fields, or omit --strict"
+                            + Plurals.of(evidence.events(), "events") + ": report more fields, or " + OMIT_STRICT
                     : null;
         }
         long byLease = evidence.byAction().getOrDefault(TraceAction.LEASE_READ, 0L);

@@ -15,12 +15,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param divergences by name: the first one, or all if the validation went on
  * @param stopped where and why a validation that went on has ended early; null if it has not, or the verdict says so
  * @param rules null if the replay alone has decided
+ * @param uncheckedStart what the replay alone cannot confirm of the initial states; null if there is nothing
  */
 public record Judgement(
         Verdict verdict,
         List<Finding> divergences,
         @Nullable String stopped,
         @Nullable RuleVerdict rules,
+        @Nullable String uncheckedStart,
         Acceptance acceptance,
         Outcome outcome) {
     /** The violations of rules, also those that are accepted. */

@@ -8,12 +8,18 @@ import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** Test assertions that the trace of a Raft is a behavior of the spec. They work with any test framework. */
+/**
+ * Test assertions that the trace of a Raft is a behavior of the spec. They work with any test framework.
+ *
+ * <p>Each returns the evidence, for assertions about coverage, or throws an {@link AssertionError} whose message is the
+ * explanation. None passes a trace without events.
+ */
 public final class TraceAssertions {
     /** Like {@code raft validate --strict}. */
     private static final Judge STRICT = new Judge(ValidatorOptions.DEFAULT, Acceptance.NOTHING, false);
@@ -21,35 +27,75 @@ public final class TraceAssertions {
     private TraceAssertions() {}
 
     /**
-     * Asserts that the trace in a file is a behavior of the spec.
+     * Asserts that each event in a file is a step of Raft.tla, and that nothing unsafe is found. The trace may omit so
+     * much that safety cannot be checked after each event: {@link Evidence#safe} says how often it was.
      *
-     * @return the evidence, for assertions about coverage
-     * @throws AssertionError if it is not, or the result is undecided; the message is the explanation
      * @throws IOException if the file cannot be read or is malformed
      */
     public static Evidence assertConforms(Path trace) throws IOException {
-        try (TraceReader reader = TraceReader.open(trace)) {
-            return conforms(STRICT.ofFiles(List.of(reader), Set.of(), null));
-        }
+        Judgement judgement = judge(trace);
+        return mayOnlyLackChecks(judgement) && judgement.verdict().evidence().events() == countEvents(trace)
+                ? judgement.verdict().evidence()
+                : passed(judgement);
+    }
+
+    /** Like {@link #assertConforms(Path)}, for events in memory. */
+    public static Evidence assertConforms(TraceHeader header, List<TraceEvent> events) {
+        Judgement judgement = STRICT.ofEvents("trace", header, events);
+        return mayOnlyLackChecks(judgement) && judgement.verdict().evidence().events() == events.size()
+                ? judgement.verdict().evidence()
+                : passed(judgement);
     }
 
     /**
-     * Asserts that events are a behavior of the spec.
+     * Like {@link #assertConforms(Path)}, but also fails if safety could not be checked after each event. It fails
+     * exactly where {@code raft validate --strict} does.
      *
-     * @return the evidence, for assertions about coverage
-     * @throws AssertionError if they are not, or the result is undecided; the message is the explanation
+     * @throws IOException if the file cannot be read or is malformed
      */
-    public static Evidence assertConforms(TraceHeader header, List<TraceEvent> events) {
-        return conforms(STRICT.ofEvents("trace", header, events));
+    public static Evidence assertConformsStrictly(Path trace) throws IOException {
+        return passed(judge(trace));
     }
 
-    private static Evidence conforms(Judgement judgement) {
+    /** Like {@link #assertConformsStrictly(Path)}, for events in memory. */
+    public static Evidence assertConformsStrictly(TraceHeader header, List<TraceEvent> events) {
+        return passed(STRICT.ofEvents("trace", header, events));
+    }
+
+    private static Judgement judge(Path trace) throws IOException {
+        try (TraceReader reader = TraceReader.open(trace)) {
+            return STRICT.ofFiles(List.of(reader), Set.of(), null);
+        }
+    }
+
+    /** Whether the trace is undecided without any finding. It may also have reached a limit before its last event. */
+    private static boolean mayOnlyLackChecks(Judgement judgement) {
+        return judgement.verdict() instanceof Verdict.Undecided open
+                && open.evidence().events() > 0
+                && judgement.rules() == null;
+    }
+
+    /** The number of events in a file; -1 if it cannot be read a second time. */
+    private static long countEvents(Path trace) throws IOException {
+        if (!Files.isRegularFile(trace)) {
+            return -1;
+        }
+        try (TraceReader reader = TraceReader.open(trace)) {
+            long events = 0;
+            while (reader.next() != null) {
+                events++;
+            }
+            return events;
+        }
+    }
+
+    private static Evidence passed(Judgement judgement) {
         List<String> reasons = new ArrayList<>(judgement.reasons());
         if (judgement.verdict() instanceof Verdict.Diverged diverged) {
             reasons.set(0, Explanation.of(diverged.divergence()).text(false));
         }
         if (judgement.outcome() != Acceptance.Outcome.PASSED) {
-            throw new AssertionError(String.join("\n", reasons));
+            throw new AssertionError(String.join("\n", reasons).replace(Judge.OMIT_STRICT, "call assertConforms"));
         }
         return judgement.verdict().evidence();
     }

@@ -32,6 +32,7 @@ public final class WholeTrace {
     private final DivergenceLog log;
     private Evidence evidence = Evidence.NONE;
     private @Nullable Divergence first;
+    private @Nullable IOException unreadable;
 
     /**
      * The result of validating a whole trace.
@@ -42,19 +43,21 @@ public final class WholeTrace {
      * @param stopped where and why validation ended before the end of the trace; null if it did not, or if the verdict
      *     says so
      * @param first the first divergence of all; null if there is none
+     * @param unreadable why the rest of the trace cannot be read, after a divergence; null if it can
      */
     public record Result(
             Verdict verdict,
             List<Finding> findings,
             @Nullable String stopped,
-            @Nullable Divergence first) {
+            @Nullable Divergence first,
+            @Nullable IOException unreadable) {
         /** The result of a validation that has ended at its first divergence. */
         static Result upTo(Verdict verdict) {
             DivergenceLog log = new DivergenceLog(Set.of());
             if (verdict instanceof Verdict.Diverged diverged) {
                 log.add(diverged.divergence());
             }
-            return new Result(verdict, log.findings(), null, log.first());
+            return new Result(verdict, log.findings(), null, log.first(), null);
         }
     }
 
@@ -85,8 +88,12 @@ public final class WholeTrace {
             run.reported().forEach(log::markReported);
             add(diverged);
             goesOn = run.resume();
-            if (goesOn) {
-                run.goOn();
+            try {
+                if (goesOn) {
+                    run.goOn();
+                }
+            } catch (IOException e) {
+                return result(cutShort(e, diverged.divergence().where()));
             }
         }
         run.end();
@@ -97,11 +104,25 @@ public final class WholeTrace {
     }
 
     private Result run(TraceReader reader, TraceValidator validator) throws IOException {
-        TraceEvent event = reader.next();
-        while (event != null && feed(validator, event, new TraceLocation(reader.name(), reader.line()))) {
-            event = reader.next();
+        try {
+            TraceEvent event = reader.next();
+            while (event != null && feed(validator, event, new TraceLocation(reader.name(), reader.line()))) {
+                event = reader.next();
+            }
+        } catch (IOException e) {
+            if (first == null) {
+                throw e;
+            }
+            evidence = evidence.plus(validator.verdict().evidence());
+            return result(cutShort(e, new TraceLocation(reader.name(), reader.line())));
         }
         return result(withAllEvidence(validator.verdict()));
+    }
+
+    /** The verdict on a rest that cannot be read. A killed server leaves such a trace, whose divergences still count. */
+    private Verdict cutShort(IOException problem, TraceLocation where) {
+        unreadable = problem;
+        return new Verdict.Undecided(where, "the rest cannot be read: " + problem.getMessage(), evidence);
     }
 
     /** Validates events that are in memory, as if they were the lines after the header. */
@@ -139,7 +160,7 @@ public final class WholeTrace {
         String stopped =
                 decisive != null && end instanceof Verdict.Undecided open ? open.where() + ": " + open.limit() : null;
         Verdict verdict = decisive == null ? end : new Verdict.Diverged(decisive, evidence);
-        return new Result(verdict, Finding.grouped(log.findings()), stopped, first);
+        return new Result(verdict, Finding.grouped(log.findings()), stopped, first, unreadable);
     }
 
     /** Adds the evidence for the events after the last divergence, and returns their verdict with the total. */

@@ -30,7 +30,9 @@ final class SafetyChecks {
     private @Nullable Violation violation;
 
     /** The first answer to a read that may be stale. */
-    private @Nullable TraceLocation doubtfulRead;
+    private @Nullable Doubt doubtfulRead;
+
+    private record Doubt(TraceLocation where, String why) {}
 
     private record Violation(String property, String what) {}
 
@@ -113,7 +115,7 @@ final class SafetyChecks {
         } else if (wrong != null) {
             violation = new Violation(ReadSafety.property(values.event.action()), wrong.what());
         } else if (doubtfulRead == null && checks != null && checks.mayBeStale(values, vars(states))) {
-            doubtfulRead = where;
+            doubtfulRead = new Doubt(where, checks.doubt(values.event));
         }
         evidence.count(values);
         evidence.safeRead(
@@ -124,13 +126,8 @@ final class SafetyChecks {
 
     /** The verdict if every event is a step, and no check has failed. */
     Verdict withoutViolation(Evidence evidence) {
-        TraceLocation read = doubtfulRead;
-        return read == null
-                ? new Verdict.Accepted(evidence)
-                : new Verdict.Undecided(
-                        read,
-                        "this answer to a read may be stale: report the commitIndex in each event, and the answer's \"index\" if that field is late",
-                        evidence);
+        Doubt read = doubtfulRead;
+        return read == null ? new Verdict.Accepted(evidence) : new Verdict.Undecided(read.where, read.why, evidence);
     }
 
     /** Whether the events that this event of a read depends on have been replayed. */

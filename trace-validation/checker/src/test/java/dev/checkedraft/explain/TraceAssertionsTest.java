@@ -1,16 +1,23 @@
 package dev.checkedraft.explain;
 
 import static dev.checkedraft.explain.TraceAssertions.assertConforms;
+import static dev.checkedraft.explain.TraceAssertions.assertConformsStrictly;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Action;
+import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.TestRuns;
 import dev.checkedraft.trace.TraceEvent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Uses {@code TraceAssertions} as the README shows. */
 class TraceAssertionsTest {
@@ -18,6 +25,31 @@ class TraceAssertionsTest {
     void acceptsValidEvents() {
         List<TraceEvent> events = TestRuns.events(7, 3, 2000); // what my Raft did
         assertConforms(TestRuns.header(3), events);
+    }
+
+    @Test
+    void onlyStrictAssertionDemandsThatSafetyIsCheckedToTheEnd(@TempDir Path dir) throws IOException {
+        Path trace = Files.writeString(dir.resolve("t.ndjson"), """
+            {"format":"checked-raft-trace","version":1,"servers":["a","b","c"],"observes":["currentTerm","role"]}
+            {"event":"StartElection","node":"a","state":{"currentTerm":1,"role":"Candidate"}}
+            {"event":"HandleRequestVote","node":"b","state":{"currentTerm":1}}
+            {"event":"HandleRequestVoteResponse","node":"a","state":{"role":"Leader"}}
+            {"event":"Propose","node":"a","value":"x"}
+            {"event":"SendAppendEntries","node":"a","msg":{"to":"b"}}
+            {"event":"HandleAppendEntries","node":"b"}
+            """);
+        Evidence evidence = assertConforms(trace);
+        assertEquals(6, evidence.events());
+        assertTrue(evidence.safe() < 6, evidence::toString);
+
+        AssertionError failure = assertThrows(AssertionError.class, () -> assertConformsStrictly(trace));
+        assertTrue(String.valueOf(failure.getMessage()).endsWith("or call assertConforms"), failure::toString);
+    }
+
+    @Test
+    void traceWithoutEventsFails() {
+        assertThrows(AssertionError.class, () -> assertConforms(TestRuns.header(3), List.of()));
+        assertThrows(AssertionError.class, () -> assertConformsStrictly(TestRuns.header(3), List.of()));
     }
 
     @Test

@@ -27,7 +27,7 @@ class ServerTracesTest {
     @Property(tries = 25, shrinking = ShrinkingMode.OFF)
     void tracesConform(@ForAll long seed, @ForAll @Size(min = 4, max = 12) List<Fault> faults) {
         Trace trace = run(seed, faults);
-        TraceAssertions.assertConforms(trace.header, trace.events);
+        TraceAssertions.assertConformsStrictly(trace.header, trace.events);
     }
 
     @Tag("long") // about a minute

@@ -8,6 +8,7 @@ import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -92,6 +93,9 @@ public final class ReadSafety {
 
     private boolean isOfEarlierRead;
 
+    /** Whether the last event is an answer whose index is high enough, but whose server lacks the committed entries. */
+    private boolean isOfOtherEntries;
+
     /** The number of the last read that each has confirmed. That also confirms all earlier reads at the same leader. */
     private final Map<Confirmer, Long> confirmed = new HashMap<>();
 
@@ -174,6 +178,7 @@ public final class ReadSafety {
     public @Nullable Wrong check(EventValues values, List<TLCState> states) {
         String id = String.valueOf(values.event.value());
         isOfEarlierRead = false;
+        isOfOtherEntries = false;
         return switch (values.event.action()) {
             case START_READ -> deviation(start(id, values, states));
             case CONFIRM_READ -> {
@@ -267,6 +272,7 @@ public final class ReadSafety {
         finish(id, read.node);
         boolean isByLeader = isByLeader(read, values, states.get(0));
         String stale = hasOrder ? commits.staleness(values.event, isByLeader, read.committed) : null;
+        isOfOtherEntries = lacksCommitted(values, states, read.committed);
         if (stale != null && mayNameIndex(read, values, states.get(0))) {
             stale += ". If this answer only names an index to wait for, report that as \"index\"";
         }
@@ -291,7 +297,29 @@ public final class ReadSafety {
         Long told = values.event.index();
         indexes.add(started++, told == null ? commits.of(values.event.node()) : told);
         String stale = hasOrder ? commits.staleness(values.event, true, commits.committed()) : null;
+        isOfOtherEntries = lacksCommitted(values, states, commits.committed());
         return stale == null ? deviation(whyNotAnswerable(null, values, states)) : new Wrong(true, stale);
+    }
+
+    /**
+     * Whether the server that answers with an index lacks the last of so many committed entries, in every state. Its
+     * answer is then current only if it waits for another leader to replace its log, which no event shows.
+     */
+    private boolean lacksCommitted(EventValues values, List<TLCState> states, long committed) {
+        return values.event.index() != null
+                && commits.of(values.event.node()) < committed
+                && states.stream().noneMatch(state -> holds(state, values.node, (int) committed));
+    }
+
+    /** Whether a server has the committed entry at this index. The most up-to-date log has all committed entries. */
+    private boolean holds(TLCState state, Value node, int index) {
+        Value own = Variables.log(state, node);
+        Value newest = spec.cluster().servers().stream()
+                .map(server -> Variables.log(state, spec.cluster().name(server)))
+                .max(Comparator.comparingInt(Entries::lastTerm).thenComparingInt(LogValue::length))
+                .orElse(own);
+        return index <= Math.min(LogValue.length(own), LogValue.length(newest))
+                && Entries.get(own, index).term() == Entries.get(newest, index).term();
     }
 
     /** Whether a leader answers, which may name an index beyond its commit index. A follower must have reached it. */
@@ -301,7 +329,8 @@ public final class ReadSafety {
 
     /** Whether it was possible to decide if this event of a read is correct. */
     public boolean isDecided(TraceEvent event) {
-        return !event.action().answersRead() || (hasOrder && !isOfEarlierRead && commits.shows(event));
+        return !event.action().answersRead()
+                || (hasOrder && !isOfEarlierRead && !isOfOtherEntries && commits.shows(event));
     }
 
     /**
@@ -316,6 +345,16 @@ public final class ReadSafety {
                 && !isConfirmed
                 && (!isDecided(values.event) || commits.mayLackCommits())
                 && !states.stream().allMatch(state -> leadsLastTerm(state, values.node));
+    }
+
+    /** Why the answer of the last event may be stale, and what to do, if {@link #mayBeStale} holds. */
+    public String doubt(TraceEvent answer) {
+        return "this answer to a read may be stale: "
+                + (isOfOtherEntries
+                        ? "the log of " + answer.node()
+                                + " lacks entries up to its \"index\" that were committed when the"
+                                + " read arrived. Omit \"index\" if the server answers without waiting for it"
+                        : "report the commitIndex in each event, and the answer's \"index\" if that field is late");
     }
 
     private boolean leadsLastTerm(TLCState state, Value node) {

@@ -89,7 +89,7 @@ public final class ReportedCommits {
     }
 
     /** The commit index of a server; 0 if the trace does not show it. */
-    long of(String server) {
+    public long of(String server) {
         return commits.getOrDefault(server, 0L);
     }
 

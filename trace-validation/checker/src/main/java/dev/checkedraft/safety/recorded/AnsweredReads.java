@@ -5,6 +5,7 @@ import dev.checkedraft.safety.recorded.RuleVerdict.Violation;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
 import dev.checkedraft.safety.rules.Rule;
+import dev.checkedraft.trace.ReportedState;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -15,12 +16,18 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Finds stale reads by the lines of a trace alone, whatever steps its servers take. */
 final class AnsweredReads {
-    /** @param mayLead whether its server may have led when it arrived */
-    private record Read(long committed, boolean mayLackCommits, boolean mayLead, Source source) {}
+    /**
+     * @param mayLead whether its server may have led when it arrived
+     * @param isDeposed whether it then lacked a commit that a server had reported in a later term than its own
+     */
+    private record Read(long committed, boolean mayLackCommits, boolean mayLead, boolean isDeposed, Source source) {}
 
     private final ReportedCommits commits;
     /** The reads without an answer, by server and name. */
     private final Map<String, Map<String, Read>> pending = new HashMap<>();
+
+    /** The term of the server that was the first to show the highest commit index. */
+    private long committedIn;
 
     final Checked checked = new Checked();
     private @Nullable Violation stale;
@@ -31,19 +38,26 @@ final class AnsweredReads {
     }
 
     /**
-     * @param mayLead whether the event's server may be a leader
+     * @param server the event's server, before the event
      * @param isOrdered whether the trace shows the order of events at different servers
      */
-    void add(TraceEvent event, boolean mayLead, boolean isOrdered, Source source) {
+    void add(TraceEvent event, TracedServer server, boolean isOrdered, Source source) {
         Map<String, Read> own = pending.computeIfAbsent(event.node(), first -> new HashMap<>());
         String name = String.valueOf(event.value());
-        Read now = new Read(commits.committed(), commits.mayLackCommits(), mayLead, source);
+        boolean mayLead = server.mayLead() || event.action() == TraceAction.LEASE_READ;
+        boolean isDeposed =
+                mayLead && server.highestTerm() < committedIn && commits.of(event.node()) < commits.committed();
+        Read now = new Read(commits.committed(), commits.mayLackCommits(), mayLead, isDeposed, source);
         switch (event.action()) {
             case START_READ -> own.put(name, now);
             case ANSWER_READ -> answer(event, answered(own, name), now, isOrdered);
-            case LEASE_READ -> answer(event, new Read(now.committed, now.mayLackCommits, true, source), now, isOrdered);
+            case LEASE_READ -> answer(event, now, now, isOrdered);
             case CONFIRM_READ -> {}
             default -> commits.add(event);
+        }
+        if (commits.committed() > now.committed) {
+            committedIn = Math.max(
+                    server.highestTerm(), ReportedState.of(event.state()).currentTerm());
         }
         if (event.action() == TraceAction.RESTART) {
             own.clear();
@@ -77,6 +91,8 @@ final class AnsweredReads {
             whyNot = "the trace lacks their index, and their server's commitIndex";
         } else if (why == null && read.mayLackCommits) {
             whyNot = "the trace lacks the commitIndex of some server when they arrived";
+        } else if (why == null && read.isDeposed && commits.of(event.node()) < read.committed) {
+            whyNot = "a deposed leader may have other entries up to their index than the committed ones";
         }
         checked.count(Subject.READS, 1, whyNot);
 
