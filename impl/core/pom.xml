@@ -37,11 +37,22 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- The checker's tests validate the traces of the random cluster. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>
           <execution>
+            <id>default-jar</id>
+            <configuration>
+              <archive>
+                <manifestEntries>
+                  <!-- The name that Java derives from the file's, and that programs already require. -->
+                  <Automatic-Module-Name>checked.raft.core</Automatic-Module-Name>
+                </manifestEntries>
+              </archive>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The checker's tests validate the traces of the random cluster. -->
             <id>tests</id>
             <goals>
               <goal>test-jar</goal>
