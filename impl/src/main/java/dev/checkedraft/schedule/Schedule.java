@@ -1,12 +1,6 @@
 package dev.checkedraft.schedule;
 
-import dev.checkedraft.text.TextException;
-import dev.checkedraft.text.TextInput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,9 +13,6 @@ import java.util.List;
  * @param decisions the decisions, in order
  */
 public record Schedule(Setup setup, List<Decision> decisions) {
-    /** The maximum size of a schedule file, in bytes. */
-    private static final int MAX_BYTES = 16 << 20;
-
     public Schedule {
         decisions = List.copyOf(decisions);
     }
@@ -57,26 +48,7 @@ public record Schedule(Setup setup, List<Decision> decisions) {
      * @throws ScheduleFormatException if it is malformed; the message names the file and line
      */
     public static Schedule load(Path file) throws IOException {
-        byte[] bytes;
-        try (InputStream in = TextInput.utf8(Files.newInputStream(file))) {
-            bytes = in.readNBytes(MAX_BYTES + 1);
-        } catch (TextException e) {
-            throw new ScheduleFormatException(file + ": " + e.getMessage(), e);
-        }
-        if (bytes.length > MAX_BYTES) {
-            throw new ScheduleFormatException(file + ": expected a schedule of at most " + MAX_BYTES + " bytes", null);
-        }
-        try {
-            return parse(StandardCharsets.UTF_8
-                    .newDecoder()
-                    .decode(ByteBuffer.wrap(bytes))
-                    .toString());
-        } catch (CharacterCodingException e) {
-            throw new ScheduleFormatException(
-                    file + ": expected UTF-8, found another encoding (iconv -f ENCODING -t UTF-8 rewrites it)", e);
-        } catch (ScheduleFormatException e) {
-            throw new ScheduleFormatException(file + ":" + e.getMessage(), e);
-        }
+        return ScheduleFile.load(file).schedule();
     }
 
     /**

@@ -7,6 +7,8 @@ import dev.checkedraft.report.verify.CheckedRun.Failure;
 import dev.checkedraft.report.verify.CheckedRuns;
 import dev.checkedraft.report.verify.FailingRun;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.ScheduleFile;
+import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.RunPart;
 import dev.checkedraft.spec.manifest.Cleanup;
@@ -83,7 +85,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
     public static void main(String[] args) {
         int exit;
         try {
-            exit = args[0].equals(SEARCH) ? search(args[1]) : judge(Schedule.load(Path.of(args[1])));
+            exit = args[0].equals(SEARCH) ? search(args[1]) : judge(ScheduleFile.load(Path.of(args[1])));
         } catch (IOException | IllegalArgumentException e) {
             System.out.println("raft: " + e.getMessage());
             exit = ExitCode.USAGE;
@@ -114,12 +116,17 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         return ExitCode.OK;
     }
 
-    private static int judge(Schedule schedule) {
+    private static int judge(ScheduleFile file) {
+        Schedule schedule = file.schedule();
         CheckedRun run = CheckedRun.of(schedule);
         Failure failure = run.failure();
         System.out.print(Transcript.of(schedule));
         FailingRun.explanation(run).lines().forEach(System.out::println);
         System.out.println(failure == null ? "passed: each step is one of the spec" : "FAILED: " + failure.what());
-        return failure == null ? ExitCode.OK : ExitCode.FAILED;
+        String doubt = RunChecksum.doubt(file);
+        if (doubt != null) {
+            System.out.println(doubt);
+        }
+        return failure != null ? ExitCode.FAILED : doubt == null ? ExitCode.OK : ExitCode.UNDECIDED;
     }
 }

@@ -7,8 +7,9 @@ import dev.checkedraft.report.Workers;
 import dev.checkedraft.report.verify.CheckedRun;
 import dev.checkedraft.report.verify.CheckedRun.Failure;
 import dev.checkedraft.report.verify.FailingRun;
-import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.ScheduleFile;
 import dev.checkedraft.schedule.ScheduleFormatException;
+import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.sim.search.RunPart;
 import java.io.IOException;
@@ -83,6 +84,9 @@ final class FuzzCommand implements Callable<Integer> {
     private final AtomicLong runs = new AtomicLong();
     private final AtomicLong events = new AtomicLong();
 
+    /** A line for each schedule of the corpus whose run may not be the one that was saved. */
+    private final Queue<String> doubts = new ConcurrentLinkedQueue<>();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (!(minutes > 0 && minutes <= 1e6) || steps < 1) {
@@ -106,11 +110,12 @@ final class FuzzCommand implements Callable<Integer> {
                 runs.get(),
                 (System.nanoTime() - start) / 1e9,
                 events.get());
+        doubts.stream().sorted().forEach(System.out::println);
         CheckedRun run = failed.get();
         Failure failure = run == null ? null : run.failure();
         if (run == null || failure == null) {
             System.out.println("no run failed");
-            return ExitCode.OK;
+            return doubts.isEmpty() ? ExitCode.OK : ExitCode.UNDECIDED;
         }
         Path folder = corpus == null ? Path.of("") : corpus.resolve("failures");
         FailingRun wrong = FailingRun.of(run, failure, folder, "raft fuzz, seed " + seed);
@@ -131,13 +136,18 @@ final class FuzzCommand implements Callable<Integer> {
             long number = runs.getAndIncrement();
             CheckedRun run = file == null
                     ? CheckedRun.of(plan(new SplittableRandom(seed * 0x9e3779b97f4a7c15L + number)))
-                    : CheckedRun.of(load(file));
+                    : replay(load(file));
             events.addAndGet(run.events());
             if (run.failure() != null) {
                 failed.compareAndSet(null, run);
             }
             line.show("%,d runs", runs.get());
         }
+    }
+
+    private CheckedRun replay(ScheduleFile file) {
+        Stream.ofNullable(RunChecksum.doubt(file)).forEach(doubts::add);
+        return CheckedRun.of(file.schedule());
     }
 
     private Plan plan(SplittableRandom random) {
@@ -158,9 +168,9 @@ final class FuzzCommand implements Callable<Integer> {
         }
     }
 
-    private static Schedule load(Path file) {
+    private static ScheduleFile load(Path file) {
         try {
-            return Schedule.load(file);
+            return ScheduleFile.load(file);
         } catch (ScheduleFormatException e) {
             throw new UncheckedIOException(new IOException(String.valueOf(e.getMessage()), e));
         } catch (IOException e) {

@@ -3,7 +3,9 @@ package dev.checkedraft.cli;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.ScheduleFile;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.FaultProfile;
@@ -91,11 +93,18 @@ final class SimulateCommand implements Callable<Integer> {
             throw new IllegalArgumentException("--steps is 0 or more, not " + steps);
         }
         if (schedule != null) {
-            Schedule saved = Schedule.load(schedule);
+            ScheduleFile file = ScheduleFile.load(schedule);
+            Schedule saved = file.schedule();
             System.err.print(Transcript.of(saved));
-            return run(
+            int exit = run(
                     sink -> RunOutcome.of(saved, sink),
                     saved.setup().traceHeader(Map.of("generator", "raft simulate")));
+            String doubt = RunChecksum.doubt(file);
+            if (doubt == null) {
+                return exit;
+            }
+            System.err.println(doubt);
+            return ExitCode.worse(exit, ExitCode.UNDECIDED);
         }
         Setup setup = Setup.of(nodes, seed);
         setup = members ? setup.voting(nodes / 2 + 1) : setup;

@@ -15,14 +15,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Checks that files and commands from earlier versions still work. The folder {@code earlier-versions} has a port and a
  * runner of vectors for the first version of the protocol; its folder {@code released} has those for the first release.
+ * A folder that is named after a commit has schedules, each with the trace that this commit wrote, and a transcript.
  */
 class ReleasedFormatsTest {
     private static final Path FIRST_VERSION =
@@ -144,6 +147,62 @@ class ReleasedFormatsTest {
         run = raft(line);
         assertEquals(2, run.exit());
         assertTrue(run.err().contains("from another version of Raft.tla"), run.err());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "f811af07/core, 0",
+        "f811af07/features, 3",
+        "f811af07/removed, 3",
+        "45564793/core, 0",
+        "45564793/features, 3",
+        "45564793/removed, 3"
+    })
+    void earlierScheduleGivesItsTraceOrIsUndecided(String name, int exit) throws IOException {
+        Path then = FIRST_VERSION.resolve(name + ".ndjson");
+        assertEquals(0, raft("validate", then.toString()).exit());
+
+        CommandRun run = simulate(FIRST_VERSION.resolve(name + ".schedule"));
+        assertEquals(exit, run.exit(), run.err());
+        if (exit == 0) {
+            assertEquals(Files.readString(then), run.out());
+        } else {
+            assertTrue(run.err().contains("may not be the run that was saved"), run.err());
+        }
+    }
+
+    private static CommandRun simulate(Path schedule) {
+        return raft("simulate", "--schedule", schedule.toString(), "-o", "-");
+    }
+
+    @Test
+    void checksumTellsWhetherTheRunIsTheSavedOne() throws IOException {
+        Path file = Files.copy(FIRST_VERSION.resolve("f811af07/features.schedule"), dir.resolve("saved.schedule"));
+        String advised = simulate(file).err().replaceAll("(?s).*add the line \"(.*)\"\\s*", "$1\n");
+        String checked = Files.readString(file) + advised;
+        assertEquals(0, simulate(Files.writeString(file, checked)).exit());
+
+        CommandRun run = simulate(Files.writeString(file, checked.replace("with reads", "")));
+        assertEquals(3, run.exit(), run.err());
+        assertTrue(run.err().contains("is not the run that was saved"), run.err());
+    }
+
+    @Test
+    @Tag("real-time") // the time of the command may end before it has run the corpus
+    void corpusWithAnotherRunIsUndecided() throws IOException {
+        Files.copy(FIRST_VERSION.resolve("f811af07/features.schedule"), dir.resolve("saved.schedule"));
+        CommandRun run = raft("fuzz", "--minutes=0.03", "--corpus=" + dir);
+        assertEquals(3, run.exit(), run::toString);
+        assertTrue(run.out().contains("may not be the run that was saved"), run.out());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"f811af07", "45564793"})
+    void earlierTranscriptKeepsItsVerdict(String commit) {
+        Path transcript = FIRST_VERSION.resolve(commit).resolve("old-vote.transcript");
+        CommandRun run = raft("conform", "--replay", transcript.toString());
+        assertEquals(1, run.exit(), run::toString);
+        assertTrue(run.out().startsWith("does not conform: deviates: "), run.out());
     }
 
     @Test

@@ -6,6 +6,7 @@ import dev.checkedraft.report.ShellCommand;
 import dev.checkedraft.report.picture.FoundRun;
 import dev.checkedraft.report.verify.CheckedRun.Failure;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.Minimizer;
@@ -60,7 +61,7 @@ public record FailingRun(int decisions, Schedule minimal, boolean isCutShort, Ch
                 + (repeats ? "" : "; it does not fail again, so the core depends on more than its inputs and its seed");
         Path file = folder.resolve(String.format(
                 Locale.ROOT, "failure-%08x.schedule", minimal.text().hashCode()));
-        minimal.save(file, what + "\nFound by " + foundBy);
+        minimal.save(file, what + "\nFound by " + foundBy + "\n" + RunChecksum.comment(minimal));
         return new FailingRun(found.size(), minimal, !shortest.isReduced(), again, what, file);
     }
 

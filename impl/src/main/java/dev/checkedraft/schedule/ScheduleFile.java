@@ -1,0 +1,66 @@
+package dev.checkedraft.schedule;
+
+import dev.checkedraft.text.TextException;
+import dev.checkedraft.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A schedule as it was read from a file.
+ *
+ * @param checksum the checksum of the simulator's run that the file was saved for; null if it has none
+ */
+public record ScheduleFile(
+        Path path, Schedule schedule, @Nullable String checksum) {
+    /** The start of the comment with the checksum. It is a comment, so that every reader of schedules accepts it. */
+    public static final String CHECKSUM = "checksum of the run: ";
+
+    private static final Pattern CHECKSUM_LINE = Pattern.compile("(?m)^[ \\t]*#[ \\t]*" + CHECKSUM + "(\\w{1,16})");
+
+    /** The maximum size of a file, in bytes. */
+    private static final int MAX_BYTES = 16 << 20;
+
+    /**
+     * Reads a file.
+     *
+     * @throws ScheduleFormatException if it is malformed; the message names the file and line
+     */
+    public static ScheduleFile load(Path file) throws IOException {
+        String text = read(file);
+        Matcher line = CHECKSUM_LINE.matcher(text);
+        try {
+            return new ScheduleFile(file, Schedule.parse(text), line.find() ? line.group(1) : null);
+        } catch (ScheduleFormatException e) {
+            throw new ScheduleFormatException(file + ":" + e.getMessage(), e);
+        }
+    }
+
+    private static String read(Path file) throws IOException {
+        byte[] bytes;
+        try (InputStream in = TextInput.utf8(Files.newInputStream(file))) {
+            bytes = in.readNBytes(MAX_BYTES + 1);
+        } catch (TextException e) {
+            throw new ScheduleFormatException(file + ": " + e.getMessage(), e);
+        }
+        if (bytes.length > MAX_BYTES) {
+            throw new ScheduleFormatException(file + ": expected a schedule of at most " + MAX_BYTES + " bytes", null);
+        }
+        try {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(bytes))
+                    .toString();
+        } catch (CharacterCodingException e) {
+            throw new ScheduleFormatException(
+                    file + ": expected UTF-8, found another encoding (iconv -f ENCODING -t UTF-8 rewrites it)", e);
+        }
+    }
+}

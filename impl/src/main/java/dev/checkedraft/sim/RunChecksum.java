@@ -1,0 +1,64 @@
+package dev.checkedraft.sim;
+
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.schedule.ScheduleFile;
+import dev.checkedraft.trace.TraceWriter;
+import java.io.OutputStream;
+import java.util.Locale;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Tells whether a saved schedule still gives the run that it was saved for. A schedule names messages by their order.
+ * So if the servers of a later version send other messages, it tests something else.
+ */
+public final class RunChecksum {
+    private RunChecksum() {}
+
+    /** Runs a schedule, and returns the comment to save with it. */
+    public static String comment(Schedule schedule) {
+        return ScheduleFile.CHECKSUM + of(schedule);
+    }
+
+    /** Runs a schedule, and returns a checksum of its events and of the number of decisions that did not apply. */
+    private static String of(Schedule schedule) {
+        CRC32 checksum = new CRC32();
+        long skipped;
+        try (TraceWriter events =
+                TraceWriter.goOn(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum))) {
+            skipped = RunOutcome.of(schedule, events).skipped();
+        }
+        return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
+    }
+
+    /** Without features, the servers are the bare core. Its versions differ only in when a server without a vote stands. */
+    private static boolean isSameInAllVersions(Schedule schedule) {
+        if (!schedule.setup().options().isEmpty()) {
+            return false;
+        }
+        try (Simulation simulation = new Simulation(schedule.setup())) {
+            RunOutcome.run(schedule, simulation);
+            return !simulation.hasLearnerDelay();
+        }
+    }
+
+    /** Why the run may not be the one that was saved, and what to do; null if it is that run. */
+    public static @Nullable String doubt(ScheduleFile file) {
+        String saved = file.checksum();
+        if (saved == null && isSameInAllVersions(file.schedule())) {
+            return null;
+        }
+        String now = of(file.schedule());
+        if (now.equals(saved)) {
+            return null;
+        }
+        String why = saved == null
+                ? "this may not be the run that was saved: its servers behave differently in other versions, and"
+                        + " the file has no checksum"
+                : "this is not the run that was saved: the servers or the schedule have changed";
+        return file.path() + ": undecided: " + why + ". If its steps show what you want to test, "
+                + (saved == null ? "add the line" : "change its checksum to") + " \"# " + ScheduleFile.CHECKSUM + now
+                + "\"";
+    }
+}
