@@ -34,7 +34,7 @@ VARIABLES
     \* For each list, the position of each server in it.
     isJoint, firstVoters, secondVoters, rank,
     \* The server's state beyond that of the spec.
-    nextIndex, leader, elapsed, aheadSince, applied,
+    nextIndex, leader, elapsed, aheadSince, handedOut,
     \* That of its Guard, as in Guard.tla.
     promisedTerm, promisedUntil, round, releasedTerm, heardTerm, heardRound, heardUntil,
     \* The arguments of a call. A note is a Confirm or a ConfirmResponse.
@@ -50,7 +50,7 @@ Sorts ==
     /\ isJoint \in [Configs -> BOOLEAN] /\ rank \in [Seq(Server) -> [Server -> Nat]]
     /\ firstVoters \in [Configs -> Seq(Server)] /\ secondVoters \in [Configs -> Seq(Server)]
     /\ nextIndex \in [Server -> Nat] /\ leader \in Server \cup {Nil} /\ elapsed \in Nat /\ aheadSince \in Nat
-    /\ applied \in Nat
+    /\ handedOut \in Nat
     /\ promisedTerm \in [Server -> Nat] /\ promisedUntil \in [Server -> Nat]
     /\ round \in [Server -> Nat] /\ releasedTerm \in [Server -> Nat] /\ heardTerm \in [Server -> [Server -> Nat]]
     /\ heardRound \in [Server -> [Server -> Nat]] /\ heardUntil \in [Server -> [Server -> Nat]]
@@ -116,6 +116,7 @@ Bounds ==
 \* The invariant of the server's objects. It holds initially, and no step of another server affects it.
 Kept ==
     /\ elapsed >= 0 /\ aheadSince \in (0 - 1)..MaxInt
+    /\ handedOut \in SurelyCommitted(self)..everHandedOut[self]
     \* Log.termAt knows no term before the snapshot's last. None of these entries could be committed by counting.
     /\ role[self] # Raft!Follower /\ compacted[self] > commitIndex[self] =>
            log[self][compacted[self]].term < currentTerm[self]
@@ -188,8 +189,7 @@ Node ==
     [config     |-> JavaConfig,
      elapsed    |-> elapsed,
      aheadSince |-> aheadSince,
-     handedOut  |-> SurelyCommitted(self),
-     applied    |-> applied,
+     handedOut  |-> handedOut,
      guard      |-> JavaGuard,
      raft       |->
         [config         |-> JavaConfig,
@@ -210,11 +210,13 @@ Node ==
                    progress     |-> Mutable([j \in Peers |-> [matchIndex |-> matchIndex[self][j],
                                                               nextIndex  |-> nextIndex[j]]])]]]
 
-\* What the server has saved.
-Disk ==
+\* What the server has saved, with a snapshot up to an index.
+DiskAt(index) ==
     [hardState |-> [currentTerm |-> currentTerm[self], votedFor |-> votedFor[self]],
-     snapshot  |-> [when |-> compacted[self] = 0, then |-> Nil, else |-> JavaSnapshot(log[self], compacted[self])],
-     log       |-> JavaEntries(log[self], compacted[self])]
+     snapshot  |-> [when |-> index = 0, then |-> Nil, else |-> JavaSnapshot(log[self], index)],
+     log       |-> JavaEntries(log[self], index)]
+
+Disk == DiskAt(compacted[self])
 
 \* The next state, as far as it is read from the objects after a call. The step's equations give the log and the
 \* messages. All is then compared with the step and with Node, so a wrong reading proves nothing.
@@ -234,7 +236,7 @@ After(node) ==
         nextIndex    |-> [j \in Server |-> r.progress.at[j].nextIndex],
         leader       |-> r.leader,
         elapsed      |-> node.elapsed,
-        applied      |-> node.applied,
+        handedOut    |-> node.handedOut,
         aheadSince   |-> node.aheadSince]
 
 ----------------------------------------------------------------------------
@@ -274,11 +276,12 @@ SavesNoMore(ready) ==
     /\ ~ready.snapshot.isNull /\ ready.snapshot.index <= Len(log[self]) =>
            ready.snapshot.term # Raft!TermAt(log[self], ready.snapshot.index)
 
-\* Each committed entry is handed out once, in order, except those that the state machine has `applied` before a restart.
+\* Each committed entry is handed out once, in order. This is the step HandOut, after the others of the call.
 Applies(ready) ==
-    /\ applied' = applied
-    /\ ready.committedFrom = Raft!Max(Raft!Max(SurelyCommitted(self), Raft!Min(applied, commitIndex'[self])), compacted'[self]) + 1
-    /\ ready.committedFrom + ready.committed.size = SurelyCommitted(self)' + 1
+    /\ everHandedOut' = Raised(self, ready.committedFrom + ready.committed.size - 1)
+    /\ handedOut' = Raft!Max(handedOut, SurelyCommitted(self)')
+    /\ ready.committedFrom = Raft!Max(handedOut, compacted'[self]) + 1
+    /\ ready.committedFrom + ready.committed.size = handedOut' + 1
     /\ Holds(ready.committed, log'[self], ready.committedFrom - 1)
 
 \* The guard and the message of SendAppendEntries.
@@ -545,32 +548,34 @@ ChangeStep(ready) ==
     /\ proposed \in Configurations /\ ChangeVoters(self, proposed) /\ Tells(ready, "Action.CHANGE_VOTERS")
     /\ SendsAtMost(ready, Len(peers))
 
-\* The result is the new node. With the disk of a server that has never run, the step changes nothing.
-RestartArguments == <<JavaConfig, Disk>>
+\* Restart, and then Compact. The result is the new node. With the disk of a server that has never run, nothing changes.
+RestartGiven     == MayCompact(self, upTo) /\ Len(log[self]) - upTo < Half
+RestartArguments == <<JavaConfig, DiskAt(upTo)>>
 RestartAccepted  == \A j \in Server : votedFor[self] = j => j \in Cluster
 RestartStep(node) ==
-    /\ RestartAccepted /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ Times(TRUE, FALSE, FALSE)
-    /\ applied' = 0 /\ Guard!Start(self, 0)
+    /\ RestartAccepted /\ Raft!Restart(self) /\ compacted' = [compacted EXCEPT ![self] = upTo]
+    /\ leader' = Nil /\ Times(TRUE, FALSE, FALSE) /\ handedOut' = upTo /\ Guard!Start(self, 0)
 
 CompactArguments == <<upTo>>
-CompactAccepted  == upTo \in (compacted[self] + 1)..commitIndex[self]
+CompactAccepted  == upTo \in (compacted[self] + 1)..handedOut
 CompactStep(snapshot) ==
     /\ CompactAccepted /\ Compact(self, upTo) /\ IsSnapshotAt(snapshot, log[self], upTo)
-    /\ KeepsLeader /\ Times(FALSE, FALSE, FALSE) /\ applied' = applied
+    /\ KeepsLeader /\ Times(FALSE, FALSE, FALSE) /\ handedOut' = handedOut
     /\ \A j \in Peers : Leads => KeepsPace(CallFor(j, FALSE, 0, [exists |-> FALSE, prevLogIndex |-> 0, lastIndex |-> 0]))
 
-\* A result is the steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, result.leaderCommit).
+\* The steps Offer(self, upTo) and SendAppendEntries(self, peer, 0, upTo, j.leaderCommit).
+IsOffer(j) ==
+    /\ MayOffer(self, upTo) /\ IsSnapshotAt(j.snapshot, log[self], upTo)
+    /\ j.term = currentTerm[self] /\ j.from = self /\ j.to = peer /\ peer \in Peers
+    /\ j.leaderCommit \in 0..commitIndex[self]
+
 OfferArguments == <<peer, upTo>>
-OfferAccepted  == upTo \in compacted[self]..SurelyCommitted(self) /\ peer \in Peers
+OfferAccepted  == upTo \in compacted[self]..handedOut /\ peer \in Peers
 OfferReturns(result) ==
-    /\ upTo \in compacted[self]..SurelyCommitted(self)
+    /\ upTo \in compacted[self]..handedOut
     /\ role[self] = Raft!Leader /\ peer \in Peers =>
            Offers(ViewOf(peer), [exists |-> ~result.isNull, lastIndex |-> result.snapshot.index])
-    /\ ~result.isNull => /\ MayOffer(self, upTo) /\ IsSnapshotAt(result.snapshot, log[self], upTo)
-                         /\ NeedsSnapshot(ViewOf(peer), compacted[self])
-                         /\ result.term = currentTerm[self] /\ result.from = self
-                         /\ result.to = peer /\ peer \in Peers
-                         /\ result.leaderCommit \in 0..commitIndex[self]
+    /\ ~result.isNull => IsOffer(result) /\ NeedsSnapshot(ViewOf(peer), compacted[self])
 
 ----------------------------------------------------------------------------
 \* The class Guard does what the operators of Guard.tla say. GuardedReads.tla shows that its reads are then current.
@@ -579,7 +584,7 @@ KeepsRaft ==
     /\ UNCHANGED <<serverVars, messages, compacted, elapsed, aheadSince>> /\ KeepsLeader
     /\ role[self] = Raft!Leader => \A j \in Peers : nextIndex'[j] = nextIndex[j]
 
-KeepsCore  == KeepsRaft /\ applied' = applied
+KeepsCore  == KeepsRaft /\ handedOut' = handedOut
 KeepsGuard == UNCHANGED Guard!guardVars
 
 \* Times, lengths of time and the numbers of rounds are below about 2^60, like terms.
@@ -655,21 +660,37 @@ HoldsLeaseResult    == Guard!HoldsLease(self, length, now)
 \* The class ServerCalls.
 
 \* The result is the message of a step of SendAppendEntries, with the entries after msg.prevLogIndex and up to upTo.
-SliceArguments == <<peer, msg.prevLogIndex, upTo>>
+SliceArguments == <<peer, msg.prevLogIndex, upTo, msg.leaderCommit>>
 SliceAccepted  ==
-    /\ role[self] = Raft!Leader /\ peer \in Peers
+    /\ role[self] = Raft!Leader /\ peer \in Peers /\ msg.leaderCommit >= 0
     /\ compacted[self] <= msg.prevLogIndex /\ msg.prevLogIndex <= upTo /\ upTo <= Len(log[self])
 SliceReturns(j) ==
     /\ SliceAccepted /\ IsSlice(j) /\ j.from = self /\ j.to = peer
-    /\ j.prevLogIndex = msg.prevLogIndex /\ j.prevLogIndex + j.entries.size = upTo /\ j.leaderCommit = commitIndex[self]
+    /\ j.prevLogIndex = msg.prevLogIndex /\ j.prevLogIndex + j.entries.size = upTo
+    /\ j.leaderCommit = Raft!Min(commitIndex[self], msg.leaderCommit)
 
-\* It is Restart. All that was handed out counts as applied, so Applies hands it out no more. The promise stays.
+AnySnapshotArguments == <<peer, upTo>>
+AnySnapshotAccepted  == role[self] = Raft!Leader /\ peer \in Peers /\ upTo \in Raft!Max(1, compacted[self])..handedOut
+AnySnapshotReturns(j) == AnySnapshotAccepted /\ IsOffer(j) /\ j.leaderCommit = Raft!Min(commitIndex[self], upTo)
+
+\* It needs no node: the first argument is a response.
+AcknowledgementWellFormed == AppendedWellFormed
+AcknowledgementArguments  == <<AppendedArguments[1], upTo>>
+AcknowledgementAccepted   == msg.success /\ upTo >= 0
+AcknowledgementReturns(j) ==
+    /\ AcknowledgementAccepted /\ j.term = msg.term /\ j.from = msg.from /\ j.to = msg.to
+    /\ j.success /\ j.matchIndex = Raft!Min(msg.matchIndex, upTo)
+
+\* It is Restart. Nothing is handed out again, and the promise stays.
 StepDownStep(nothing) ==
     /\ Raft!Restart(self) /\ UNCHANGED compacted /\ leader' = Nil /\ elapsed' = 0 /\ aheadSince' = 0 - 1
-    /\ applied' = Raft!Max(applied, SurelyCommitted(self))
+    /\ handedOut' = handedOut
 
+SkipAppliedGiven     == upTo <= everHandedOut[self]
 SkipAppliedArguments == <<upTo>>
-SkipAppliedStep(nothing) == KeepsRaft /\ applied' = Raft!Max(applied, upTo)
+SkipAppliedStep(nothing) == KeepsRaft /\ handedOut' = Raft!Max(handedOut, upTo)
+
+HandedOutResult == handedOut
 
 \* No step of the spec. The argument is the server's Config, with one more server at the end of its list.
 Longer(list) == [k \in 1..(Len(list) + 1) |-> IF k <= Len(list) THEN list[k] ELSE peer]

@@ -32,7 +32,7 @@ VARIABLES
     flight,    \* the messages between the leader and the group that have not arrived yet
     awaited    \* those of them that were sent before this round
 
-specVars  == <<proofVars, compacted, offered>>
+specVars  == <<proofVars, snapshotVars>>
 setting   == <<self, heartbeatInterval, pipelines, calm, group>>
 clock     == <<due, length, round>>
 roundVars == <<view, ticks, offeredTo, flight, awaited>>

@@ -26,7 +26,7 @@ VARIABLES
     network, \* the messages that callers have sent; each may arrive at any time, or never
     applied  \* history: each <<index, entry>> that a state machine has got, also within a snapshot
 
-specVars   == <<proofVars, compacted, offered>>
+specVars   == <<proofVars, snapshotVars>>
 callerVars == <<status, unsaved, disk, network, applied>>
 
 Idle   == "Idle"
@@ -38,10 +38,14 @@ Log   == Seq(Any!Raft!Entry)
 Disks == [currentTerm : Nat, votedFor : Server \cup {Nil}, log : Log, compacted : Nat]
 
 \* A Ready, by its effect: the disk once it and those before it are saved, what to send, and all that is committed.
-\* The results of Compaction.compact and Compaction.snapshotFor count as Readys, too.
+\* A snapshot for the disk or for a follower counts as a Ready, too.
 Readys == [disk : Disks, messages : Seq(AnyMessage), committed : Log, isKept : BOOLEAN]
 
-Durable(i) == [currentTerm |-> currentTerm[i], votedFor |-> votedFor[i], log |-> log[i], compacted |-> compacted[i]]
+Durable(i) == [currentTerm |-> currentTerm[i], votedFor |-> votedFor[i], log |-> log[i]]
+
+\* A disk has all durable state. It may be compacted further than the log in memory, or less far.
+IsDiskOf(i, d) ==
+    d.currentTerm = currentTerm[i] /\ d.votedFor = votedFor[i] /\ d.log = log[i] /\ MayCompact(i, d.compacted)
 
 ----------------------------------------------------------------------------
 \* The core, as RaftCode.tla describes it.
@@ -60,9 +64,9 @@ Step ==
 \* The call returns. These are Saves, IsSent and Applies.
 Return(i, ready) ==
     /\ MarksKept(i) /\ ready.isKept
-    /\ ready.disk = Durable(i)
+    /\ IsDiskOf(i, ready.disk)
     /\ \A k \in DOMAIN ready.messages : ready.messages[k] \in messages
-    /\ Len(ready.committed) = SurelyCommitted(i) /\ Agree(ready.committed, log[i], SurelyCommitted(i))
+    /\ Len(ready.committed) <= everHandedOut[i] /\ Agree(ready.committed, log[i], Len(ready.committed))
     /\ unsaved' = [unsaved EXCEPT ![i] = Append(@, ready)]
     /\ status'  = [status EXCEPT ![i] = Idle]
     /\ UNCHANGED <<specVars, disk, network, applied>>
@@ -121,7 +125,7 @@ RunsNext == Step \/ CallerSteps
 SentAreGenuine == network \subseteq messages
 
 \* A server restarts from all of its durable state.
-DiskIsDurable == \A i \in Server : status[i] = Down => disk[i] = Durable(i)
+DiskIsDurable == \A i \in Server : status[i] = Down => IsDiskOf(i, disk[i])
 
 \* No two state machines ever get different entries at one index, whatever crashes lie between.
 AppliedAgree == \A a, b \in applied : a[1] = b[1] => a[2] = b[2]
@@ -147,8 +151,8 @@ DownHasNone == \A i \in Server : status[i] = Down => Len(unsaved[i]) = 0
 \* Between calls, the durable state is that of the last kept Ready, saved or not.
 LastKeptIsDurable ==
     \A i \in Server : status[i] # InCall =>
-        /\ ~IsKept(i, 1) => disk[i] = Durable(i)
-        /\ \A k \in DOMAIN unsaved[i] : IsKept(i, k) /\ ~IsKept(i, k + 1) => unsaved[i][k].disk = Durable(i)
+        /\ ~IsKept(i, 1) => IsDiskOf(i, disk[i])
+        /\ \A k \in DOMAIN unsaved[i] : IsKept(i, k) /\ ~IsKept(i, k + 1) => IsDiskOf(i, unsaved[i][k].disk)
 
 KeptAreGenuine ==
     \A i \in Server : \A k \in DOMAIN unsaved[i] :
@@ -157,7 +161,7 @@ KeptAreGenuine ==
 IsChosen(index, entry) ==
     \E t \in Led : \E k \in DOMAIN termLog[t] : Chosen(t, k) /\ index \in 1..k /\ termLog[t][index] = entry
 
-CommittedAreChosen == \A i \in Server : \A k \in DOMAIN log[i] : k <= SurelyCommitted(i) => IsChosen(k, log[i][k])
+CommittedAreChosen == \A i \in Server : \A k \in DOMAIN log[i] : k <= everHandedOut[i] => IsChosen(k, log[i][k])
 
 ChosenRemain == \A index \in Nat, entry \in Any!Raft!Entry : IsChosen(index, entry) => IsChosen(index, entry)'
 

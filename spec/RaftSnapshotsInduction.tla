@@ -5,48 +5,61 @@
 (* RaftCode.tla uses them. They say nothing of Java.                       *)
 (*                                                                         *)
 (* The logs of the spec stay whole, and a snapshot travels as an           *)
-(* AppendEntries with all entries up to its index. So the three new        *)
-(* actions only record what has been compacted, and change nothing else.   *)
+(* AppendEntries with all entries up to its index. So the four new actions *)
+(* only record what was handed out or compacted, and change nothing else.  *)
 (***************************************************************************)
 EXTENDS RaftMembershipInduction
 
 VARIABLES
-    compacted, \* [Server -> Nat]: how much of its log a snapshot stands for
-    offered    \* history: the <<term, index>> of all snapshots that leaders have made for followers
+    compacted,     \* [Server -> Nat]: how much of its log a snapshot stands for
+    everHandedOut, \* history, [Server -> Nat]: the highest index that it has handed out, also before a restart
+    offered        \* history: the <<term, index>> of all snapshots that leaders have made for followers
 
-proofVars == <<serverVars, messages, elected, committed, termLog, termDisk, began, electors>>
+proofVars    == <<serverVars, messages, elected, committed, termLog, termDisk, began, electors>>
+snapshotVars == <<compacted, everHandedOut, offered>>
 
 \* What a server knows to be committed. A snapshot survives a restart, unlike the commit index.
 SurelyCommitted(i) == Raft!Max(commitIndex[i], compacted[i])
 
-\* A server may give up entries that it knows to be committed.
+Raised(i, index) == [everHandedOut EXCEPT ![i] = Raft!Max(@, index)]
+
+\* A server hands out the entries that it knows to be committed, for its state machine to apply.
+HandOut(i) ==
+    /\ everHandedOut' = Raised(i, commitIndex[i])
+    /\ UNCHANGED <<proofVars, compacted, offered>>
+
+\* It may give up any of those. After a restart its snapshot is that of its disk, which may be earlier or later.
+MayCompact(i, index) == index \in 0..everHandedOut[i]
+
 Compact(i, index) ==
-    /\ index \in 1..commitIndex[i]
+    /\ MayCompact(i, index)
     /\ compacted' = [compacted EXCEPT ![i] = index]
-    /\ UNCHANGED <<proofVars, offered>>
+    /\ UNCHANGED <<proofVars, everHandedOut, offered>>
 
 \* A leader may make a snapshot of them, which SendAppendEntries then sends.
-MayOffer(i, index) == role[i] = Raft!Leader /\ index \in 1..SurelyCommitted(i)
+MayOffer(i, index) == role[i] = Raft!Leader /\ index \in 1..everHandedOut[i]
 
 Offer(i, index) ==
     /\ MayOffer(i, index)
     /\ offered' = offered \cup {<<currentTerm[i], index>>}
-    /\ UNCHANGED <<proofVars, compacted>>
+    /\ UNCHANGED <<proofVars, compacted, everHandedOut>>
 
 IsSnapshot(m) == m.type = "AppendEntries" /\ m.prevLogIndex = 0 /\ <<m.term, Len(m.entries)>> \in offered
 
 \* Once HandleAppendEntries has replaced its log by the entries of a snapshot, a server gives them up.
-MayAdopt(i, m) == IsSnapshot(m) /\ currentTerm[i] = m.term /\ log[i] = m.entries
+MayAdopt(i, m) == IsSnapshot(m) /\ role[i] = Raft!Follower /\ currentTerm[i] = m.term /\ log[i] = m.entries
 
 Adopt(i, m) ==
     /\ MayAdopt(i, m)
     /\ compacted' = [compacted EXCEPT ![i] = Len(log[i])]
+    /\ everHandedOut' = Raised(i, Len(log[i]))
     /\ UNCHANGED <<proofVars, offered>>
 
-SnapshotsInit == ProofInit /\ compacted = [i \in Server |-> 0] /\ offered = {}
+SnapshotsInit == ProofInit /\ compacted = [i \in Server |-> 0] /\ everHandedOut = [i \in Server |-> 0] /\ offered = {}
 
 Steps ==
-    \/ ProofNext /\ UNCHANGED <<compacted, offered>>
+    \/ ProofNext /\ UNCHANGED snapshotVars
+    \/ \E i \in Server : HandOut(i)
     \/ \E i \in Server, index \in Nat : Compact(i, index) \/ Offer(i, index)
     \/ \E i \in Server, m \in messages : Adopt(i, m)
 
@@ -65,7 +78,9 @@ AnyMessage == Any!Ind!RequestVotes \cup Any!Ind!RequestVoteResponses
               \cup Any!Ind!AppendEntriesMessages \cup Any!Ind!AppendEntriesResponses
               \cup Any!Heartbeats \cup Any!CommitIndexMessages
 
-SnapshotsOK == compacted \in [Server -> Nat] /\ offered \subseteq (Nat \X (Nat \ {0}))
+SnapshotsOK ==
+    /\ compacted \in [Server -> Nat] /\ everHandedOut \in [Server -> Nat] /\ offered \subseteq (Nat \X (Nat \ {0}))
+    /\ \A i \in Server : compacted[i] <= everHandedOut[i]
 
 \* No server writes to itself, and no message is of term 0.
 Addressed == \A m \in messages : m.from # m.to /\ m.term >= 1
@@ -79,13 +94,18 @@ AckToLeader      == \A m \in Sent("AppendEntriesResponse") : m.success => <<m.te
 \* A leader has its whole log on disk.
 AllOnDisk == \A t \in Led : termDisk[t] = termLog[t]
 
-\* What is compacted or offered was chosen, as in CommitCert.
-CompactedCert == \A i \in Server : compacted[i] = 0 \/
+\* What was handed out or offered was chosen, as in CommitCert.
+HandedOutCert == \A i \in Server : everHandedOut[i] = 0 \/
                      \E t \in Led : \E k \in DOMAIN termLog[t] :
                          /\ Chosen(t, k) /\ t <= currentTerm[i]
-                         /\ compacted[i] <= k /\ Agree(log[i], termLog[t], compacted[i])
+                         /\ everHandedOut[i] <= k /\ Agree(log[i], termLog[t], everHandedOut[i])
 
 OfferedCert == \A o \in offered : \E t \in Led : \E k \in DOMAIN termLog[t] : Chosen(t, k) /\ t <= o[1] /\ o[2] <= k
+
+\* A candidate or leader that has handed out more than it has committed did so in an earlier term.
+HandedOutEarlier ==
+    \A i \in Server : \A k \in DOMAIN log[i] :
+        role[i] # Raft!Follower /\ commitIndex[i] < k /\ k <= everHandedOut[i] => log[i][k].term < currentTerm[i]
 
 ----------------------------------------------------------------------------
 \* Consequences.
@@ -101,7 +121,7 @@ MajoritiesMeet == \A a, b \in Configs : \A x \in a, y \in b : \A all \in SUBSET 
                       /\ ElectionQuorum[Cardinality(x)] + ElectionQuorum[Cardinality(y)] > Cardinality(all)
                       => Overlap(a, b)
 
-CompactedInLog == \A i \in Server : compacted[i] <= Len(log[i])
+HandedOutInLog == \A i \in Server : everHandedOut[i] <= Len(log[i])
 
 LeaderHasTerm == \A i \in Server : role[i] # Raft!Follower => currentTerm[i] >= 1
 
@@ -149,8 +169,8 @@ CommittedEntries ==
 AckInLog ==
     \A m \in Sent("AppendEntriesResponse") : m.success /\ m.term = currentTerm[m.to] => m.matchIndex <= Len(log[m.to])
 
-THEOREM SnapshotsInit /\ [][SnapshotsNext]_<<proofVars, compacted, offered>> =>
+THEOREM SnapshotsInit /\ [][SnapshotsNext]_<<proofVars, snapshotVars>> =>
     [](/\ SnapshotsOK /\ Addressed /\ NoVoteInTermZero /\ QuorumsGrow /\ QuorumsHaveMembers /\ MajoritiesMeet
-       /\ CompactedInLog /\ LeaderHasTerm /\ TermsBounded /\ TermsSorted /\ NoRivalLeader /\ SameTermSameEntry
-       /\ ReplacedLog /\ LastDecides /\ CommittedPrevious /\ CommittedEntries /\ AckInLog)
+       /\ HandedOutInLog /\ HandedOutEarlier /\ LeaderHasTerm /\ TermsBounded /\ TermsSorted /\ NoRivalLeader
+       /\ SameTermSameEntry /\ ReplacedLog /\ LastDecides /\ CommittedPrevious /\ CommittedEntries /\ AckInLog)
 =============================================================================

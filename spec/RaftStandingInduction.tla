@@ -128,6 +128,6 @@ HasNewest == \A up \in SUBSET Server : \A some \in up : IsNewest(Newest(up), up)
 
 SomeVoter == \A up \in SUBSET Server : \A some \in up : IsWhole(up) => \E v \in up : IsOwnVoter(v)
 
-THEOREM StandingInit /\ [][StandingNext]_<<proofVars, compacted, offered, self, heartbeatInterval, pipelines>> =>
+THEOREM StandingInit /\ [][StandingNext]_<<proofVars, snapshotVars, self, heartbeatInterval, pipelines>> =>
     []SomeoneCanWin
 =============================================================================

@@ -1,6 +1,7 @@
 package dev.checkedraft.core;
 
 import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.Message.AppendEntriesResponse;
 import java.util.List;
 
 /**
@@ -12,9 +13,12 @@ public final class ServerCalls {
 
     /**
      * Returns any slice of the leader's log as a message (the spec's SendAppendEntries), for a caller that knows which
-     * entries are in flight. Like any message, send it only once the Readys so far are durable.
+     * entries are in flight.
+     *
+     * @param maxCommit the highest commit index that the message may tell; not negative
      */
-    public static AppendEntries appendEntries(RaftNode node, String peer, long prevLogIndex, long lastIndex) {
+    public static AppendEntries appendEntries(
+            RaftNode node, String peer, long prevLogIndex, long lastIndex, long maxCommit) {
         node.checkAddress(peer, node.id());
         Log log = node.raft.log();
         if (!node.isLeader()
@@ -32,7 +36,36 @@ public final class ServerCalls {
                 prevLogIndex,
                 log.termAt(prevLogIndex),
                 entries,
-                node.commitIndex());
+                Math.min(node.commitIndex(), maxCommit));
+    }
+
+    /**
+     * Returns the leader's snapshot of an index, whether or not the leader thinks that the peer needs one. It tells no
+     * commit index beyond its own index.
+     *
+     * @param index at least 1, from that of the log's snapshot up to {@link #handedOut}
+     */
+    public static InstallSnapshot snapshot(RaftNode node, String peer, long index) {
+        node.checkAddress(peer, node.id());
+        Log log = node.raft.log();
+        if (!node.isLeader() || index < Math.max(1, log.snapshot().index()) || index > node.handedOut) {
+            throw new InvalidInputException(node.id() + " cannot send a snapshot of index " + index);
+        }
+        return new InstallSnapshot(
+                node.currentTerm(), node.id(), peer, log.snapshotAt(index), Math.min(node.commitIndex(), index));
+    }
+
+    /**
+     * Returns a successful response that acknowledges only the entries which are on disk.
+     *
+     * @param savedIndex the last index on disk; not negative
+     */
+    public static AppendEntriesResponse acknowledgement(AppendEntriesResponse success, long savedIndex) {
+        if (!success.success()) {
+            throw new InvalidInputException(success.from() + " has refused entries, so it acknowledges none");
+        }
+        return new AppendEntriesResponse(
+                success.term(), success.from(), success.to(), true, Math.min(success.matchIndex(), savedIndex));
     }
 
     /**
@@ -40,13 +73,21 @@ public final class ServerCalls {
      * becomes 0. There is nothing to save or send, and no entry is handed out again.
      */
     public static void stepDown(RaftNode node) {
-        skipApplied(node, node.handedOut);
         node.restartInPlace();
     }
 
-    /** Hands out no entries up to this index: the state machine has applied them already. */
+    /**
+     * Counts the entries up to an index as handed out: they are not handed out again, and may be compacted.
+     *
+     * @param index one that this server has handed out, also before a restart. The core cannot check that
+     */
     public static void skipApplied(RaftNode node, long index) {
-        node.applied = Math.max(node.applied, index);
+        node.handedOut = Math.max(node.handedOut, index);
+    }
+
+    /** The index up to which entries are handed out, skipped or compacted. It never falls. */
+    public static long handedOut(RaftNode node) {
+        return node.handedOut;
     }
 
     /**
