@@ -194,6 +194,10 @@ func (me *server) change(to [][]string) (c pb.ConfChangeV2) {
 			wanted = ids
 		}
 	}
+	removal := pb.ConfChangeRemoveNode
+	if me.with["learners"] {
+		removal = pb.ConfChangeAddLearnerNode
+	}
 	for id := uint64(1); id <= uint64(len(me.names)); id++ {
 		if wanted[id] {
 			then.Voters = append(then.Voters, id)
@@ -201,7 +205,7 @@ func (me *server) change(to [][]string) (c pb.ConfChangeV2) {
 		if has := contains(me.voters.Voters, id); wanted[id] && !has {
 			c.Changes = append(c.Changes, pb.ConfChangeSingle{Type: pb.ConfChangeAddNode, NodeID: id})
 		} else if has && !wanted[id] {
-			c.Changes = append(c.Changes, pb.ConfChangeSingle{Type: pb.ConfChangeRemoveNode, NodeID: id})
+			c.Changes = append(c.Changes, pb.ConfChangeSingle{Type: removal, NodeID: id})
 		}
 	}
 	if len(c.Changes) > 1 {
