@@ -43,6 +43,7 @@ class PlanTest {
         "AnyRaftInduction, any-smoke",
         "ReadsInduction, reads",
         "GuardedReadsInduction, guarded-reads",
+        "RejoinInduction, rejoin",
         "RaftMessagesInduction, messages",
         "AnyRaftMessagesInduction, any-messages"
     })
@@ -64,6 +65,7 @@ class PlanTest {
                 "ReadsInduction",
                 "GuardedReadsInduction",
                 "AnyRaftMessagesInduction",
+                "RejoinInduction",
                 "RaftSnapshotsInduction",
                 "RaftRunsInduction",
                 "RaftProgressInduction",
@@ -91,6 +93,7 @@ class PlanTest {
                 "GuardedReadsInduction",
                 "RaftMessagesInduction",
                 "AnyRaftMessagesInduction",
+                "RejoinInduction",
                 "RaftSnapshotsInduction",
                 "RaftRunsInduction",
                 "RaftProgressInduction",
@@ -166,9 +169,11 @@ class PlanTest {
         List<String> all = new ArrayList<>(states);
         states.forEach(state -> all.add(state + "'"));
         right.all().stream().filter(isStep).map(Claim::name).forEach(all::add);
-        String never = plan.equals("RaftMessagesInduction")
-                ? "\\E a \\in acked? : a.term # a.term"
-                : "\\A i \\in Server : commitIndex?[i] # commitIndex?[i]";
+        String never = switch (plan) {
+            case "RaftMessagesInduction" -> "\\E a \\in acked? : a.term # a.term";
+            case "RejoinInduction" -> "\\A i \\in Server : currentTerm?[i] # currentTerm?[i]";
+            default -> "\\A i \\in Server : commitIndex?[i] # commitIndex?[i]";
+        };
         Path spec = with(
                 plan,
                 "NeverSeen == " + never.replace("?", "") + "\nNeverSo == NeverSeen\nNeverDone == "

@@ -72,7 +72,8 @@ class ProofUsesTest {
                 "RaftMembershipInduction",
                 "ReadsInduction",
                 "RaftMessagesInduction",
-                "AnyRaftMessagesInduction"
+                "AnyRaftMessagesInduction",
+                "RejoinInduction"
             })
     @Tag("proof") // the proof again without each of its uses
     void eachUseIsNeeded(String plan) throws Exception {

@@ -1,0 +1,40 @@
+package dev.checkedraft.spec.proof;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecCopy;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvFileSource;
+
+/** Rejoining after a lost disk is proved to be safe, and is not where the rule omits a condition. */
+class RejoinProofTest {
+    private static final String PLAN = "RejoinInduction";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    @Tag("proof") // raft verify proves the same, but does not fail for an obligation near its limit
+    void allIsProved() throws Exception {
+        Proving.check(Proving.all(PLAN));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvFileSource(resources = "rejoin-weakenings.txt", delimiter = ';')
+    @Tag("prover") // a spec read anew for each
+    void aWeakeningLosesAClaim(String what, String right, String wrong, String claim, String action) throws Exception {
+        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path file = spec.resolve("Rejoin.tla");
+        String text = Files.readString(file);
+        assertTrue(text.contains(right), right);
+        Files.writeString(file, text.replace(right, wrong));
+        assertTrue(Proving.leavesOpen(spec, PLAN, claim, Objects.requireNonNullElse(action, "")), what);
+    }
+}
