@@ -67,5 +67,10 @@ QuorumsMeetNext == \A i \in Server : \A servers \in SUBSET Server : \A u \in Led
                        role[i] = Leader /\ Succeeds(u, currentTerm[i]) /\ IsQuorumFor(i, servers) =>
                            \E v \in servers : v # i /\ v \in electors[u]
 
+\* What AnyRaftInduction shows of Raft's steps holds of all steps. SendingEarlyInduction builds on it.
+HistoriesGrow ==
+    /\ TermLogGrows /\ ChosenStays
+    /\ Len(committed') >= Len(committed) /\ \A k \in DOMAIN committed : committed'[k] = committed[k]
+
 THEOREM GuardedProofSpec => []GuardedReadsAreCurrent
 =============================================================================

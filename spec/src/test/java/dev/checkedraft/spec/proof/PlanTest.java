@@ -97,7 +97,8 @@ class PlanTest {
                 "RaftSnapshotsInduction",
                 "RaftRunsInduction",
                 "RaftProgressInduction",
-                "RaftStandingInduction"
+                "RaftStandingInduction",
+                "SendingEarlyInduction"
             })
     @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {
@@ -124,7 +125,8 @@ class PlanTest {
                 "GuardedReadsInduction",
                 "AnyRaftMessagesInduction",
                 "RaftSnapshotsInduction",
-                "RaftRunsInduction"
+                "RaftRunsInduction",
+                "SendingEarlyInduction"
             })
     @Tag("prover") // seconds of Z3
     void aStepThatAsksForWhatIsNotThereIsSeen(String plan) throws Exception {

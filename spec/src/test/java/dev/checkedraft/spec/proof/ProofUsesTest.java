@@ -60,7 +60,10 @@ class ProofUsesTest {
             "KeepsUpToDate",
             "KeepsCommit",
             "KeepsDisks",
-            "ReplacingIsObserved");
+            "ReplacingIsObserved",
+            "ToldIsCommitted",
+            "CommittedOnlyGrows",
+            "LoweredReadsAreCurrent");
 
     private static final Prover PROVER = new Prover(1, Prover.LIMIT / 10, 0);
 
@@ -73,7 +76,8 @@ class ProofUsesTest {
                 "ReadsInduction",
                 "RaftMessagesInduction",
                 "AnyRaftMessagesInduction",
-                "RejoinInduction"
+                "RejoinInduction",
+                "SendingEarlyInduction"
             })
     @Tag("proof") // the proof again without each of its uses
     void eachUseIsNeeded(String plan) throws Exception {
@@ -87,6 +91,7 @@ class ProofUsesTest {
         Set<String> needless = new LinkedHashSet<>();
         Set<String> of = new HashSet<>();
         Set<String> needed = new LinkedHashSet<>(ENDS);
+        needed.addAll(SendingEarlyProofTest.factsOfCode());
         int uses = 0;
         List<List<Obligation>> groups = List.copyOf(bySameUses.values());
         List<Set<String>> neededByGroup =

@@ -104,7 +104,7 @@ class ModelsTest {
                 keep(model, run);
                 if (model.module().startsWith("MCMembership")) {
                     PlainRun.assertIsOneOfMembership(run, model);
-                } else if (!model.module().matches("MCAny.*|MCMessages|MCLateVote|MCProgress|MCRejoin")) {
+                } else if (!model.module().matches("MCAny.*|MCMessages|MCLateVote|MCProgress|MCRejoin|MCSendingEarly")) {
                     PlainRun.assertIsOne(run);
                 }
             }

@@ -35,6 +35,10 @@ public final class CodeProof {
     /** The plan whose invariants hold before each call. */
     private static final String BASE = "RaftSnapshotsInduction";
 
+    /** The formulas that tell the sorts of the variables. */
+    private static final List<String> SORTS =
+            List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
+
     final CodePlan plan;
     final TranslatedSpec spec;
     final Source source;
@@ -71,13 +75,25 @@ public final class CodeProof {
      * @throws Refusal if the core does not compile, or the plan would add to what the statement assumes
      */
     public static CodeProof read(Path folder, Path core, int servers) throws IOException {
-        CodePlan plan = JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
+        CodePlan plan = plan(folder);
         SpecTree tree = PlanFormulas.readWithStatement(folder, plan);
-        List<String> sorts = List.of("Any!TypeOK", "Any!MessagesOK", "Any!HistoryOK", "SnapshotsOK", "Sorts");
         Set<String> facts = new HashSet<>(Lists.join(Proof.invariants(folder, BASE), tree.assumptions()));
         Nodes.conjuncts(tree.definition("Assumed").getBody()).forEach(part -> facts.add(Nodes.operator(part)));
-        TranslatedSpec spec = new TranslatedSpec(tree, sorts, plan.named());
+        TranslatedSpec spec = new TranslatedSpec(tree, SORTS, plan.named());
         return new CodeProof(plan, spec, facts, servers, Source.read(core), plan.policies());
+    }
+
+    private static CodePlan plan(Path folder) throws IOException {
+        return JsonFile.read(folder.resolve("proof/" + MODULE + ".json"), CodePlan.class);
+    }
+
+    /** All that the proof assumes of the spec's states. It holds in any state that has these invariants. */
+    public static Set<String> invariantsUsed(Path folder) throws IOException {
+        CodePlan plan = plan(folder);
+        Set<String> used = new LinkedHashSet<>(Lists.join(SORTS, plan.uses()));
+        plan.contractsAndCalls().forEach(call -> used.addAll(call.uses()));
+        used.retainAll(Proof.invariants(folder, BASE));
+        return used;
     }
 
     /** The policy that this proof assumes; "" if the plan has none. */
