@@ -12,7 +12,8 @@
 (*   changed nothing. Then XAccepted is false.                             *)
 (* - Or it returns what XResult describes, or of which XReturns holds. If  *)
 (*   there is an XStep, the spec has a next state of which XStep holds,    *)
-(*   and, if XGenuine, Node and Kept. Otherwise it has changed nothing.    *)
+(*   and, if XGenuine, Node, Kept and OthersStay. Otherwise it has changed *)
+(*   nothing.                                                              *)
 (*                                                                         *)
 (* A condition that is not defined, such as XGiven, is TRUE. A variable    *)
 (* that gets no value from After or from an equation of XStep keeps its    *)
@@ -113,7 +114,7 @@ Bounds ==
     /\ Len(servers) < Half /\ Len(log[self]) - compacted[self] < Half
     /\ Len(log[self]) < Large /\ currentTerm[self] < Large /\ elapsed < MaxInt
 
-\* The invariant of the server's objects. It holds initially, and no step of another server affects it.
+\* The invariant of the server's objects. The call Restart establishes it: that call's proof does not assume it.
 Kept ==
     /\ elapsed >= 0 /\ aheadSince \in (0 - 1)..MaxInt
     /\ handedOut \in SurelyCommitted(self)..everHandedOut[self]
@@ -130,6 +131,14 @@ Kept ==
     /\ role[self] = Raft!Leader /\ guessesInLog =>
            \A j \in Peers : nextIndex[j] <= Len(log[self]) \/ nextIndex[j] = matchIndex[self][j] + 1
     /\ role[self] = Raft!Leader => elapsed < heartbeatInterval
+
+\* Of the spec, Kept reads only these variables. So no call affects the Kept of another server.
+OthersStay ==
+    \A j \in Server \ {self} :
+        /\ currentTerm'[j] = currentTerm[j] /\ votedFor'[j] = votedFor[j] /\ log'[j] = log[j] /\ role'[j] = role[j]
+        /\ commitIndex'[j] = commitIndex[j] /\ matchIndex'[j] = matchIndex[j]
+        /\ votesGranted'[j] = votesGranted[j] /\ votesRefused'[j] = votesRefused[j]
+        /\ compacted'[j] = compacted[j] /\ everHandedOut'[j] = everHandedOut[j]
 
 Assumed == IsConfigured /\ ConfigsAreVoters /\ FewServers /\ Bounds /\ Kept
 

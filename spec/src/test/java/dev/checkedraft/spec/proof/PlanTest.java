@@ -161,6 +161,19 @@ class PlanTest {
         assertTrue(String.valueOf(e.getMessage()).contains(reason), e::toString);
     }
 
+    /** The proof of the core omits the histories. If one blocked a step, the core could take a step that is not proved safe. */
+    @Test
+    void aHistoryMayBlockNoStep() throws IOException {
+        SpecFiles copy = SpecCopy.of(SPEC, directory);
+        Path changed = copy.root().resolve("AnyRaftInduction.tla");
+        Files.writeString(
+                changed,
+                Files.readString(changed).replace("TermDiskNext ==", "TermDiskNext == Len(committed) < 5 /\\"));
+        Proof proof = Proof.read(copy.root(), "RaftMembershipInduction");
+        Exception e = assertThrows(Exception.class, () -> proof.listed("NoHeartbeats"::equals, action -> true));
+        assertTrue(String.valueOf(e.getMessage()).contains("also demands Len(committed) < 5"), e::toString);
+    }
+
     /** What the solver says of three false claims; none is proved. */
     private List<ProofVerdict> ofFalse(String plan, Predicate<String> claims, Predicate<String> actions)
             throws Exception {

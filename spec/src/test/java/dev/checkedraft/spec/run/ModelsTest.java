@@ -104,7 +104,8 @@ class ModelsTest {
                 keep(model, run);
                 if (model.module().startsWith("MCMembership")) {
                     PlainRun.assertIsOneOfMembership(run, model);
-                } else if (!model.module().matches("MCAny.*|MCMessages|MCLateVote|MCProgress|MCRejoin|MCSendingEarly")) {
+                } else if (!model.module()
+                        .matches("MCAny.*|MCMessages|MCLateVote|MCProgress|MCRejoin|MCSendingEarly")) {
                     PlainRun.assertIsOne(run);
                 }
             }

@@ -234,6 +234,10 @@ final class CallProof {
         demandSame(after, expected, isGenuine, "after the step, Node describes", NODE);
         machine.under(isGenuine, () -> {
             demand("Kept", Moment.AFTER, List.of());
+            // A copy of the specs of an earlier version lacks it.
+            if (spec.tree().knows("OthersStay")) {
+                demand("OthersStay", Moment.BEFORE, List.of());
+            }
             return NEVER;
         });
     }

@@ -209,7 +209,11 @@ public final class CodeProof {
         Machine machine = new Machine(new Values(module.tla()));
         List<String> notes = execute(call, module, machine);
         boolean isContract = plan.contracts().contains(call);
-        List<String> uses = isContract ? call.uses() : Lists.join(plan.uses(), call.uses());
+        List<String> uses = new ArrayList<>(isContract ? call.uses() : Lists.join(plan.uses(), call.uses()));
+        if (call.name().equals("Restart")) {
+            // It makes the objects of which the other calls assume this.
+            uses.removeIf("Kept"::equals);
+        }
         Term policy = module.optional(policy());
         Predicate<Term> isChoice = part -> part instanceof Term.Apply apply
                 && spec.variables().containsKey(apply.function())

@@ -194,6 +194,22 @@ class CodeVerdictTest {
     }
 
     @Test
+    void aRestartMustEstablishWhatTheOtherCallsAssume() throws Exception {
+        Path spec = specWithText("RaftCode.tla", "/\\ elapsed >= 0", "/\\ heardRound[self][self] = 0 /\\ elapsed >= 0");
+        assertTrue(verdict(spec, EditedCore.CORE, "StepDown").isProved());
+        assertTrue(report(spec, EditedCore.CORE, "Restart").contains("in Kept: heardRound[self][self] = 0"));
+    }
+
+    @Test
+    void aStepMayNotChangeAnotherServer() throws Exception {
+        Path spec = specWithText(
+                "RaftSnapshotsInduction.tla",
+                "[everHandedOut EXCEPT ![i] = Raft!Max(@, index)]",
+                "[j \\in Server |-> Raft!Max(everHandedOut[j], index)]");
+        assertTrue(report(spec, EditedCore.CORE, "Heartbeat").contains("OthersStay"));
+    }
+
+    @Test
     void findsThePolicyThatTheSourcesFollow() throws Exception {
         EditedCore pipelining = EditedCoresTest.edited().stream()
                 .filter(core -> core.what().startsWith("policy: pipelining"))
@@ -215,10 +231,14 @@ class CodeVerdictTest {
     }
 
     private Path specWithPlan(String find, String replace) throws IOException {
+        return specWithText("proof/RaftCode.json", find, replace);
+    }
+
+    private Path specWithText(String name, String find, String replace) throws IOException {
         Path spec = SpecCopy.of(SpecFiles.in(EditedCore.SPEC), Files.createTempDirectory(directory, "spec"))
                 .root();
-        Path plan = spec.resolve("proof/RaftCode.json");
-        Files.writeString(plan, Files.readString(plan).replace(find, replace));
+        Path file = spec.resolve(name);
+        Files.writeString(file, Files.readString(file).replace(find, replace));
         return spec;
     }
 
