@@ -8,7 +8,8 @@
 (*                                                                         *)
 (* A step that changes more than the end of the log is a fence. Nothing    *)
 (* leaves the server until the fence and all before it are saved, and a    *)
-(* crash before that undoes it. So here a fence is taken when it is saved. *)
+(* crash before that undoes it. So here a fence is saved at once, and one  *)
+(* that a crash undoes is not taken, nor is any step after it.             *)
 (***************************************************************************)
 EXTENDS Naturals, Sequences, FiniteSets
 

@@ -94,7 +94,7 @@ IsLowered == \A i \in Server : commitIndex[i] <= Len(log[i]) /\ safeCommit[i] = 
 
 ToldIsSaved == \A i \in Server : told[i] <= SavedIndex(i)
 
-\* A leader has saved its no-op and its voters, and all entries unless it has a vote.
+\* A leader has saved its no-op and its voters.
 OnlyCommandsLag ==
     \A i \in Server : role[i] = Raft!Leader =>
         /\ SavedIndex(i) > 0
