@@ -17,7 +17,8 @@ class PeerBenchmarkTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 64, 256})
     void serverAppliesEveryCommandInOrder(int window) {
-        assertAllApplied(ServerCluster::new, window);
+        assertAllApplied(loop -> new ServerCluster(loop, false), window);
+        assertAllApplied(loop -> new ServerCluster(loop, true), window);
     }
 
     @ParameterizedTest

@@ -5,6 +5,8 @@ import dev.checkedraft.server.Command;
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.Save;
+import dev.checkedraft.server.ServerBuilder;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -20,11 +22,14 @@ final class ServerCluster implements BenchmarkCluster {
     private static final long COMMANDS_PER_SNAPSHOT = 50_000;
 
     private final Loop loop;
+    private final boolean isOpened;
     private final Map<String, Member> members = new LinkedHashMap<>();
     private final List<AppliedCommands> appliedCommands;
     private Member leader;
 
-    ServerCluster(Loop loop) {
+    /** @param isOpened whether the servers are from {@code open}, not from {@code start} */
+    ServerCluster(Loop loop, boolean isOpened) {
+        this.isOpened = isOpened;
         this.loop = loop;
         NODES.forEach(id -> members.put(id, new Member(id)));
         appliedCommands =
@@ -65,7 +70,8 @@ final class ServerCluster implements BenchmarkCluster {
         private long snapshotIndex = 0;
 
         Member(String id) {
-            server = RaftServer.builder(id, NODES).start(List.of(), 0);
+            ServerBuilder builder = RaftServer.builder(id, NODES);
+            server = isOpened ? builder.open(builder.create(), 0) : builder.start(List.of(), 0);
             appliedCommands = new AppliedCommands(id);
         }
 
@@ -87,13 +93,25 @@ final class ServerCluster implements BenchmarkCluster {
             }
         }
 
-        /** Nothing is saved, as by MicroRaft's store, so no record is encoded. */
+        /** Nothing is saved, as by MicroRaft's store, so no record is encoded. A Save counts as durable at once. */
         private void runTurn() {
             isTurnScheduled = false;
             for (Packet packet = inbox.poll(); packet != null; packet = inbox.poll()) {
                 server.receive(packet);
             }
             Output output = server.takeOutput();
+            carryOut(output);
+            for (Save save = isOpened ? output.save() : null; save != null; save = output.save()) {
+                server.saved(save);
+                if (!server.hasOutput()) {
+                    return;
+                }
+                output = server.takeOutput();
+                carryOut(output);
+            }
+        }
+
+        private void carryOut(Output output) {
             for (Packet packet : output.packets()) {
                 Member to = members.get(packet.to());
                 to.inbox.add(packet);

@@ -54,6 +54,8 @@ class OptionsServerTest {
             deliver n1 n2 AppendEntries
             deliver n2 n1 AppendEntriesResponse
             transfer n1 n2
+            deliver n1 n2 AppendEntries -1
+            deliver n2 n1 AppendEntriesResponse -1
             crash n2
             restart n2
             """;

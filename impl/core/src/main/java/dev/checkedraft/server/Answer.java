@@ -18,7 +18,7 @@ public final class Answer {
     public enum Reason {
         /** This server does not lead, or has stopped leading: ask {@link #leader}, or try again later. */
         NOT_LEADER,
-        /** This server is handing its leadership to another: try again later. */
+        /** This server is handing its leadership to another, also because it is being removed: try again later. */
         TRANSFERRING,
         /** Too much is waiting already, or another change of the voters is under way: try again later. */
         BUSY,
@@ -26,13 +26,13 @@ public final class Answer {
         TOO_LARGE,
         /** The request was not decided within {@link ServerBuilder#requestTimeout}; a transfer, in an election timeout. */
         TIMEOUT,
-        /** The successor does not respond, or a new voter has not responded and caught up in time. */
+        /** The successor does not respond, or a change has waited in vain for the {@link Status#awaitedServers}. */
         UNAVAILABLE,
         /** The successor has no vote. */
         NOT_A_VOTER,
         /** The voters are not the ones that the change expects. */
         OTHER_VOTERS,
-        /** A later change of the voters has replaced this one before it began. */
+        /** A later change of the voters, or a later transfer, has replaced this one before it began. */
         REPLACED
     }
 

@@ -8,6 +8,7 @@ import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.core.Message.RequestVote;
 import dev.checkedraft.core.Message.RequestVoteResponse;
 import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** What a {@link Packet} says. */
 sealed interface Body {
@@ -37,10 +38,49 @@ sealed interface Body {
         }
     }
 
-    /** A request for a vote. It is {@code released} if the candidate stands because it got a {@link TimeoutNow}. */
-    record Vote(RequestVote message, boolean released) implements OfCore {}
+    /** A leader's snapshot. */
+    sealed interface OfSnapshot extends Body {
+        InstallSnapshot message();
 
-    record VoteResponse(RequestVoteResponse message) implements OfCore {}
+        @Override
+        default long term() {
+            return message().term();
+        }
+
+        @Override
+        default String from() {
+            return message().from();
+        }
+
+        @Override
+        default String to() {
+            return message().to();
+        }
+    }
+
+    /**
+     * A request for a vote.
+     *
+     * @param released whether the candidate stands because it got a {@link TimeoutNow}
+     * @param isNamed whether the response must name this request. A server that has rejoined may have stood in this term
+     *     before, with another log, and must not count the votes for that
+     */
+    record Vote(RequestVote message, boolean released, boolean isNamed) implements OfCore {}
+
+    /**
+     * A vote, or its refusal.
+     *
+     * @param request the last entry of the request, if that asked to be named
+     */
+    record VoteResponse(
+            RequestVoteResponse message, @Nullable LastEntry request) implements OfCore {}
+
+    /** The index and term of a log's last entry. Both are 0 if it is empty. */
+    record LastEntry(long index, long term) {
+        boolean isAtLeast(LastEntry other) {
+            return term == other.term ? index >= other.index : term > other.term;
+        }
+    }
 
     /**
      * Entries, or a heartbeat.
@@ -59,26 +99,32 @@ sealed interface Body {
      * @param target the voters of the snapshot or, in joint consensus, the new ones
      * @param name the sender's name for the snapshot
      */
-    record Install(InstallSnapshot message, Set<String> target, String name) implements Body {
+    record Install(InstallSnapshot message, Set<String> target, String name) implements OfSnapshot {
         public Install {
-            Configurations.checkTarget(message.snapshot().voters(), target);
+            Prefix.check(message.snapshot(), target);
         }
 
-        @Override
-        public long term() {
-            return message.term();
-        }
-
-        @Override
-        public String from() {
-            return message.from();
-        }
-
-        @Override
-        public String to() {
-            return message.to();
+        Prefix prefix() {
+            return new Prefix(message.snapshot(), target);
         }
     }
+
+    /** The sender has a copy of a snapshot with this index, which came from the leader of an earlier term. */
+    record HasSnapshot(long term, String from, String to, long index) implements Body {}
+
+    /** The response to {@link HasSnapshot}: a snapshot whose data the recipient has already. */
+    record UseSnapshot(InstallSnapshot message) implements OfSnapshot {}
+
+    /**
+     * What a server without any state says to each Append, in that Append's term.
+     *
+     * @param start the name of this start of the sender, which no other start has
+     * @param barrier that of its {@link Admit}; 0 if it has got none
+     */
+    record Rejoin(long term, String from, String to, String start, long barrier) implements Body {}
+
+    /** Grants the recipient's {@link Admission}: it may install any snapshot from the barrier on. */
+    record Admit(long term, String from, String to, String start, long barrier) implements Body {}
 
     /** Asks for a PreVote. Its {@code term} is that of the election which would start; the response repeats it. */
     record PreVote(long term, String from, String to, long lastLogIndex, long lastLogTerm) implements Body {}

@@ -30,12 +30,16 @@ public final class Command {
     }
 
     static byte[] bytesOf(String value) {
-        return value.equals(NO_BYTES) ? new byte[0] : value.getBytes(StandardCharsets.ISO_8859_1);
+        return isNoBytes(value) ? new byte[0] : value.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static boolean isNoBytes(String value) {
+        return value.length() == 1 && value.equals(NO_BYTES);
     }
 
     /** What an entry with this value counts for in the limits on bytes. Even an empty one takes memory. */
     static long sizeOf(String value) {
-        return value.length() + 16L;
+        return (isNoBytes(value) ? 0 : value.length()) + 16L;
     }
 
     @Override

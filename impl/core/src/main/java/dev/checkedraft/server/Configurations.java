@@ -15,17 +15,11 @@ import java.util.Set;
 final class Configurations {
     private record Configuration(long index, Voters voters, Set<String> target) {}
 
-    /** The first is that of the snapshot. */
+    /** The first is that in force where the core's log begins. */
     private final List<Configuration> all = new ArrayList<>();
 
-    Configurations(Snapshot snapshot, Set<String> target) {
-        all.add(new Configuration(snapshot.index(), snapshot.voters(), target));
-    }
-
-    static void checkTarget(Voters voters, Set<String> target) {
-        if (!voters.sets().contains(List.copyOf(target))) {
-            throw new IllegalArgumentException("the voters " + voters + " do not lead to " + target);
-        }
+    Configurations(Prefix prefix) {
+        all.add(new Configuration(prefix.index(), prefix.snapshot().voters(), prefix.target()));
     }
 
     void logChanged(LogChange change) {
@@ -45,11 +39,21 @@ final class Configurations {
 
     /** Forgets the configurations that were replaced before this index. */
     void compacted(long index) {
+        all.subList(0, inForceAt(index)).clear();
+    }
+
+    /** The log up to the entry with this index and term. */
+    Prefix prefixAt(long index, long term) {
+        Configuration inForce = all.get(inForceAt(index));
+        return new Prefix(new Snapshot(index, term, inForce.voters()), inForce.target());
+    }
+
+    private int inForceAt(long index) {
         int inForce = 0;
         while (inForce + 1 < all.size() && all.get(inForce + 1).index() <= index) {
             inForce++;
         }
-        all.subList(0, inForce).clear();
+        return inForce;
     }
 
     private Configuration last() {
@@ -70,10 +74,5 @@ final class Configurations {
         List<List<String>> sets = last().voters().sets();
         boolean isFirstNew = isJoint() && sets.get(0).equals(List.copyOf(target()));
         return Names.sorted(sets.get(isFirstNew ? 1 : 0));
-    }
-
-    /** The {@link #target} at the snapshot's index. */
-    Set<String> targetOfSnapshot() {
-        return all.get(0).target();
     }
 }

@@ -6,8 +6,10 @@ import dev.checkedraft.core.Voters;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Reads what {@link Encoder} has written. Any other bytes throw an {@link IllegalArgumentException}, and take memory
@@ -16,6 +18,9 @@ import java.util.function.Supplier;
 final class Decoder {
     /** Terms, indexes and times are below this, as the proofs assume, so that no sum of two overflows. */
     static final long LIMIT = 1L << 59;
+
+    /** What a String has in place of bytes that are not UTF-8. */
+    private static final char REPLACEMENT = '\uFFFD';
 
     private final ByteBuffer in;
 
@@ -37,11 +42,22 @@ final class Decoder {
         for (int shift = 0; shift < 63 && in.hasRemaining(); shift += 7) {
             byte next = in.get();
             number |= (next & 0x7FL) << shift;
-            if (next >= 0 && number < LIMIT) {
+            if (next >= 0) {
+                if (number >= LIMIT || (next == 0 && shift > 0)) {
+                    break;
+                }
                 return number;
             }
         }
-        throw malformed("a number");
+        throw malformed("a number below 2^59, in as few bytes as it needs");
+    }
+
+    int checksum() {
+        long checksum = number();
+        if (checksum >>> Integer.SIZE != 0) {
+            throw malformed("a number below 2^32");
+        }
+        return (int) checksum;
     }
 
     boolean flag() {
@@ -68,7 +84,25 @@ final class Decoder {
     }
 
     String text() {
-        return new String(bytes(), StandardCharsets.UTF_8);
+        byte[] bytes = bytes();
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        if (text.indexOf(REPLACEMENT) >= 0 && !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
+            throw malformed("text in UTF-8");
+        }
+        return text;
+    }
+
+    String name() {
+        String name = text();
+        if (name.isEmpty()) {
+            throw malformed("a name that is not empty");
+        }
+        return name;
+    }
+
+    @Nullable
+    String optionalName() {
+        return flag() ? name() : null;
     }
 
     private <T> List<T> list(Supplier<T> element) {
@@ -80,7 +114,7 @@ final class Decoder {
     }
 
     List<String> names() {
-        return list(this::text);
+        return list(this::name);
     }
 
     Voters voters() {
@@ -93,6 +127,10 @@ final class Decoder {
 
     Snapshot snapshot() {
         return new Snapshot(number(), number(), voters());
+    }
+
+    Prefix prefix() {
+        return new Prefix(snapshot(), Names.voters(names()));
     }
 
     List<Entry> entries() {

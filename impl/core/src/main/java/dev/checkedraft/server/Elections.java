@@ -1,13 +1,18 @@
 package dev.checkedraft.server;
 
+import dev.checkedraft.core.Message.RequestVote;
+import dev.checkedraft.core.Message.RequestVoteResponse;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The election timer, and PreVote (section 9.6 of Ongaro's thesis): a server stands only if a quorum would vote for it,
- * so that one that was cut off deposes no working leader. Safety depends on nothing here.
+ * so that one that was cut off deposes no working leader. Two decisions here affect safety: which
+ * election is {@code released} from promises, and which votes a server counts after it has rejoined.
  *
  * <p>Every server that hears no leader asks, since one without a vote may be the only one that can win. But it stands
  * only once the voters have had {@link dev.checkedraft.core.Config#learnerDelay} to elect one of their own.
@@ -16,12 +21,16 @@ final class Elections {
     private final Settings settings;
     private final Core core;
     private final Outbox outbox;
+    private final boolean hasRejoined;
     private Set<String> learners = Set.of();
 
     /** The ticks since the timer was reset, and since a leader was heard. */
     private long elapsed = 0;
 
     private long silence = 0;
+
+    /** For each server that has asked for a PreVote in this silence, the value of {@code silence} when it first did. */
+    private final Map<String, Long> askers = new HashMap<>();
 
     /** The value of {@code elapsed} at which the server asks again; 0 if it has not asked since the reset. */
     private long retryAt = 0;
@@ -34,7 +43,8 @@ final class Elections {
     /** How often a quorum has granted a PreVote since the reset. */
     private long quorums = 0;
 
-    Elections(Settings settings, Core core, Outbox outbox) {
+    Elections(Settings settings, Core core, Outbox outbox, boolean hasRejoined) {
+        this.hasRejoined = hasRejoined;
         this.settings = settings;
         this.core = core;
         this.outbox = outbox;
@@ -62,6 +72,7 @@ final class Elections {
 
     void heardLeader() {
         silence = 0;
+        askers.clear();
         resetTimer();
     }
 
@@ -85,11 +96,17 @@ final class Elections {
         retryAt = elapsed + settings.minElectionTimeout();
         askedTerm = core.term() + 1;
         granted = new TreeSet<>();
-        long last = core.lastIndex();
+        Body.LastEntry last = lastEntry();
         for (String peer : peers()) {
-            outbox.send(new Body.PreVote(askedTerm, core.id(), peer, last, core.termAt(last)));
+            outbox.send(new Body.PreVote(askedTerm, core.id(), peer, last.index(), last.term()));
         }
-        count(core.id());
+        if (leader() == null) {
+            count(core.id());
+        }
+    }
+
+    private Body.LastEntry lastEntry() {
+        return new Body.LastEntry(core.lastIndex(), core.termAt(core.lastIndex()));
     }
 
     /**
@@ -97,11 +114,18 @@ final class Elections {
      * win the next.
      */
     void handle(Body.PreVote m) {
-        long last = core.lastIndex();
-        long lastTerm = core.termAt(last);
-        boolean isUpToDate = m.lastLogTerm() == lastTerm ? m.lastLogIndex() >= last : m.lastLogTerm() > lastTerm;
-        boolean grants = !core.isBound() && leader() == null && isUpToDate;
+        boolean isUpToDate = new Body.LastEntry(m.lastLogIndex(), m.lastLogTerm()).isAtLeast(lastEntry());
+        boolean grants = !core.isBound() && isUpToDate && (leader() == null || hasAskedLongAgo(m.from()));
         outbox.send(new Body.PreVoteResponse(m.term(), core.id(), m.from(), grants));
+    }
+
+    /**
+     * Whether this server has asked before, and the leader has missed three heartbeats since. Without this rule, one
+     * server with a long election timeout would keep all others waiting for that long.
+     */
+    private boolean hasAskedLongAgo(String server) {
+        return !core.isLeader()
+                && silence - askers.computeIfAbsent(server, first -> silence) > 3L * settings.heartbeatInterval();
     }
 
     void handle(Body.PreVoteResponse m) {
@@ -111,7 +135,7 @@ final class Elections {
     }
 
     void handle(Body.TimeoutNow m) {
-        if (m.term() == core.term() && m.from().equals(core.leader()) && isVoter()) {
+        if (m.term() == core.term() && m.from().equals(core.leader()) && core.isVoter()) {
             stand(true);
         }
     }
@@ -123,18 +147,47 @@ final class Elections {
         }
         granted = null;
         long waited = quorums++ * settings.minElectionTimeout();
-        if (isVoter() || waited >= core.config().learnerDelay()) {
+        if (core.isVoter() || waited >= core.config().learnerDelay()) {
             stand(false);
         }
     }
 
     void stand(boolean released) {
-        if (core.stand(released, peers())) {
+        List<RequestVote> requests = core.stand(released, peers());
+        if (requests != null) {
+            requests.forEach(request -> outbox.send(new Body.Vote(request, released, hasRejoined)));
             resetTimer();
         }
     }
 
-    private boolean isVoter() {
-        return core.voters().include(core.id());
+    void handle(Body.Vote vote) {
+        RequestVote m = vote.message();
+        RequestVoteResponse response = core.vote(m, vote.released());
+        if (response == null) {
+            return;
+        }
+        Body.LastEntry request = new Body.LastEntry(m.lastLogIndex(), m.lastLogTerm());
+        outbox.send(new Body.VoteResponse(response, vote.isNamed() ? request : null));
+        if (response.voteGranted()) {
+            resetTimer();
+        } else if (isOwnLateSuccessor(vote) && !request.isAtLeast(lastEntry()) && core.isVoter()) {
+            // It has deposed this leader, and will hardly win. So do not wait for a timeout.
+            stand(false);
+        }
+    }
+
+    private boolean isOwnLateSuccessor(Body.Vote vote) {
+        return vote.released()
+                && vote.term() == core.releasedTerm() + 1
+                && vote.term() == core.term()
+                && core.leader() == null;
+    }
+
+    void handle(Body.VoteResponse response) {
+        Body.LastEntry request = response.request();
+        boolean namesPresentRequest = request != null && request.equals(lastEntry());
+        if (!hasRejoined || !response.message().voteGranted() || namesPresentRequest) {
+            core.step(response.message());
+        }
     }
 }

@@ -1,7 +1,10 @@
 package dev.checkedraft.server;
 
+import dev.checkedraft.core.Guard;
 import dev.checkedraft.core.Message.AppendEntriesResponse;
 import dev.checkedraft.server.Answer.Reason;
+import dev.checkedraft.server.Status.FollowerState;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -10,8 +13,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class Leadership {
     private final Settings settings;
     private final Core core;
+    private final Outbox outbox;
     private final Elections elections;
-    private final Snapshots snapshots;
+    private final SnapshotSender sender;
     private final long term;
     private final Followers followers;
     private final Writes writes;
@@ -20,13 +24,23 @@ final class Leadership {
     private long sinceHeartbeat = 0;
     private boolean isConfirmDue;
 
-    Leadership(Settings settings, Core core, Outbox outbox, Elections elections, Snapshots snapshots) {
+    /** Whether this leader has no vote, so that it leaves office once its last entry is committed. */
+    private boolean isLeaving = false;
+
+    Leadership(
+            Settings settings,
+            Core core,
+            Outbox outbox,
+            Elections elections,
+            Snapshots snapshots,
+            SnapshotSender sender) {
         this.settings = settings;
         this.core = core;
+        this.outbox = outbox;
         this.elections = elections;
-        this.snapshots = snapshots;
+        this.sender = sender;
         term = core.term();
-        followers = new Followers(settings, core);
+        followers = new Followers(settings, core, snapshots, sender);
         writes = new Writes(settings, core, outbox);
         reads = new Reads(settings, core, outbox);
         changes = new VoterChanges(settings, core, outbox, followers, reads);
@@ -49,6 +63,10 @@ final class Leadership {
         return changes;
     }
 
+    boolean isLeaving() {
+        return isLeaving;
+    }
+
     /** Replicates to the voters, the learners, and the servers that wait for a vote. */
     void updateFollowers(long tick) {
         Set<String> wanted = elections.peers();
@@ -64,18 +82,34 @@ final class Leadership {
      * one that is heard but hears nothing keeps all others from electing another.
      */
     boolean hasQuorum(long tick) {
-        long oldest = tick - settings.maxElectionTimeout();
-        return core.voters().isQuorum(followers.withLeader(follower -> follower.heardAt() >= oldest));
+        return core.voters()
+                .isQuorum(followers.withLeader(
+                        follower -> follower.responsiveness().silence(tick) <= settings.maxElectionTimeout()));
     }
 
-    void tick(long tick) {
+    /** @param mayAppend false if another entry would cost a successor its election */
+    void tick(long tick, boolean mayAppend) {
         writes.tick(tick);
         reads.tick(tick);
         changes.tick(tick);
         updateFollowers(tick);
+        if (mayAppend && followers.all().stream().anyMatch(Follower::needsBarrier)) {
+            changes.repeatVoters();
+        }
+        throttleForChange(tick);
+        followers.all().forEach(Follower::tellCommit);
         if (++sinceHeartbeat >= settings.heartbeatInterval()) {
             heartbeat();
         }
+    }
+
+    /** If clients fill the voters' windows, a new voter with the same window gains nothing. So the others get less. */
+    private void throttleForChange(long tick) {
+        Set<String> awaited = changes.awaited(tick);
+        boolean isAnyCatchingUp = followers.all().stream()
+                .anyMatch(follower ->
+                        awaited.contains(follower.name()) && follower.publicState(tick) == FollowerState.CATCHES_UP);
+        followers.all().forEach(follower -> follower.window().throttle(isAnyCatchingUp && follower.keepsUp(tick)));
     }
 
     void heartbeat() {
@@ -84,18 +118,48 @@ final class Leadership {
         isConfirmDue = core.hasLeases() || reads.hasOpenRound();
     }
 
-    /** Called after the core has handled a response. */
-    void responded(Body.AppendResponse response, long tick) {
-        AppendEntriesResponse m = response.message();
-        Follower follower = followers.named(m.from());
-        if (follower != null && m.term() == term && core.isLeader()) {
+    /** Forgets who has responded, and sends heartbeats to find out anew. */
+    void askForResponses() {
+        followers.all().forEach(follower -> follower.responsiveness().forgetResponses());
+        heartbeat();
+    }
+
+    /** Handles a packet from a follower, after the core has. */
+    void handle(Body body, long tick) {
+        Follower follower = followers.named(body.from());
+        if (follower == null || body.term() != term || core.term() != term) {
+            return;
+        }
+        if (body instanceof Body.AppendResponse response) {
+            AppendEntriesResponse m = response.message();
             follower.responded(m, response.attempt(), tick);
-            snapshots.acknowledged(m.from(), follower.matchIndex());
+            sender.acknowledged(m.from(), follower.matchIndex());
+        } else if (body instanceof Body.ConfirmResponse response) {
+            Guard.ConfirmResponse m = response.message();
+            follower.responsiveness().confirmed(m.promise());
+        } else if (body instanceof Body.HasSnapshot m) {
+            sender.useCopy(follower, m.index(), tick);
+        } else if (body instanceof Body.Rejoin m) {
+            Admission granted = follower.rejoins(m, tick);
+            if (granted != null) {
+                outbox.send(new Body.Admit(term, core.id(), m.from(), granted.start(), granted.barrier()));
+            }
+        }
+    }
+
+    /** Sends a snapshot that the caller has just made to the followers that wait for one. */
+    void offerSnapshot(long index, String name, long tick) {
+        for (Follower follower : followers.all()) {
+            if (follower.needsSnapshot()
+                    && followers.isWanted(follower)
+                    && !follower.responsiveness().isSilent(tick)) {
+                sender.send(follower, index, name, tick);
+            }
         }
     }
 
     /** Answers what is decided, and goes on with a change of the voters. Returns whether the server still leads. */
-    boolean settle(long tick) {
+    boolean settle(long tick, boolean mayAppend) {
         if (core.term() != term) {
             return false;
         }
@@ -104,26 +168,39 @@ final class Leadership {
             writes.settle();
             reads.settle();
             changes.settle(tick);
-        } while (core.isLeader() && changes.advance(tick));
+        } while (core.isLeader() && mayAppend && advanceChange(tick));
         return core.isLeader();
     }
 
-    /** Answers all requests that are left. */
+    private boolean advanceChange(long tick) {
+        boolean hasAppended = changes.advance(tick);
+        if (hasAppended) {
+            noticeLeaving();
+        }
+        return hasAppended;
+    }
+
+    /** Call it after the election, and whenever the voters have changed. */
+    void noticeLeaving() {
+        isLeaving = !core.isVoter();
+        if (isLeaving) {
+            core.releaseLease();
+        }
+    }
+
+    /** Answers all requests that are left. After its own removal, it asks a voter to stand, so that no timeout passes. */
     void end(@Nullable String leader) {
+        if (isLeaving && core.term() == term && core.commitIndex() == core.lastIndex()) {
+            followers.all().stream()
+                    .filter(follower ->
+                            core.voters().include(follower.name()) && follower.matchIndex() == core.lastIndex())
+                    .min(Comparator.comparing(
+                            follower -> follower.responsiveness().isBound()))
+                    .ifPresent(successor -> core.sendTimeoutNow(successor.name()));
+        }
         writes.end(leader);
         reads.end(leader);
         changes.giveUp(Reason.NOT_LEADER, leader);
-    }
-
-    /** The lowest index that a follower has acknowledged, of those that are awaited; the last index if there is none. */
-    long lowestMatch(long tick) {
-        long lowest = core.lastIndex();
-        for (Follower follower : followers.all()) {
-            if (follower.isAwaited(tick)) {
-                lowest = Math.min(lowest, follower.matchIndex());
-            }
-        }
-        return lowest;
     }
 
     boolean hasOutput() {
@@ -144,9 +221,8 @@ final class Leadership {
         for (int k = 0; k < all.size(); k++) {
             Follower follower = all.get(k);
             follower.send();
-            if (follower.takeNeedsSnapshot()) {
-                follower.sentSnapshot();
-                snapshots.send(follower.name(), tick);
+            if (follower.takeSnapshotDue() && followers.isWanted(follower)) {
+                sender.sendNewest(follower, tick);
             }
             if (asks && core.voters().include(follower.name())) {
                 core.sendConfirm(follower.name());

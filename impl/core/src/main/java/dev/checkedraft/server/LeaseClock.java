@@ -37,6 +37,12 @@ final class LeaseClock {
         return now;
     }
 
+    /** Reads the clock without remembering the time. A broken clock gives a time at which no lease holds. */
+    long peek() {
+        long now = leases == null ? 0 : leases.clock().getAsLong() - origin;
+        return isBroken || now < last || now >= Decoder.LIMIT ? 2 * Decoder.LIMIT : now;
+    }
+
     long lastRead() {
         return last;
     }

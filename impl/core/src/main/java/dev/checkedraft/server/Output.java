@@ -8,8 +8,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * each in this order:
  *
  * <ol>
- *   <li>Make the {@link #record} durable. <b>Do nothing else of this Output before that, and before the records of all
- *       earlier Outputs are durable</b>: otherwise a crash can take back a vote or a write that others rely on.
+ *   <li>Begin to write the {@link #save}. Nothing else waits for it.
  *   <li>Send the {@link #packets}.
  *   <li>If there is a snapshot to {@link #restore}, replace the state machine by it.
  *   <li>Apply the {@link #commands}.
@@ -18,9 +17,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * </ol>
  *
  * <p>Later Outputs may be saved and sent while steps 3 to 6 of this one are still under way.
+ *
+ * <p>A server from {@link ServerBuilder#start} has another first step: make the {@link #record} durable. <b>Do nothing else
+ * of this Output before that, and before the records of all earlier Outputs are durable</b>: otherwise a crash can take
+ * back a vote or a write that others rely on.
  */
 public final class Output {
-    private final @Nullable SavedRecord record;
+    private final boolean isOpened;
+    private final @Nullable Save save;
     private final List<Packet> packets;
     private final @Nullable String restore;
     private final long restoreIndex;
@@ -28,17 +32,23 @@ public final class Output {
     private final long appliedIndex;
     private final List<Answer> answers;
     private final List<String> unusedSnapshots;
+    private final boolean wantsSnapshot;
+    private final @Nullable Status status;
 
     Output(
-            @Nullable SavedRecord record,
+            boolean isOpened,
+            @Nullable Save save,
             List<Packet> packets,
             @Nullable String restore,
             long restoreIndex,
             List<Command> commands,
             long appliedIndex,
             List<Answer> answers,
-            List<String> unusedSnapshots) {
-        this.record = record;
+            List<String> unusedSnapshots,
+            boolean wantsSnapshot,
+            @Nullable Status status) {
+        this.isOpened = isOpened;
+        this.save = save;
         this.packets = packets;
         this.restore = restore;
         this.restoreIndex = restoreIndex;
@@ -46,19 +56,40 @@ public final class Output {
         this.appliedIndex = appliedIndex;
         this.answers = answers;
         this.unusedSnapshots = unusedSnapshots;
+        this.wantsSnapshot = wantsSnapshot;
+        this.status = status;
     }
 
     /**
-     * The bytes to append to the server's saved records; null if there is nothing to save. Each call encodes them anew,
-     * on any thread. {@link ServerBuilder#start} needs the records back, one by one.
+     * What to make durable, on any thread; null if nothing. Then call {@link RaftServer#saved}. The next Save comes only
+     * after that, with all that has changed meanwhile. If the write fails, drop the server, and open it again from what
+     * is durable.
+     *
+     * @throws UnsupportedOperationException if the server is from {@link ServerBuilder#start}
      */
-    public byte @Nullable [] record() {
-        return record == null ? null : RecordCodec.encode(record);
+    public @Nullable Save save() {
+        if (!isOpened) {
+            throw new UnsupportedOperationException("this server was started, not opened: write its record()");
+        }
+        return save;
     }
 
-    /** Whether all earlier records may be deleted, once this one is durable. That is how compaction frees the disk. */
+    /**
+     * The bytes to append to the records of a server from {@link ServerBuilder#start}, which needs them back one by one;
+     * null if there is nothing to save. Each call encodes them anew, on any thread.
+     *
+     * @throws UnsupportedOperationException for any other server
+     */
+    public byte @Nullable [] record() {
+        if (isOpened) {
+            throw new UnsupportedOperationException("this server was opened, not started: write its save()");
+        }
+        return save == null ? null : save.encode();
+    }
+
+    /** Whether all earlier records may be deleted, once this {@link #record} is durable. */
     public boolean replacesEarlierRecords() {
-        return record != null && record.base() != null;
+        return !isOpened && save != null && save.base != null;
     }
 
     /** The packets to send. The network may lose, repeat, delay and reorder them. */
@@ -96,5 +127,23 @@ public final class Output {
     /** The names of the snapshots that the server no longer needs. Each is reported once. */
     public List<String> unusedSnapshots() {
         return unusedSnapshots;
+    }
+
+    /**
+     * Whether another server waits for a snapshot that this one does not have. Make one after this Output's commands, or
+     * at any later index, and give it to {@link RaftServer#offerSnapshot} or {@link RaftServer#compact(long, String)}.
+     * Ignoring this delays only the servers that wait now. For them, it is asked again after 100 of the longest election
+     * timeouts.
+     */
+    public boolean wantsSnapshot() {
+        return wantsSnapshot;
+    }
+
+    /**
+     * The server's status if its role, term, leader or voters have changed since the last Output that had one, or the
+     * state of a follower at a tick; else null. Like any status, it is a hint: to act as the leader, wait for a read.
+     */
+    public @Nullable Status status() {
+        return status;
     }
 }

@@ -23,6 +23,14 @@ final class PacketCodec {
     private static final int CONFIRM = 8;
     private static final int CONFIRM_RESPONSE = 9;
 
+    // The first release does not know these kinds, and treats such a packet as lost.
+    private static final int NAMED_VOTE = 10;
+    private static final int NAMED_VOTE_RESPONSE = 11;
+    private static final int REJOIN = 12;
+    private static final int ADMIT = 13;
+    private static final int HAS_SNAPSHOT = 14;
+    private static final int USE_SNAPSHOT = 15;
+
     private PacketCodec() {}
 
     static byte[] encode(Packet packet) {
@@ -31,9 +39,15 @@ final class PacketCodec {
         out.number(body.term()).text(body.from()).text(body.to());
         if (body instanceof Body.Vote vote) {
             RequestVote m = vote.message();
-            out.number(VOTE).number(m.lastLogIndex()).number(m.lastLogTerm()).flag(vote.released());
+            out.number(vote.isNamed() ? NAMED_VOTE : VOTE);
+            out.number(m.lastLogIndex()).number(m.lastLogTerm()).flag(vote.released());
         } else if (body instanceof Body.VoteResponse response) {
-            out.number(VOTE_RESPONSE).flag(response.message().voteGranted());
+            Body.LastEntry request = response.request();
+            out.number(request == null ? VOTE_RESPONSE : NAMED_VOTE_RESPONSE);
+            out.flag(response.message().voteGranted());
+            if (request != null) {
+                out.number(request.index()).number(request.term());
+            }
         } else if (body instanceof Body.Append append) {
             AppendEntries m = append.message();
             out.number(APPEND).number(m.prevLogIndex()).number(m.prevLogTerm()).entries(m.entries());
@@ -45,6 +59,15 @@ final class PacketCodec {
             InstallSnapshot m = install.message();
             out.number(INSTALL).snapshot(m.snapshot()).number(m.leaderCommit());
             out.names(install.target()).text(install.name());
+        } else if (body instanceof Body.HasSnapshot m) {
+            out.number(HAS_SNAPSHOT).number(m.index());
+        } else if (body instanceof Body.UseSnapshot use) {
+            InstallSnapshot m = use.message();
+            out.number(USE_SNAPSHOT).snapshot(m.snapshot()).number(m.leaderCommit());
+        } else if (body instanceof Body.Rejoin m) {
+            out.number(REJOIN).text(m.start()).number(m.barrier());
+        } else if (body instanceof Body.Admit m) {
+            out.number(ADMIT).text(m.start()).number(m.barrier());
         } else if (body instanceof Body.PreVote m) {
             out.number(PRE_VOTE).number(m.lastLogIndex()).number(m.lastLogTerm());
         } else if (body instanceof Body.PreVoteResponse m) {
@@ -64,7 +87,7 @@ final class PacketCodec {
     static Packet decode(byte[] bytes) {
         try {
             Decoder in = new Decoder(bytes, FORMAT);
-            Packet packet = new Packet((int) in.number(), body(in, in.number(), in.text(), in.text()));
+            Packet packet = new Packet(in.checksum(), body(in, in.number(), in.name(), in.name()));
             in.finish();
             return packet;
         } catch (IllegalArgumentException e) {
@@ -77,9 +100,17 @@ final class PacketCodec {
         if (term < 1 || from.equals(to)) {
             throw in.malformed("a term above 0, and two different servers");
         }
-        return switch ((int) Math.min(in.number(), Integer.MAX_VALUE)) {
-            case VOTE -> new Body.Vote(new RequestVote(term, from, to, in.number(), in.number()), in.flag());
-            case VOTE_RESPONSE -> new Body.VoteResponse(new RequestVoteResponse(term, from, to, in.flag()));
+        int kind = (int) Math.min(in.number(), Integer.MAX_VALUE);
+        return switch (kind) {
+            case VOTE, NAMED_VOTE -> {
+                var m = new RequestVote(term, from, to, in.number(), in.number());
+                yield new Body.Vote(m, in.flag(), kind == NAMED_VOTE);
+            }
+            case VOTE_RESPONSE, NAMED_VOTE_RESPONSE -> {
+                var m = new RequestVoteResponse(term, from, to, in.flag());
+                yield new Body.VoteResponse(
+                        m, kind == VOTE_RESPONSE ? null : new Body.LastEntry(in.number(), in.number()));
+            }
             case APPEND -> {
                 var m = new AppendEntries(term, from, to, in.number(), in.number(), in.entries(), in.number());
                 yield new Body.Append(m, in.number(), in.number());
@@ -90,8 +121,12 @@ final class PacketCodec {
             }
             case INSTALL -> {
                 var m = new InstallSnapshot(term, from, to, in.snapshot(), in.number());
-                yield new Body.Install(m, Names.sorted(in.names()), in.text());
+                yield new Body.Install(m, Names.voters(in.names()), in.name());
             }
+            case HAS_SNAPSHOT -> new Body.HasSnapshot(term, from, to, in.number());
+            case USE_SNAPSHOT -> new Body.UseSnapshot(new InstallSnapshot(term, from, to, in.snapshot(), in.number()));
+            case REJOIN -> new Body.Rejoin(term, from, to, in.name(), in.number());
+            case ADMIT -> new Body.Admit(term, from, to, in.name(), in.number());
             case PRE_VOTE -> new Body.PreVote(term, from, to, in.number(), in.number());
             case PRE_VOTE_RESPONSE -> new Body.PreVoteResponse(term, from, to, in.flag());
             case TIMEOUT_NOW -> new Body.TimeoutNow(term, from, to);

@@ -1,11 +1,7 @@
 package dev.checkedraft.server;
 
 import dev.checkedraft.core.InvalidInputException;
-import dev.checkedraft.core.Message.AppendEntries;
-import dev.checkedraft.server.Answer.Outcome;
-import dev.checkedraft.server.Answer.Reason;
 import java.util.Collection;
-import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -25,25 +21,37 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class RaftServer {
     private final Settings settings;
     private final Outbox outbox;
+    private final Gate gate;
+    private final Journal journal;
     private final Core core;
-    private final Elections elections;
     private final Snapshots snapshots;
-    private final EarlyAppends early;
+    private final Elections elections;
+    private final Responses responses;
+    private final FollowerSide followerSide;
+    private final LeaderSide leaderSide;
+    private final StatusChanges statusChanges;
 
-    /** Not null exactly while the core leads. */
-    private @Nullable Leadership leadership = null;
+    /** Not null while the server waits for its first state. */
+    private @Nullable Rejoining rejoining;
 
-    private @Nullable LeadershipTransfer transfer = null;
-    private long tick = 0;
-    private long requests = 0;
-
-    RaftServer(Settings settings, SavedState saved, long appliedIndex) {
+    /** @param rejoinStart the name of this start if the server rejoins; else null */
+    RaftServer(Settings settings, Save state, long appliedIndex, @Nullable String rejoinStart) {
         this.settings = settings;
         outbox = new Outbox(settings, appliedIndex);
-        core = new Core(settings, saved, outbox);
-        elections = new Elections(settings, core, outbox);
-        snapshots = new Snapshots(settings, core, outbox);
-        early = new EarlyAppends(settings, core);
+        gate = new Gate(settings, state);
+        journal = new Journal(settings, state, gate);
+        core = new Core(settings, state, journal, gate, outbox);
+        snapshots = new Snapshots(settings, state.base(), core, journal, gate, outbox);
+        elections = new Elections(settings, core, outbox, state.base().hasRejoined());
+        responses = new Responses(core, gate, outbox);
+        followerSide = new FollowerSide(settings, core, outbox, elections, snapshots, responses);
+        leaderSide = new LeaderSide(settings, core, outbox, elections, snapshots);
+        statusChanges = new StatusChanges(core, elections);
+        rejoining = rejoinStart == null ? null : new Rejoining(rejoinStart, outbox);
+        if (rejoinStart == null) {
+            journal.started();
+            core.commit();
+        }
     }
 
     /**
@@ -66,19 +74,37 @@ public final class RaftServer {
      */
     public void tick() {
         core.readClock();
-        tick++;
-        if (transfer != null) {
-            transfer.tick();
+        if (rejoining != null) {
+            return;
         }
-        Leadership leading = leadership;
-        if (leading == null) {
+        gate.tick();
+        try {
+            followerSide.tick();
+        } catch (InvalidInputException e) {
+            throw lostData(e);
+        }
+        boolean led = core.isLeader();
+        leaderSide.tick();
+        if (!led) {
             elections.tick();
-        } else if (leading.hasQuorum(tick)) {
-            leading.tick(tick);
-        } else {
-            core.stepDown();
         }
-        stepEarlyAppends();
+        settle();
+        leaderSide.trimTail();
+        statusChanges.tick(leaderSide.followerStates());
+        if (gate.isDiskBroken()) {
+            outbox.dropPackets();
+        }
+    }
+
+    /**
+     * Reports that an {@link Output#save} is durable. What has waited for it comes with the next Output. <b>Never call this
+     * earlier</b>: safety depends on it. A server whose Save takes three of the longest election timeouts falls silent
+     * until then, so that another leads.
+     */
+    public void saved(Save save) {
+        gate.saved(save);
+        core.commit();
+        snapshots.releaseReplaced();
         settle();
     }
 
@@ -114,37 +140,41 @@ public final class RaftServer {
             throw new IllegalArgumentException("the packet from " + packet.from() + " has no snapshot: call receive");
         }
         long index = install.message().snapshot().index();
-        snapshots.checkName(index, name);
+        snapshots.names().check(index, name);
         admit(packet);
+        snapshots.names().add(index, name);
+        if (rejoining != null && !rejoining.endsWith(index)) {
+            return;
+        }
+        rejoining = null;
         try {
-            core.install(install, name);
+            followerSide.handle(install, name);
         } catch (InvalidInputException e) {
             throw lostData(e);
         }
-        snapshots.received(index, name);
-        heardFromLeader(install.term());
         settle();
     }
 
     /**
-     * Reports that sending a packet with a {@link Packet#snapshot} has ended, whether it arrived or not. A restart
-     * ends all copies without a report. Until then, the
+     * Reports that sending a packet with a {@link Packet#snapshot} has ended, whether it arrived or not. Until then, the
      * snapshot is not unused, and its recipient gets no other, so that a slow copy is not begun again and again. Without
      * a report, the server tries again after 100 election timeouts, and waits twice as long each further time.
+     *
+     * <p>Finish a copy even if this server stops leading: the recipient can still use it. A restart ends all copies
+     * without a report.
      */
     public void reportSnapshot(Packet packet) {
         if (packet.snapshot() == null || !packet.from().equals(core.id())) {
             throw new IllegalArgumentException(
                     "expected a packet with a snapshot from " + core.id() + ", found " + packet);
         }
-        snapshots.reported(packet, tick);
-        settle();
+        leaderSide.reportSnapshot(packet);
     }
 
     /**
-     * Offers a snapshot of the state machine, which replaces the log up to its index. A leader puts that off while a
-     * follower still needs the entries, see {@link ServerBuilder#maxKeptBytes}. Keep the snapshot until an Output lists
-     * it as unused.
+     * Gives the server a snapshot of the state machine, which replaces the log up to its index. Some entries stay for
+     * followers that lag, see {@link ServerBuilder#tailBytes} and {@link ServerBuilder#maxKeptBytes}. Keep the snapshot
+     * until an Output lists it as unused.
      *
      * @param index the {@link Output#appliedIndex} or {@link Command#index} up to which the snapshot has applied the
      *     log, exactly
@@ -152,14 +182,48 @@ public final class RaftServer {
      *     already, and the name one that this server has not given to any other
      */
     public void compact(long index, String name) {
+        addSnapshot(index, name);
+        snapshots.made(index, name);
+        leaderSide.offerSnapshot(index, name);
+        leaderSide.trimTail();
+    }
+
+    /**
+     * Like {@link #compact(long, String)}, for a state machine on disk that has durably reached this index or a later one,
+     * and so needs no copy of itself. When another server needs one, an Output {@link Output#wantsSnapshot}.
+     *
+     * @throws UnsupportedOperationException if the server is from {@link ServerBuilder#start}
+     */
+    public void compact(long index) {
+        if (!settings.isOpened()) {
+            throw new UnsupportedOperationException(core.id() + " was started, not opened: give its snapshots names");
+        }
+        checkApplied(index);
+        snapshots.made(index, null);
+        leaderSide.trimTail();
+    }
+
+    /**
+     * Answers {@link Output#wantsSnapshot} with a snapshot that is only sent. It need not be durable, and compacts nothing.
+     * Keep it until an Output lists it as unused. The arguments are those of {@link #compact(long, String)}.
+     */
+    public void offerSnapshot(long index, String name) {
+        addSnapshot(index, name);
+        leaderSide.offerSnapshot(index, name);
+    }
+
+    private void addSnapshot(long index, String name) {
+        checkApplied(index);
+        snapshots.names().check(index, name);
+        snapshots.names().add(index, name);
+    }
+
+    private void checkApplied(long index) {
         if (index < 0 || index > outbox.appliedIndex()) {
             throw new IllegalArgumentException(
                     core.id() + " has handed out the log up to index " + outbox.appliedIndex()
                             + ", so no snapshot has index " + index + ": give the appliedIndex of an Output");
         }
-        snapshots.checkName(index, name);
-        snapshots.made(index, name);
-        settle();
     }
 
     /**
@@ -168,7 +232,7 @@ public final class RaftServer {
      */
     public void campaign() {
         core.readClock();
-        if (leadership == null) {
+        if (!core.isLeader() && rejoining == null) {
             elections.askForPreVotes();
             settle();
         }
@@ -180,9 +244,7 @@ public final class RaftServer {
      */
     public void setLearners(Collection<String> learners) {
         elections.setLearners(Names.sorted(learners));
-        if (leadership != null) {
-            leadership.updateFollowers(tick);
-        }
+        leaderSide.updateFollowers();
     }
 
     // Requests --------------------------------------------------------------------------------------------------------
@@ -194,14 +256,7 @@ public final class RaftServer {
      * @return the number of the request
      */
     public long propose(byte[] command) {
-        String value = Command.valueOf(command);
-        long request = ++requests;
-        Leadership leading = leadershipFor(request);
-        if (leading != null) {
-            leading.writes().add(request, value, tick);
-            settle();
-        }
-        return request;
+        return leaderSide.propose(Command.valueOf(command));
     }
 
     /**
@@ -211,18 +266,14 @@ public final class RaftServer {
      * @return the number of the request
      */
     public long readIndex() {
-        long request = ++requests;
-        if (leadership == null) {
-            return refuse(request, Reason.NOT_LEADER);
-        }
-        leadership.reads().add(request, tick);
-        return request;
+        return leaderSide.read();
     }
 
     /**
      * Requests other voters, any number of which may be new. Start those first. The leader sends them the log, gives
      * them their votes once they keep up, and uses joint consensus if needed. The request is done when these voters are
-     * committed; servers that are not among them may then be stopped, also the leader, which steps down.
+     * committed; servers that are not among them may then be stopped, also the leader, which hands over to one of them.
+     * The change begins only while a quorum of the new voters responds and keeps up: see {@link Status#awaitedServers}.
      *
      * <p>If the outcome is unknown, repeat the request until it is done, and stop no server before that. A request that
      * still waits for its new voters is replaced by the next.
@@ -230,7 +281,7 @@ public final class RaftServer {
      * @return the number of the request
      */
     public long changeVoters(Collection<String> voters) {
-        return change(null, Names.voters(voters));
+        return leaderSide.changeVoters(null, Names.voters(voters));
     }
 
     /**
@@ -238,78 +289,69 @@ public final class RaftServer {
      * late repetition of this request then does not undo a later change, unless that has led back to the expected voters.
      */
     public long changeVoters(Collection<String> expected, Collection<String> voters) {
-        return change(Names.voters(expected), Names.voters(voters));
-    }
-
-    private long change(@Nullable Set<String> expected, Set<String> voters) {
-        core.readClock();
-        long request = ++requests;
-        Leadership leading = leadershipFor(request);
-        if (leading != null) {
-            leading.changes().add(request, expected, voters, tick);
-            leading.updateFollowers(tick);
-            settle();
-        }
-        return request;
+        return leaderSide.changeVoters(Names.voters(expected), Names.voters(voters));
     }
 
     /**
      * Requests that another voter leads, for example before this server is stopped. It is done when this server has
-     * heard from the successor as the leader. Until the answer, for the longest election timeout at most, writes are refused.
+     * heard from the successor as the leader, and fails after the longest election timeout. The time in which it waits
+     * only for this server's own Saves does not count.
+     *
+     * <p>Writes go on until the successor keeps up, and are then refused. Those that were taken are done first. Until the
+     * successor has been asked to stand, a later request replaces this one; one that names this server calls it off.
      *
      * @return the number of the request
      */
     public long transferLeadership(String successor) {
-        Names.checked(successor);
-        long request = ++requests;
-        Leadership leading = leadershipFor(request);
-        if (leading == null) {
-            return request;
-        }
-        Follower follower = leading.followers().named(successor);
-        if (successor.equals(core.id())) {
-            leading.reads().add(request, tick);
-        } else if (!core.voters().include(successor)) {
-            refuse(request, Reason.NOT_A_VOTER);
-        } else if (follower == null || tick - follower.heardAt() > settings.minElectionTimeout()) {
-            refuse(request, Reason.UNAVAILABLE);
-        } else {
-            transfer = new LeadershipTransfer(settings, core, outbox, request, successor);
-            settle();
-        }
-        return request;
+        return leaderSide.transferLeadership(Names.checked(successor));
     }
 
     // Outputs ---------------------------------------------------------------------------------------------------------
 
     /** Whether {@link #takeOutput} may return anything to do. It is never wrong to call that. */
     public boolean hasOutput() {
-        return !outbox.isEmpty()
-                || core.mustSave()
-                || snapshots.hasOutput()
-                || (leadership != null && leadership.hasOutput());
+        boolean maySend = gate.isOpen();
+        return outbox.hasOutput(maySend)
+                || journal.hasOutput()
+                || (maySend && (responses.hasOutput() || leaderSide.hasOutput()))
+                || snapshots.names().hasOutput()
+                || statusChanges.hasOutput();
     }
 
     /**
-     * Returns all that the inputs since the last call ask for. They share one record and as few packets as possible, so
-     * give the server all inputs that have arrived before you call this. The server takes further inputs while the caller
-     * works on the Output.
+     * Returns all that the inputs since the last call ask for. They share one Save and as few packets as possible, so give
+     * the server all inputs that have arrived before you call this. The server takes further inputs while the caller works
+     * on the Output.
      */
     public Output takeOutput() {
-        if (leadership != null) {
-            leadership.send(tick);
+        boolean maySend = gate.isOpen();
+        if (maySend) {
+            responses.send();
+            leaderSide.send();
         }
-        return outbox.take(core.takeRecord(), snapshots.takeUnused());
+        Save save = journal.take(core);
+        settings.observer().outputTaken();
+        Status status = statusChanges.take() ? status() : null;
+        return outbox.take(save, maySend, snapshots.names().takeUnused(), status);
     }
 
+    /** Returns what the server knows now. That changes nothing. */
     public Status status() {
-        return new Status(core, outbox, elections, leadership, transfer == null ? null : transfer.successor());
+        return new Status(role(), core, outbox, elections, snapshots.newest(), leaderSide);
+    }
+
+    private Status.Role role() {
+        if (rejoining != null) {
+            return Status.Role.REJOINING;
+        }
+        return core.isLeader() ? Status.Role.LEADER : core.isCandidate() ? Status.Role.CANDIDATE : Status.Role.FOLLOWER;
     }
 
     // -----------------------------------------------------------------------------------------------------------------
 
     /** See {@link ServerInternals#timeOut}. */
     void timeOut() {
+        Leadership leadership = leaderSide.leadership();
         if (leadership == null) {
             elections.stand(false);
             settle();
@@ -322,20 +364,6 @@ public final class RaftServer {
         return outbox.cluster();
     }
 
-    /** Returns null, and refuses the request, unless this server leads and means to stay. */
-    private @Nullable Leadership leadershipFor(long request) {
-        if (leadership == null || transfer != null) {
-            refuse(request, leadership == null ? Reason.NOT_LEADER : Reason.TRANSFERRING);
-            return null;
-        }
-        return leadership;
-    }
-
-    private long refuse(long request, Reason reason) {
-        outbox.fail(request, Outcome.REFUSED, reason, elections.leader());
-        return request;
-    }
-
     private void admit(Packet packet) {
         if (!packet.to().equals(core.id())) {
             throw new IllegalArgumentException("a packet for " + packet.to() + " came to " + core.id());
@@ -343,73 +371,32 @@ public final class RaftServer {
         if (packet.cluster != outbox.cluster()) {
             throw new IllegalArgumentException(
                     packet.from() + " was not started with the cluster name and first voters of " + core.id() + ", "
-                            + settings.firstVoters() + ": give all servers of a cluster the same ones");
+                            + settings.owner().firstVoters() + ": give all servers of a cluster the same ones");
         }
         core.meet(packet.from());
     }
 
     private void handle(Body body) {
-        if (body instanceof Body.Append append) {
-            handle(append);
-        } else if (body instanceof Body.AppendResponse response) {
-            core.step(response.message());
-            if (leadership != null) {
-                leadership.responded(response, tick);
-            }
-        } else if (body instanceof Body.Confirm confirm) {
-            core.confirm(confirm.message());
-        } else if (body instanceof Body.ConfirmResponse response) {
-            core.confirmed(response.message());
-        } else if (body instanceof Body.Vote request) {
-            if (core.vote(request)) {
-                elections.resetTimer();
-            }
-        } else if (body instanceof Body.VoteResponse response) {
-            core.step(response.message());
+        if (rejoining != null) {
+            rejoining.handle(body);
+        } else if (body instanceof Body.Append m) {
+            followerSide.handle(m);
+        } else if (body instanceof Body.Confirm m) {
+            followerSide.handle(m);
+        } else if (body instanceof Body.UseSnapshot m) {
+            followerSide.handle(m);
+        } else if (body instanceof Body.Vote m) {
+            elections.handle(m);
+        } else if (body instanceof Body.VoteResponse m) {
+            elections.handle(m);
         } else if (body instanceof Body.PreVote m) {
             elections.handle(m);
         } else if (body instanceof Body.PreVoteResponse m) {
             elections.handle(m);
+        } else if (body instanceof Body.TimeoutNow m) {
+            elections.handle(m);
         } else {
-            elections.handle((Body.TimeoutNow) body);
-        }
-    }
-
-    private void handle(Body.Append append) {
-        AppendEntries m = append.message();
-        // Only a later leader can have removed entries that this server has acknowledged in that term.
-        if (m.term() >= core.term() && append.acknowledged() > core.lastIndex()) {
-            throw new IllegalStateException(core.id() + " has acknowledged index " + append.acknowledged() + " to "
-                    + m.from() + ", but its log ends at " + core.lastIndex()
-                    + ", so it has lost saved records: stop it, "
-                    + "and replace it by a server with a new name");
-        }
-        if (!early.hold(append, tick)) {
-            step(append);
-            stepEarlyAppends();
-        }
-        heardFromLeader(m.term());
-    }
-
-    private void stepEarlyAppends() {
-        for (Body.Append next = early.take(tick); next != null; next = early.take(tick)) {
-            step(next);
-        }
-    }
-
-    private void step(Body.Append append) {
-        try {
-            if (core.step(append.message(), append.attempt())) {
-                early.accepted(append.term());
-            }
-        } catch (InvalidInputException e) {
-            throw lostData(e);
-        }
-    }
-
-    private void heardFromLeader(long term) {
-        if (term == core.term()) {
-            elections.heardLeader();
+            leaderSide.handle(body);
         }
     }
 
@@ -420,23 +407,7 @@ public final class RaftServer {
 
     /** Draws the consequences of an input. */
     private void settle() {
-        Leadership leading = leadership;
-        if (leading != null && !leading.settle(tick)) {
-            leading.end(elections.leader());
-            leading = null;
-            elections.resetTimer();
-        }
-        if (leading == null && core.isLeader()) {
-            leading = new Leadership(settings, core, outbox, elections, snapshots);
-            elections.resetTimer();
-            leading.updateFollowers(tick);
-        }
-        leadership = leading;
-        if (transfer != null && transfer.settle()) {
-            transfer = null;
-        }
-        if (snapshots.isPending()) {
-            snapshots.compact(leading == null ? core.lastIndex() : leading.lowestMatch(tick));
-        }
+        leaderSide.settle();
+        followerSide.settle();
     }
 }

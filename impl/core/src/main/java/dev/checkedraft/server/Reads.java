@@ -50,7 +50,7 @@ final class Reads {
     }
 
     boolean canBeginRound() {
-        return !fresh.isEmpty() && core.termAt(core.commitIndex()) == core.term();
+        return !fresh.isEmpty() && core.hasCommittedInTerm();
     }
 
     boolean hasOpenRound() {

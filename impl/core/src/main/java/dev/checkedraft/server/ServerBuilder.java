@@ -1,10 +1,14 @@
 package dev.checkedraft.server;
 
 import dev.checkedraft.core.Config;
+import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.LogChange;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.LongSupplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -14,8 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * <p>Timeouts are counted in calls of {@link RaftServer#tick}. Choose a tick so that a round trip, with a write to disk
  * on each side, takes well under the shortest election timeout: 50 to 100 ms suit the defaults in one data center.
- * Limits count each command with its bytes, and 16 more. A value out of range throws an {@link
- * IllegalArgumentException}.
+ * Limits count each command with its bytes, and 16 more; small commands take several times that in the heap. A value out
+ * of range throws an {@link IllegalArgumentException}.
  */
 public final class ServerBuilder {
     private static final int MIB = 1 << 20;
@@ -24,7 +28,7 @@ public final class ServerBuilder {
     private final String id;
     private final Set<String> firstVoters;
     private String clusterName = "";
-    private boolean waitsForOvertaken = true;
+    private boolean keepsEarlyAppends = true;
     private int heartbeatInterval = 3;
     private int minElectionTimeout = 10;
     private int maxElectionTimeout = 20;
@@ -34,6 +38,7 @@ public final class ServerBuilder {
     private long maxBytesInFlight = 8L * MIB;
     private long maxWaitingBytes = 16L * MIB;
     private long maxKeptBytes = 64L * MIB;
+    private long tailBytes = 4L * MIB;
     private Settings.@Nullable Leases leases = null;
     private StepObserver observer = StepObserver.NONE;
 
@@ -110,12 +115,22 @@ public final class ServerBuilder {
     }
 
     /**
-     * By how many bytes the log may grow while a leader puts off a compaction for a follower that responds but lags, 64
+     * By how many bytes the log may grow while a leader keeps older entries for a follower that responds but lags, 64
      * MiB by default. Beyond that, the follower gets a snapshot. Allow for all that is written while a snapshot is
      * copied and restored: otherwise the follower needs the next one as soon as it has one.
      */
     public ServerBuilder maxKeptBytes(long bytes) {
         maxKeptBytes = checked("maxKeptBytes", bytes, 0, Decoder.LIMIT);
+        return this;
+    }
+
+    /**
+     * How many bytes of entries every server keeps behind its newest snapshot, so that a follower that lags a little needs
+     * no snapshot, whoever leads: 4 MiB by default, but no more than {@link #maxKeptBytes}. A server from {@link #start}
+     * loses them in a restart.
+     */
+    public ServerBuilder tailBytes(long bytes) {
+        tailBytes = checked("tailBytes", bytes, 0, Decoder.LIMIT);
         return this;
     }
 
@@ -152,7 +167,7 @@ public final class ServerBuilder {
         heartbeatInterval = config.heartbeatInterval();
         minElectionTimeout = config.minElectionTimeout();
         maxElectionTimeout = config.maxElectionTimeout();
-        waitsForOvertaken = false;
+        keepsEarlyAppends = false;
         return seed(config.seed());
     }
 
@@ -163,49 +178,162 @@ public final class ServerBuilder {
     }
 
     /**
-     * Starts a new server, or restarts one after it has stopped or crashed.
+     * Returns the first state of a server whose name is new in its cluster. Make it durable like any Save, and {@link
+     * #open} it. Do that once, when an operator asks for it, and never because a disk is empty: that is for {@link
+     * #rejoin}.
+     */
+    public Save create() {
+        return first(1, Prefix.of(0, 0, firstVoters), null, false, 0);
+    }
+
+    /**
+     * Returns the first state of a new cluster that begins with a backup, or with what the survivor of a lost majority has.
+     * Make it durable, and {@link #open} it. Writes that the snapshot lacks are lost, even if they were done.
      *
-     * <p>Give no records only the first time. A server that has lost its records has forgotten its votes and
-     * acknowledgements: remove it from the voters, and add a server with a new name.
+     * <p>This server must be the only first voter, so that no two can begin differently: add the others with {@link
+     * RaftServer#changeVoters}. It needs a {@link #clusterName} that no cluster has had, which keeps the old servers out.
      *
-     * @param records the {@link Output#record}s that were saved and not replaced, in their order. Leave out a tail
-     *     that a crash left incomplete
+     * @param index that of the snapshot, above 0. The log goes on from there
+     * @param snapshot the name of a durable snapshot
+     */
+    public Save create(long index, String snapshot) {
+        if (!firstVoters.equals(Set.of(id)) || clusterName.isEmpty()) {
+            throw new IllegalArgumentException("a cluster that begins with a snapshot needs a new clusterName, and "
+                    + id + " as its only first voter");
+        }
+        checked("the snapshot's index", index, 1, Decoder.LIMIT / 2);
+        return first(1, Prefix.of(index, 1, firstVoters), Names.checked(snapshot), false, 0);
+    }
+
+    /**
+     * Starts a server that keeps the rule "save first" by itself, and works on while its disk does: see {@link
+     * Output#save} and {@link RaftServer#saved}. A server from {@link #start} may move here, but not back.
+     *
+     * <p>Never open an older copy of a server's state, or one that was partly deleted: it has forgotten votes and writes.
+     * Remove it in one atomic step, such as renaming its directory, and {@link #rejoin}.
+     *
+     * @param state the whole state, from {@link Save#sum}, {@link Save#of} or {@link #create}. It must be durable: sync
+     *     what you have read, since a killed process may have left it only in the page cache
      * @param appliedIndex the index up to which the state machine has applied the log: 0 if it starts empty, as one in
      *     memory does. One on disk saves the index of each command together with its effect, and {@link
      *     Output#restoreIndex} together with a snapshot that it restores
+     * @throws IllegalArgumentException if the state is not whole, is of another server or of other first voters, or if
+     *     it contradicts the settings or the state machine's index
+     */
+    public RaftServer open(Save state, long appliedIndex) {
+        if (state.base == null || state.from() != state.base().prefix().index() + 1) {
+            throw new IllegalArgumentException("expected the whole state of " + id + ": use Save.sum or Save.of");
+        }
+        return server(state, appliedIndex, true, null);
+    }
+
+    /**
+     * Like {@link #open}, for a server that has nothing saved, whatever it may have had. Its state machine must be empty,
+     * and its earlier process must have ended.
+     *
+     * <p>It neither votes, acknowledges nor saves until a leader has committed an entry without it, and has sent it a
+     * snapshot with that entry. So it counts as down until then, and waits for ever if the others are no quorum. If it
+     * stops before its first Save is durable, let it rejoin again. From now on, all
+     * voters need a version that has this method: an earlier one never votes for this server.
+     *
+     * <p>That this is safe is proved of a model, which has no leases: see {@code docs/PROOF.md}.
+     *
+     * @param start a new one at each call, from {@link UUID#randomUUID}
+     */
+    public RaftServer rejoin(UUID start) {
+        Save empty = first(0, Prefix.of(0, 0, firstVoters), null, true, leases == null ? 0 : leases.duration());
+        return server(empty, 0, true, start.toString());
+    }
+
+    /**
+     * Starts a new server, or restarts one, for a caller that keeps the rule "save first" itself: see {@link Output}.
+     * Prefer {@link #open}, with which a write waits for one sync in place of two, and a compaction rewrites nothing.
+     *
+     * <p>Give no records only the first time. A server that has lost its records has forgotten its votes and
+     * acknowledgements: let it {@link #rejoin}, or replace it by a server with a new name.
+     *
+     * @param records the {@link Output#record}s that were saved and not replaced, in their order. Leave out a last one
+     *     that a crash left incomplete. They must be durable: sync what you have read, since a killed process may have
+     *     left it only in the page cache
+     * @param appliedIndex as for {@link #open}
      * @throws IllegalArgumentException if the records are damaged, incomplete, of another server or of other first
      *     voters, or if the settings contradict each other or the records
      */
     public RaftServer start(Iterable<byte[]> records, long appliedIndex) {
-        checked("heartbeatInterval", heartbeatInterval, 1, minElectionTimeout - 1L);
-        SavedState saved = SavedState.read(id, clusterName, firstVoters, records);
-        long lastIndex = saved.base().snapshot().index() + saved.durable().log().size();
-        if (appliedIndex < 0 || appliedIndex > lastIndex) {
-            throw new IllegalArgumentException("the state machine of " + id + " is at index " + appliedIndex
-                    + ", but its records end at " + lastIndex + ": give all of them, or 0 for an empty state machine");
-        }
-        if (saved.promise() > 0 && leases == null) {
+        Save state = Records.sum(records);
+        if (state == null) {
+            state = first(0, Prefix.of(0, 0, firstVoters), null, false, 0);
+        } else if (!state.isOfStart) {
             throw new IllegalArgumentException(
-                    id + " has run with leases, and needs a clock to keep its promises: run it for "
-                            + Duration.ofNanos(saved.promise()) + " with leases of duration zero, and then without");
+                    "these are the Saves of a server that was opened: give their Save.sum to open, not to start");
+        }
+        return server(state, appliedIndex, false, null);
+    }
+
+    private Owner owner() {
+        return new Owner(id, clusterName, firstVoters);
+    }
+
+    /** @param number 0 for a state that is not saved */
+    private Save first(long number, Prefix prefix, @Nullable String snapshot, boolean hasRejoined, long promise) {
+        return new Save(
+                number,
+                new Save.Base(owner(), hasRejoined, prefix, new StoredSnapshot(prefix.index(), snapshot)),
+                new HardState(prefix.snapshot().term(), null),
+                promise,
+                new LogChange(prefix.index() + 1, List.of()),
+                false);
+    }
+
+    private RaftServer server(Save state, long appliedIndex, boolean isOpened, @Nullable String rejoinStart) {
+        checked("heartbeatInterval", heartbeatInterval, 1, minElectionTimeout - 1L);
+        checkState(state, appliedIndex);
+        if (isOpened && observer != StepObserver.NONE) {
+            throw new UnsupportedOperationException("only a server from start can be traced");
         }
         Settings settings = new Settings(
-                id,
-                clusterName,
-                firstVoters,
+                owner(),
+                isOpened,
                 heartbeatInterval,
                 minElectionTimeout,
                 maxElectionTimeout,
                 requestTimeout == 0 ? 50L * maxElectionTimeout : requestTimeout,
-                waitsForOvertaken ? Math.max(1, Math.min(heartbeatInterval, minElectionTimeout / 3)) : 0,
+                keepsEarlyAppends ? Math.max(1, Math.min(heartbeatInterval, minElectionTimeout / 3)) : 0,
                 seed,
                 maxPacketBytes,
                 maxBytesInFlight,
                 maxWaitingBytes,
                 maxKeptBytes,
+                Math.min(tailBytes, maxKeptBytes),
                 leases,
                 observer);
-        return new RaftServer(settings, saved, appliedIndex);
+        StoredSnapshot snapshot = state.base().snapshot();
+        long reached = appliedIndex >= snapshot.lastCommand() ? Math.max(appliedIndex, snapshot.index()) : appliedIndex;
+        return new RaftServer(settings, state, reached, rejoinStart);
+    }
+
+    private void checkState(Save state, long appliedIndex) {
+        try {
+            owner().check(state.base().owner());
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(id + " cannot start from this state: " + e.getMessage(), e);
+        }
+        if (appliedIndex < 0 || appliedIndex > state.lastIndex()) {
+            throw new IllegalArgumentException("the state machine of " + id + " is at index " + appliedIndex
+                    + ", but its records end at " + state.lastIndex()
+                    + ": give all of them, or 0 for an empty state machine");
+        }
+        StoredSnapshot snapshot = state.base().snapshot();
+        if (snapshot.name() == null && appliedIndex < snapshot.lastCommand()) {
+            throw new IllegalArgumentException("the state machine of " + id + " is at index " + appliedIndex
+                    + ", but compact was told that it had durably reached " + snapshot.lastCommand()
+                    + ": give its true index. If it has really lost data, let this one server rejoin");
+        }
+        if (state.promise > 0 && leases == null) {
+            throw new IllegalArgumentException(
+                    id + " has run with leases, and needs a clock to keep its promises: run it for "
+                            + Duration.ofNanos(state.promise) + " with leases of duration zero, and then without");
+        }
     }
 
     private static long checked(String name, long value, long least, long most) {

@@ -4,10 +4,6 @@ import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Message.AppendEntries;
-import dev.checkedraft.core.Snapshot;
-import dev.checkedraft.options.PreVoting.PreVote;
-import dev.checkedraft.options.PreVoting.PreVoteResponse;
-import dev.checkedraft.options.Transfer.TimeoutNow;
 import java.util.Set;
 
 /**
@@ -17,8 +13,9 @@ import java.util.Set;
 public final class ServerInternals {
     private ServerInternals() {}
 
-    /** A builder with the name, first voters, timeouts and seed of a Config. Its timeouts may all be equal, and its
-     * server handles each packet in the step in which it arrives.
+    /**
+     * A builder with the name, first voters, timeouts and seed of a Config. Its timeouts may all be equal, and its server
+     * handles each packet in the step in which it arrives.
      */
     public static ServerBuilder builder(Config config) {
         return new ServerBuilder(config.id(), firstVoters(config)).timing(config);
@@ -27,9 +24,9 @@ public final class ServerInternals {
     /** The only record of a server that has this state, which has no snapshot. */
     public static byte[] record(Config config, DurableState state) {
         Set<String> voters = firstVoters(config);
-        SavedRecord.Base base =
-                new SavedRecord.Base(config.id(), "", voters, new Snapshot(0, 0, config.voters()), voters, null);
-        return RecordCodec.encode(new SavedRecord(1, base, state.hardState(), 0, new LogChange(1, state.log())));
+        Save.Base base = new Save.Base(
+                new Owner(config.id(), "", voters), false, Prefix.of(0, 0, voters), new StoredSnapshot(0, null));
+        return new Save(1, base, state.hardState(), 0, new LogChange(1, state.log()), true).encode();
     }
 
     private static Set<String> firstVoters(Config config) {
@@ -46,25 +43,36 @@ public final class ServerInternals {
         return new Packet(leader.cluster(), new Body.Append(slice, 0, 0));
     }
 
+    /** Makes the caller's objects for the packets of elections that have no message of the core. */
+    public interface ElectionMessages {
+        Object preVote(long term, String from, String to, long lastLogIndex, long lastLogTerm);
+
+        Object preVoteResponse(long term, String from, String to, boolean voteGranted);
+
+        Object timeoutNow(long term, String from, String to);
+    }
+
     /**
-     * What a packet says: a message of the core, an InstallSnapshot, one of {@code Guard}, or a {@link PreVote}, {@link
-     * PreVoteResponse} or {@link TimeoutNow}.
+     * What a packet says: a message of the core, an InstallSnapshot, one of {@code Guard}, or one of the {@link
+     * ElectionMessages}. Any other packet stands for itself.
      */
-    public static Object message(Packet packet) {
+    public static Object message(Packet packet, ElectionMessages elections) {
         Body body = packet.body;
         if (body instanceof Body.OfCore m) {
             return m.message();
-        } else if (body instanceof Body.Install m) {
+        } else if (body instanceof Body.OfSnapshot m) {
             return m.message();
         } else if (body instanceof Body.Confirm m) {
             return m.message();
         } else if (body instanceof Body.ConfirmResponse m) {
             return m.message();
         } else if (body instanceof Body.PreVote m) {
-            return new PreVote(m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm());
+            return elections.preVote(m.term(), m.from(), m.to(), m.lastLogIndex(), m.lastLogTerm());
         } else if (body instanceof Body.PreVoteResponse m) {
-            return new PreVoteResponse(m.term(), m.from(), m.to(), m.voteGranted());
+            return elections.preVoteResponse(m.term(), m.from(), m.to(), m.voteGranted());
+        } else if (body instanceof Body.TimeoutNow m) {
+            return elections.timeoutNow(m.term(), m.from(), m.to());
         }
-        return new TimeoutNow(body.term(), body.from(), body.to());
+        return packet;
     }
 }

@@ -1,17 +1,17 @@
 package dev.checkedraft.server;
 
-import java.util.Set;
 import java.util.function.LongSupplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** What a {@link ServerBuilder} was told. Timeouts are in ticks.
+/**
+ * What a {@link ServerBuilder} was told. Timeouts are in ticks.
  *
- * @param reorderTicks for how long a follower waits for an AppendEntries that a later one has overtaken
+ * @param isOpened whether the server keeps the rule "save first" itself; false for one from {@link ServerBuilder#start}
+ * @param reorderTicks for how long a follower waits for an Append that a later one has overtaken; 0 if it keeps none
  */
 record Settings(
-        String id,
-        String clusterName,
-        Set<String> firstVoters,
+        Owner owner,
+        boolean isOpened,
         int heartbeatInterval,
         int minElectionTimeout,
         int maxElectionTimeout,
@@ -22,6 +22,7 @@ record Settings(
         long maxBytesInFlight,
         long maxWaitingBytes,
         long maxKeptBytes,
+        long tailBytes,
         @Nullable Leases leases,
         StepObserver observer) {
     /** A clock, the length of a promise, and the drift allowed during one, all in nanoseconds. */

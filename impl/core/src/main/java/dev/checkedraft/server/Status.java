@@ -1,6 +1,5 @@
 package dev.checkedraft.server;
 
-import java.util.Collections;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -14,7 +13,23 @@ public final class Status {
     public enum Role {
         FOLLOWER,
         CANDIDATE,
-        LEADER
+        LEADER,
+        /** It has nothing saved, and waits for a leader's snapshot: see {@link ServerBuilder#rejoin}. */
+        REJOINING
+    }
+
+    /** What a leader sees of a server to which it replicates. Later versions may add states. */
+    public enum FollowerState {
+        /** It would delay a commit by less than an election timeout. */
+        KEEPS_UP,
+        /** It gets entries, but is further behind, or has not responded to this leader yet. */
+        CATCHES_UP,
+        /** It lacks entries that the leader no longer has. A snapshot is on its way, or an Output has wanted one. */
+        NEEDS_SNAPSHOT,
+        /** It has no state. It waits until the others have committed an entry, and then for a snapshot with that. */
+        REJOINING,
+        /** Nothing has come from it for the longest election timeout. */
+        SILENT
     }
 
     private final String id;
@@ -29,27 +44,31 @@ public final class Status {
     private final long snapshotIndex;
     private final @Nullable String snapshot;
     private final Map<String, Long> matchIndexes;
+    private final Map<String, FollowerState> followers;
+    private final Set<String> awaitedServers;
     private final boolean hasLease;
     private final @Nullable String successor;
 
-    Status(Core core, Outbox outbox, Elections elections, @Nullable Leadership leadership, @Nullable String successor) {
+    Status(Role role, Core core, Outbox outbox, Elections elections, StoredSnapshot newest, LeaderSide leaderSide) {
+        Leadership leadership = leaderSide.leadership();
+        long tick = leaderSide.now();
+        this.role = role;
         id = core.id();
-        role = core.isLeader() ? Role.LEADER : core.isCandidate() ? Role.CANDIDATE : Role.FOLLOWER;
         term = core.term();
         leader = elections.leader();
         voters = core.configurations().source();
         Set<String> wanted = leadership == null ? null : leadership.changes().target();
         nextVoters = core.configurations().isJoint() ? core.configurations().target() : wanted;
-        commitIndex = outbox.committedIndex();
+        commitIndex = core.commitIndex();
         appliedIndex = outbox.appliedIndex();
         lastIndex = core.lastIndex();
-        snapshotIndex = core.snapshotIndex();
-        snapshot = core.snapshotName();
-        matchIndexes = leadership == null
-                ? Map.of()
-                : Collections.unmodifiableMap(leadership.followers().matchIndexes());
-        hasLease = core.holdsLease();
-        this.successor = successor;
+        snapshotIndex = newest.index();
+        snapshot = newest.name();
+        matchIndexes = leadership == null ? Map.of() : leadership.followers().byName(Follower::matchIndex);
+        followers = leaderSide.followerStates();
+        awaitedServers = leadership == null ? Set.of() : leadership.changes().awaited(tick);
+        hasLease = core.seemsToHoldLease();
+        successor = leaderSide.successor();
     }
 
     public String id() {
@@ -79,7 +98,7 @@ public final class Status {
         return nextVoters;
     }
 
-    /** The highest index that the server knows to be committed. It does not fall while the server runs. */
+    /** The highest index that the server knows to be committed and, if opened, has saved. It never falls while it runs. */
     public long commitIndex() {
         return commitIndex;
     }
@@ -94,12 +113,15 @@ public final class Status {
         return lastIndex;
     }
 
-    /** The index up to which a snapshot has replaced the log; 0 if none has. */
+    /** The index of the newest snapshot; 0 if there is none. */
     public long snapshotIndex() {
         return snapshotIndex;
     }
 
-    /** The name of that snapshot; null if there is none. Right after a start, the server needs no other. */
+    /**
+     * The name of that snapshot; null if there is none, or if the state machine stands for it. Right after a start, the
+     * server needs no other.
+     */
     public @Nullable String snapshot() {
         return snapshot;
     }
@@ -109,7 +131,20 @@ public final class Status {
         return matchIndexes;
     }
 
-    /** Whether this leader answers reads by its lease. A transfer ends the lease for the term, even if it fails. */
+    /** The state of each server to which this leader replicates; empty otherwise. */
+    public Map<String, FollowerState> followers() {
+        return followers;
+    }
+
+    /**
+     * The servers for which this leader's change of the voters waits: to respond and keep up before it begins, or to
+     * acknowledge it afterwards. A quorum may not need them all. {@link #followers} says what each is doing.
+     */
+    public Set<String> awaitedServers() {
+        return awaitedServers;
+    }
+
+    /** Whether this leader answers reads by its lease. Asking a successor to stand ends the lease for the term. */
     public boolean hasLease() {
         return hasLease;
     }

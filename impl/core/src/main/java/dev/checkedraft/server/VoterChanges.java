@@ -3,7 +3,9 @@ package dev.checkedraft.server;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.server.Answer.Outcome;
 import dev.checkedraft.server.Answer.Reason;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -38,18 +40,23 @@ final class VoterChanges {
         return request == null ? null : request.target();
     }
 
-    /** @param expected the voters from which the change starts; null for any */
-    void add(long number, @Nullable Set<String> expected, Set<String> target, long tick) {
+    /**
+     * Returns whether it takes the request.
+     *
+     * @param expected the voters from which the change starts; null for any
+     */
+    boolean add(long number, @Nullable Set<String> expected, Set<String> target, long tick) {
         Set<String> current = core.configurations().target();
         if (request != null && hasAppended) {
             outbox.fail(number, Outcome.REFUSED, Reason.BUSY, core.id());
+            return false;
         } else if (expected != null && !current.equals(expected) && !current.equals(target)) {
             outbox.fail(number, Outcome.REFUSED, Reason.OTHER_VOTERS, core.id());
-        } else {
-            giveUp(Reason.REPLACED, core.id());
-            request = new Request(number, target, tick);
-            followers.all().forEach(Follower::heartbeat);
+            return false;
         }
+        giveUp(Reason.REPLACED, core.id());
+        request = new Request(number, target, tick);
+        return true;
     }
 
     /** Answers the request if its voters are committed. Call it only in the leader's term. */
@@ -69,37 +76,69 @@ final class VoterChanges {
     }
 
     private boolean isReached(Set<String> target) {
-        return core.areVotersCommitted()
+        return areVotersCommitted()
                 && !core.configurations().isJoint()
                 && core.configurations().target().equals(target);
+    }
+
+    private boolean areVotersCommitted() {
+        return core.votersIndex() <= core.commitIndex();
+    }
+
+    private boolean mayAppendVoters() {
+        return areVotersCommitted() && core.hasCommittedInTerm();
     }
 
     /** Appends the next configuration, if one is wanted and allowed. Returns whether it did. */
     boolean advance(long tick) {
         Request asked = request;
         boolean isJoint = core.configurations().isJoint();
-        if ((asked == null && !isJoint)
-                || !core.areVotersCommitted()
-                || core.termAt(core.commitIndex()) != core.term()) {
+        if ((asked == null && !isJoint) || !mayAppendVoters()) {
             return false;
         }
         Set<String> target = isJoint || asked == null ? core.configurations().target() : asked.target();
-        Voters next = core.voters().next(target);
-        if (!isJoint && asked != null && !isReady(next, asked, tick)) {
+        if (!isJoint && !notReady(target, tick).isEmpty()) {
             return false;
         }
         hasAppended |= asked != null && asked.target().equals(target);
-        core.changeVoters(next);
+        core.changeVoters(core.voters().next(target));
         return true;
     }
 
-    /** Responses from before the request do not count, since their sender may have crashed just before it. */
-    private boolean isReady(Voters next, Request asked, long tick) {
-        long since = Math.max(asked.arrival() + 1, tick - settings.minElectionTimeout());
-        Set<String> ready = followers.withLeader(follower -> follower.hasRespondedSince(since)
-                && (core.voters().include(follower.name()) || follower.keepsUp(tick)));
-        return next.isQuorum(ready)
-                && asked.target().stream().allMatch(voter -> core.voters().include(voter) || ready.contains(voter));
+    /** Appends the same voters again, if that is allowed: an entry that every version reads, and no state machine gets. */
+    void repeatVoters() {
+        if (mayAppendVoters() && !core.configurations().isJoint() && core.isVoter()) {
+            core.changeVoters(core.voters());
+        }
+    }
+
+    /**
+     * The servers that keep a change to these voters from beginning. Each new voter must respond and keep up, and so must
+     * a quorum of the next configuration.
+     */
+    private Set<String> notReady(Set<String> target, long tick) {
+        Set<String> ready =
+                followers.withLeader(follower -> follower.responsiveness().responds(tick) && follower.keepsUp(tick));
+        Voters next = core.voters().next(target);
+        boolean hasQuorum = next.isQuorum(ready);
+        return votersOf(
+                next,
+                voter -> !ready.contains(voter) && (!hasQuorum || !core.voters().include(voter)));
+    }
+
+    /** The servers for which a change waits, to begin or to be committed. */
+    Set<String> awaited(long tick) {
+        if (!areVotersCommitted()) {
+            Set<String> holders = followers.withLeader(follower -> follower.matchIndex() >= core.votersIndex());
+            return votersOf(core.voters(), voter -> !holders.contains(voter));
+        }
+        Request asked = request;
+        return asked == null ? Set.of() : notReady(asked.target(), tick);
+    }
+
+    private static Set<String> votersOf(Voters voters, Predicate<String> holds) {
+        return Names.sorted(
+                voters.sets().stream().flatMap(List::stream).filter(holds).toList());
     }
 
     void tick(long tick) {

@@ -37,6 +37,7 @@ final class Clients implements Host.Listener {
     private final Map<String, Long> indexes = new HashMap<>();
     private final Set<String> refused = new HashSet<>();
     private final Map<Kind, Long> done = new EnumMap<>(Kind.class);
+    private long unknown = 0;
     private long seen = 0;
     private long values = 0;
 
@@ -44,26 +45,31 @@ final class Clients implements Host.Listener {
         return done.getOrDefault(kind, 0L);
     }
 
-    void write(Host host, int padding) {
+    long unknown() {
+        return unknown;
+    }
+
+    long write(Host host, int padding) {
         String value = "v" + ++values + ".".repeat(padding);
-        add(Kind.WRITE, host, value, host.server.propose(Host.bytes(value)));
+        return add(Kind.WRITE, host, value, host.server.propose(Host.bytes(value)));
     }
 
-    void read(Host host) {
-        add(Kind.READ, host, "", host.server.readIndex());
+    long read(Host host) {
+        return add(Kind.READ, host, "", host.server.readIndex());
     }
 
-    void change(Host host, Set<String> voters) {
-        add(Kind.CHANGE, host, voters, host.server.changeVoters(voters));
+    long change(Host host, Set<String> voters) {
+        return add(Kind.CHANGE, host, voters, host.server.changeVoters(voters));
     }
 
-    void transfer(Host host, String successor) {
-        add(Kind.TRANSFER, host, successor, host.server.transferLeadership(successor));
+    long transfer(Host host, String successor) {
+        return add(Kind.TRANSFER, host, successor, host.server.transferLeadership(successor));
     }
 
-    private void add(Kind kind, Host host, Object argument, long number) {
+    private long add(Kind kind, Host host, Object argument, long number) {
         Request before = open.put(new Key(host.server, number), new Request(kind, host, argument, seen, host.ticks));
         assertEquals(null, before, "two requests have the same number");
+        return number;
     }
 
     @Override
@@ -80,6 +86,7 @@ final class Clients implements Host.Listener {
     public void answered(Host host, Answer answer) {
         Request request = open.remove(new Key(host.server, answer.request()));
         assertNotNull(request, () -> "a second answer: " + answer);
+        unknown += answer.outcome() == Answer.Outcome.UNKNOWN ? 1 : 0;
         if (answer.outcome() == Answer.Outcome.DONE) {
             done.merge(request.kind(), 1L, Long::sum);
             checkDone(host, request, answer);

@@ -1,5 +1,6 @@
 package dev.checkedraft.embedded;
 
+import static dev.checkedraft.embedded.Lab.kind;
 import static dev.checkedraft.embedded.Lab.names;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -7,8 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.server.LogEntry;
+import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.Save;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -21,35 +25,65 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The bytes of packets and records. */
 class CodecTest {
     private static final Path GOLDEN = Path.of("src", "test", "resources", "server-formats-1.txt");
 
-    /** A packet of each kind, and the records of a server with a snapshot, a vote, a promise and each kind of entry. */
+    /** What the first release writes when the server of that file compacts its whole log. */
+    private static final String WHOLE_RECORD =
+            "410a0101610003016101620163060201030161016401650301610164016503612d32020101648094ebdc030700f668263f";
+
+    /** Packets by their kind, and the records of a server with a snapshot, a vote, a promise and each kind of entry. */
     private record Samples(Map<String, byte[]> packets, List<byte[]> records) {}
 
-    private static Samples samples() {
-        Lab lab = new Lab("abc", 10);
+    /** Each kind of packet of the first release. */
+    private static Samples samples(Caller caller) {
+        Lab lab = new Lab(caller, "abc", 10);
         lab.await("a", lab.propose("a", "x"));
         lab.host("a").compact();
         names("de").forEach(lab::add);
         lab.propose("a", "");
         lab.await("a", lab.server("a").changeVoters(names("ade")));
         lab.await("a", lab.server("a").transferLeadership("d"));
-        Map<String, byte[]> packets = new TreeMap<>();
-        for (Packet packet : lab.sent) {
-            assertEquals(packet, Packet.decode(packet.encode()));
-            packets.merge(kind(packet), packet.encode(), (one, other) -> one.length >= other.length ? one : other);
-        }
+        Map<String, byte[]> packets = longestOfEachKind(lab.sent);
         assertEquals(10, packets.size());
-        return new Samples(packets, lab.host("a").records);
+        return new Samples(packets, lab.host("a").disk.records);
     }
 
-    private static String kind(Packet packet) {
-        return packet.toString().split(" ", -1)[0];
+    /** Each kind of packet, with the votes of a server that has rejoined. */
+    private static Map<String, byte[]> allPackets() {
+        Lab lab = new Lab(Caller.OPENS_RECORDS, "abc", 10);
+        lab.host("c").loseDisk();
+        lab.restart("c");
+        lab.runUntil(() -> !lab.host("c").isEmpty());
+        lab.host("b").crash();
+        lab.propose("a", "x");
+        lab.run(25);
+        names("ac").forEach(id -> lab.host(id).compact());
+        lab.restart("b");
+        lab.passes = packet -> packet.snapshot() == null;
+        lab.run(15);
+        lab.await("a", lab.server("a").transferLeadership("c"));
+        lab.release(packet -> packet.snapshot() != null && packet.from().equals("a"));
+        Map<String, byte[]> packets = longestOfEachKind(lab.sent);
+        assertEquals(14, packets.size());
+        return packets;
+    }
+
+    private static Map<String, byte[]> longestOfEachKind(List<Packet> sent) {
+        Map<String, byte[]> packets = new TreeMap<>();
+        for (Packet packet : sent) {
+            assertEquals(packet, Packet.decode(packet.encode()));
+            packets.merge(kind(packet), packet.encode(), (one, other) -> one.length > other.length ? one : other);
+        }
+        return packets;
     }
 
     /** The file is never rewritten: a later format gets a new one. */
@@ -71,6 +105,77 @@ class CodecTest {
                 start(records).status().toString());
     }
 
+    /** What a started server writes, the first release reads: the same history gives the same bytes. */
+    @Test
+    void startedServerWritesRecordsOfFirstVersion() throws IOException {
+        List<String> golden = Files.readAllLines(GOLDEN).stream()
+                .filter(line -> line.startsWith("record"))
+                .toList();
+        List<byte[]> records = golden.stream()
+                .map(line -> HexFormat.of().parseHex(line.split(" ", -1)[1]))
+                .toList();
+        for (byte[] record : records) {
+            assertArrayEquals(record, Save.decode(record).encode());
+        }
+        RaftServer server = RaftServer.builder("a", names("abc"))
+                .leases(() -> 0, Duration.ZERO, Duration.ZERO)
+                .start(records, 6);
+        server.compact(6, "a-2");
+        assertEquals(WHOLE_RECORD, HexFormat.of().formatHex(server.takeOutput().record()));
+    }
+
+    /** The file has the bytes that opened servers add. Lines may be added to it, but not changed. */
+    @Test
+    void bytesOfOpenedServersStayReadable() throws IOException {
+        List<byte[]> records = new ArrayList<>();
+        List<LogEntry> rows = new ArrayList<>();
+        byte[] header = new byte[0];
+        for (String line : Files.readAllLines(GOLDEN.resolveSibling("server-formats-2.txt"))) {
+            String[] words = line.split(" ", -1);
+            byte[] bytes = HexFormat.of().parseHex(words[1]);
+            switch (words[0]) {
+                case "record" -> {
+                    records.add(bytes);
+                    assertArrayEquals(bytes, Save.decode(bytes).encode());
+                }
+                case "header" -> header = bytes;
+                case "row" ->
+                    rows.add(LogEntry.of(
+                            Long.parseLong(words[2]), Long.parseLong(words[3]), words[4].equals("command"), bytes));
+                default -> {
+                    assertEquals(words[0], kind(Packet.decode(bytes)));
+                    assertArrayEquals(bytes, Packet.decode(bytes).encode());
+                }
+            }
+        }
+        assertArrayEquals(Save.sum(records).encode(), Save.of(header, rows).encode());
+        assertEquals(
+                "a: FOLLOWER in term 2, leader null, voters [a, d, e], log after 2 up to 6, committed 2",
+                open(records, 2).status().toString());
+    }
+
+    private static RaftServer open(List<byte[]> records, long appliedIndex) {
+        return RaftServer.builder("a", names("abc"))
+                .leases(() -> 0, Duration.ZERO, Duration.ZERO)
+                .open(Save.sum(records), appliedIndex);
+    }
+
+    /** Each has a right checksum. They are the PreVote and the Append of the first version, changed at one place. */
+    @ParameterizedTest
+    @CsvSource({
+        "01aefa9ee802010001620500000000000000, a name that is not empty",
+        "01aefa9ee8020101ff016205000000000000, text in UTF-8",
+        "01aefa9ee80281000161016205000000000000, as few bytes as it needs",
+        "01aefa9ee812010161016205000000000000, a number below 2^32",
+        "01aefa9ee8020101610162020301010102010200016203010300000000, a name that is not empty"
+    })
+    void bytesThatNoServerWritesAreRefused(String hex, String expected) {
+        byte[] bytes = withChecksum(HexFormat.of().parseHex(hex));
+        String message = assertThrows(IllegalArgumentException.class, () -> Packet.decode(bytes))
+                .getMessage();
+        assertTrue(message.contains(expected), message);
+    }
+
     private static RaftServer start(List<byte[]> records) {
         return RaftServer.builder("a", names("abc"))
                 .leases(() -> 0, Duration.ZERO, Duration.ZERO)
@@ -79,7 +184,7 @@ class CodecTest {
 
     @Test
     void anyDamageIsNoticed() {
-        for (byte[] bytes : samples().packets().values()) {
+        for (byte[] bytes : allPackets().values()) {
             for (int bit = 0; bit < 8 * bytes.length; bit++) {
                 byte[] flipped = bytes.clone();
                 flipped[bit / 8] ^= (byte) (1 << bit % 8);
@@ -92,7 +197,7 @@ class CodecTest {
 
     @Test
     void laterVersionIsNamedAsSuch() {
-        byte[] bytes = samples().packets().get("Vote");
+        byte[] bytes = allPackets().get("Vote");
         bytes[0] = 2;
         String message = assertThrows(IllegalArgumentException.class, () -> Packet.decode(withChecksum(bytes)))
                 .getMessage();
@@ -102,7 +207,9 @@ class CodecTest {
     /** With a right checksum, so that the decoder is reached. */
     @Test
     void mutatedPacketsAreReadOrRefused() {
-        List<byte[]> packets = List.copyOf(samples().packets().values());
+        List<byte[]> packets = Stream.of(samples(Caller.STARTS).packets(), allPackets())
+                .flatMap(byKind -> byKind.values().stream())
+                .toList();
         int read = 0;
         for (int seed = 0; seed < 20_000; seed++) {
             byte[] bytes = mutated(packets.get(seed % packets.size()), new Random(seed));
@@ -120,18 +227,23 @@ class CodecTest {
         assertTrue(read > 1_000 && read < 19_000, "read: " + read);
     }
 
-    @Test
-    void mutatedRecordsAreReadOrRefused() {
-        List<byte[]> saved = samples().records();
+    @ParameterizedTest
+    @EnumSource(names = {"STARTS", "OPENS_RECORDS"})
+    void mutatedRecordsAreReadOrRefused(Caller caller) {
+        List<byte[]> saved = samples(caller).records();
         int read = 0;
         for (int seed = 0; seed < 10_000; seed++) {
             List<byte[]> records = new ArrayList<>(saved);
             int which = seed % records.size();
             records.set(which, mutated(records.get(which), new Random(seed)));
             try {
-                RaftServer server = start(records);
+                RaftServer server = caller == Caller.STARTS ? start(records) : open(records, 0);
                 server.campaign();
-                server.takeOutput().record();
+                Output output = server.takeOutput();
+                assertNotNull(
+                        caller == Caller.STARTS
+                                ? output.record()
+                                : output.save().encode());
                 server.status();
                 read++;
             } catch (IllegalArgumentException refused) {

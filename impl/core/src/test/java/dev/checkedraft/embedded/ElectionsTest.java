@@ -14,20 +14,31 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.server.Answer.Reason;
 import dev.checkedraft.server.Output;
+import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.ServerBuilder;
 import dev.checkedraft.server.Status;
+import dev.checkedraft.server.Status.FollowerState;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.function.Executable;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Elections, stepping down, transfers and leases. */
+/** Elections, stepping down and leases. */
+@ParameterizedClass
+@EnumSource
 class ElectionsTest {
+    @Parameter
+    Caller caller;
+
     @Test
     void serverThatWasCutOffDeposesNoLeader() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.isolate("c");
         lab.run(100);
         assertNull(lab.server("c").status().leader());
@@ -40,10 +51,63 @@ class ElectionsTest {
     }
 
     @Test
+    void campaignOfServerThatHearsLeaderDoesNotCountItself() {
+        Lab lab = new Lab(caller, "abc");
+        lab.passes = Lab.among("ac").negate();
+        lab.run(30);
+        lab.server("b").campaign();
+        lab.run(2);
+        assertTrue(lab.host("a").leads());
+    }
+
+    @Test
+    void longTimeoutOfOneServerDelaysNoElection() {
+        Lab lab = new Lab(caller, "abc");
+        lab.host("c").builder = () -> lab.builder("c").electionTimeout(600, 1200);
+        lab.restart("c");
+        lab.run(5);
+        lab.host("a").crash();
+        assertTrue(lab.runUntil(lab.host("b")::leads) <= 30);
+    }
+
+    @Test
+    void statusChangesNothing() {
+        List<List<Packet>> runs = new ArrayList<>();
+        for (boolean looks : List.of(false, true)) {
+            Lab lab = new Lab(caller, "abc", 10);
+            lab.server("a").changeVoters(names("abcd"));
+            lab.now++;
+            if (looks) {
+                assertTrue(lab.server("a").status().hasLease());
+            }
+            runs.add(lab.server("a").takeOutput().packets());
+        }
+        assertEquals(runs.get(0), runs.get(1));
+    }
+
+    @Test
+    void outputHasStatusOnlyAfterChange() {
+        Lab lab = new Lab(caller, "abc");
+        lab.run(2);
+        lab.statuses.clear();
+        lab.propose("a", "x");
+        lab.run(30);
+        assertEquals(List.of(), lab.statuses);
+        lab.host("c").crash();
+        lab.run(25);
+        assertEquals(
+                List.of(Map.of("b", FollowerState.KEEPS_UP, "c", FollowerState.SILENT)),
+                lab.statuses.stream().map(Status::followers).toList());
+        lab.await("a", lab.server("a").transferLeadership("b"));
+        assertTrue(lab.statuses.toString().contains("b: LEADER in term 2"));
+        assertTrue(lab.statuses.toString().contains("a: FOLLOWER in term 2, leader b"));
+    }
+
+    @Test
     void leaderIsReplacedWithinElectionTimeout() {
         for (int seed = 0; seed < 20; seed++) {
             long chosen = seed;
-            Lab lab = new Lab("abc", builder -> builder.seed(chosen));
+            Lab lab = new Lab(caller, "abc", builder -> builder.seed(chosen));
             lab.run(2);
             lab.host("a").crash();
             long ticks = lab.runUntil(() -> lab.leader() != null);
@@ -54,7 +118,7 @@ class ElectionsTest {
 
     @Test
     void leaderWithoutQuorumStepsDownAndAnswersAll() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         assertDone(lab.await("a", lab.propose("a", "x")));
         Status before = lab.server("a").status();
         lab.passes = packet -> !packet.to().equals("a");
@@ -75,7 +139,7 @@ class ElectionsTest {
     void learnersAreNotElectedAfterRestartEvenIfTheyStartEarlier() {
         for (int seed = 0; seed < 20; seed++) {
             long chosen = seed;
-            Lab lab = new Lab("abc", builder -> builder.seed(chosen));
+            Lab lab = new Lab(caller, "abc", builder -> builder.seed(chosen));
             lab.add("d");
             lab.server("a").setLearners(Set.of("d"));
             lab.run(3);
@@ -90,11 +154,11 @@ class ElectionsTest {
     /** a goes by {a,b,c,d} and needs d, whose log is newer. c goes by {a,b,c} and needs a, whose log is longer. */
     @Test
     void serverWithoutVoteIsElectedIfNoVoterCanWin() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.add("d");
-        lab.server("a").changeVoters(names("abcd"));
         lab.server("a").propose(Host.bytes("x"));
         lab.settle();
+        lab.server("a").changeVoters(names("abcd"));
         lab.passes = packet -> lab.server("a").status().voters().size() == 3;
         lab.runUntil(() -> lab.server("a").status().voters().size() == 4);
         lab.host("a").start();
@@ -112,75 +176,9 @@ class ElectionsTest {
         assertDone(lab.await(lab.leader().id, lab.propose(lab.leader().id, "y")));
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 10})
-    void transferAmongFiveTakesNoTick(int lease) {
-        Lab lab = new Lab("abcde", lease);
-        lab.run(3);
-        long transfer = lab.server("a").transferLeadership("d");
-        assertEquals("d", lab.server("a").status().successor());
-        assertFalse(lab.server("a").status().hasLease());
-        long write = lab.propose("a", "x");
-        lab.settle();
-        assertDone(lab.answer("a", transfer));
-        assertAnswer(REFUSED, Reason.TRANSFERRING, lab.answer("a", write));
-        assertTrue(lab.host("d").leads());
-    }
-
-    @Test
-    void transferWaitsForSuccessorsLog() {
-        Lab lab = new Lab("abc");
-        lab.isolate("c");
-        lab.propose("a", "x");
-        long transfer = lab.server("a").transferLeadership("c");
-        lab.run(5);
-        lab.heal();
-        assertDone(lab.await("a", transfer));
-        assertEquals(2, lab.server("c").status().term());
-    }
-
-    @Test
-    void transferThatCannotWorkIsRefused() {
-        Lab lab = new Lab("abc");
-        RaftServer a = lab.server("a");
-        assertDone(lab.await("a", a.transferLeadership("a")));
-        assertAnswer(REFUSED, Reason.NOT_A_VOTER, lab.await("a", a.transferLeadership("z")));
-        lab.host("c").crash();
-        lab.propose("a", "x");
-        long transfer = a.transferLeadership("c");
-        assertEquals(20, lab.runUntil(() -> lab.answer("a", transfer) != null));
-        assertAnswer(REFUSED, Reason.TIMEOUT, lab.answer("a", transfer));
-        assertAnswer(REFUSED, Reason.UNAVAILABLE, lab.await("a", a.transferLeadership("c")));
-        assertDone(lab.await("a", lab.propose("a", "y")));
-    }
-
-    @Test
-    void transferEndsWhenSuccessorLosesItsVote() {
-        Lab lab = new Lab("abc");
-        lab.host("c").crash();
-        lab.propose("a", "x");
-        lab.server("a").changeVoters(names("ab"));
-        assertAnswer(REFUSED, Reason.NOT_A_VOTER, lab.await("a", lab.server("a").transferLeadership("c")));
-    }
-
-    @Test
-    void failedTransferEndsLeaseButNotReads() {
-        Lab lab = new Lab("abc", 10);
-        lab.run(3);
-        assertTrue(lab.server("a").status().hasLease());
-        lab.isolate("c");
-        assertAnswer(UNKNOWN, Reason.TIMEOUT, lab.await("a", lab.server("a").transferLeadership("c")));
-        assertTrue(lab.held.stream()
-                        .filter(parcel -> parcel.packet().toString().startsWith("TimeoutNow"))
-                        .count()
-                > 5);
-        assertFalse(lab.server("a").status().hasLease());
-        assertDone(lab.await("a", lab.server("a").readIndex()));
-    }
-
     @Test
     void leaseAnswersWithoutPacketsUntilItEnds() {
-        Lab lab = new Lab("abc", 10);
+        Lab lab = new Lab(caller, "abc", 10);
         lab.run(2);
         lab.isolate("a");
         lab.host("a").isPaused = true;
@@ -196,7 +194,7 @@ class ElectionsTest {
 
     @Test
     void restartWithShorterLeaseKeepsOldPromise() {
-        Lab lab = new Lab("abc", 100);
+        Lab lab = new Lab(caller, "abc", 100);
         lab.run(2);
         lab.host("a").isPaused = true;
         for (int restart = 0; restart < 2; restart++) {
@@ -212,22 +210,24 @@ class ElectionsTest {
 
     @Test
     void leasesAreTurnedOffByWayOfDurationZero() {
-        Lab lab = new Lab("a", 10);
+        Lab lab = new Lab(caller, "a", 10);
         Host a = lab.host("a");
-        Executable withoutClock = () -> RaftServer.builder("a", names("a")).start(a.records, 0);
+        ServerBuilder plain = RaftServer.builder("a", names("a"));
+        Supplier<RaftServer> withoutClock =
+                () -> a.isOpened() ? plain.open(a.disk.state(), 0) : plain.start(a.disk.records, 0);
         a.builder = () -> lab.leases(lab.builder("a"), 0);
         a.start();
         lab.run(9);
-        assertTrue(assertThrows(IllegalArgumentException.class, withoutClock)
+        assertTrue(assertThrows(IllegalArgumentException.class, withoutClock::get)
                 .getMessage()
                 .contains("PT1S"));
         lab.run(1);
-        assertNotNull(RaftServer.builder("a", names("a")).start(a.records, 0));
+        assertNotNull(withoutClock.get());
     }
 
     @Test
     void followersWithoutLeasesPromiseNothing() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.host("a").builder = () -> lab.leases(lab.builder("a"), 10);
         lab.host("a").start();
         lab.passes = packet -> !packet.toString().matches("PreVote from [bc].*");

@@ -32,6 +32,17 @@ public enum Fault {
     CHANGE_VOTERS_AND_CRASH,
     /** A leader is asked for a voter that never runs. */
     CHANGE_VOTERS_TO_ABSENT,
+    /** An opened server's Save does not end until the next {@link #HEAL}. */
+    HANG_DISK,
+    /** A server loses its disk, and rejoins. */
+    LOSE_DISK,
+    /**
+     * A server stands while the leader does not hear of it, and gets no response. Those that have reached the new term may
+     * then lose their disks, and rejoin in the old one.
+     */
+    STAND_UNHEARD,
+    /** Packets from any earlier time arrive, also ones that were lost then. */
+    OLD_PACKETS,
     COMPACT,
     LOAD
 }

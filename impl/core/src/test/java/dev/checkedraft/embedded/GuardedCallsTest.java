@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Reads the bytecode of the package {@code server}. The proof of reads and leases is about a caller that votes only
- * through {@code Guard}, and answers a read only when that says so.
+ * through {@code Guard}, and answers a read only when that says so. This shows who calls, not that the result is obeyed.
  */
 class GuardedCallsTest {
     /** A call or a method reference, with the instruction before it and the method that makes it. */
@@ -113,7 +113,7 @@ class GuardedCallsTest {
         assertEquals(Set.of("PacketCodec.body"), callersOf("Guard\\$Confirm\\w*\\.<init>"));
         assertEquals(Set.of("PacketCodec.body"), callersOf("Message\\$\\w+\\.<init>"));
         assertEquals(Set.of("Core.sendTimeoutNow", "PacketCodec.body"), callersOf("Body\\$TimeoutNow\\.<init>"));
-        assertEquals(Set.of("Core.sendTimeoutNow"), callersOf("Guard\\.release"));
+        assertEquals(Set.of("Core.releaseLease"), callersOf("Guard\\.release"));
     }
 
     /** The two others answer their own kinds of request. */

@@ -10,15 +10,15 @@ import dev.checkedraft.server.Command;
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.Save;
 import dev.checkedraft.server.ServerBuilder;
 import dev.checkedraft.server.Status;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -39,14 +39,21 @@ final class Host {
         default void applied(Host host, Command command) {}
 
         default void answered(Host host, Answer answer) {}
+
+        default void changed(Status status) {}
     }
 
     final String id;
-    final List<byte[]> records = new ArrayList<>();
     final Map<String, Machine> snapshots = new HashMap<>();
     private final Consumer<Parcel> network;
     private final Listener listener;
     Supplier<ServerBuilder> builder;
+    Disk disk = new Disk();
+
+    /** How the next start is made, and how the last was. */
+    Caller caller;
+
+    private Caller running;
 
     /** Null while the host is down. */
     RaftServer server;
@@ -54,15 +61,24 @@ final class Host {
     Machine machine = Machine.EMPTY;
     boolean isMachineDurable = false;
     boolean isPaused = false;
+    boolean isDiskHanging = false;
+    boolean answersWantedSnapshots = true;
+
+    /** Whether a durable state machine of an opened server stands for its snapshots. */
+    boolean compactsWithoutCopy = false;
+
+    int snapshotsWanted = 0;
     long ticks = 0;
 
-    /** The Outputs that wait for the disk. */
+    /** The Outputs that wait for the disk. Of an opened server's, only the Save does. */
     private final Deque<Output> unsaved = new ArrayDeque<>();
 
+    private boolean hasLostDisk = false;
     private int names = 0;
 
-    Host(String id, Supplier<ServerBuilder> builder, Consumer<Parcel> network, Listener listener) {
+    Host(String id, Caller caller, Supplier<ServerBuilder> builder, Consumer<Parcel> network, Listener listener) {
         this.id = id;
+        this.caller = caller;
         this.builder = builder;
         this.network = network;
         this.listener = listener;
@@ -70,14 +86,43 @@ final class Host {
 
     void start() {
         crash();
-        server = builder.get().start(records, machine.index());
+        running = caller;
+        server = isOpened() ? open(builder.get()) : builder.get().start(disk.records, machine.index());
         String needed = server.status().snapshot();
         snapshots.keySet().removeIf(name -> !name.equals(needed));
+    }
+
+    private RaftServer open(ServerBuilder settings) {
+        if (!hasLostDisk && disk.state() == null) {
+            disk.write(settings.create(), running);
+        }
+        Save state = disk.state();
+        return state == null ? settings.rejoin(new UUID(0, ++names)) : settings.open(state, machine.index());
+    }
+
+    boolean isOpened() {
+        return running != Caller.STARTS;
+    }
+
+    /** Crashes, and loses all that was durable. The next start rejoins. */
+    void loseDisk() {
+        crash();
+        disk = new Disk();
+        snapshots.clear();
+        machine = Machine.EMPTY;
+        hasLostDisk = true;
+        caller = caller == Caller.STARTS ? Caller.OPENS_RECORDS : caller;
+    }
+
+    /** Whether it has lost its disk, and saved nothing since. */
+    boolean isEmpty() {
+        return hasLostDisk && disk.state() == null;
     }
 
     void crash() {
         server = null;
         isPaused = false;
+        isDiskHanging = false;
         unsaved.clear();
         machine = isMachineDurable ? machine : Machine.EMPTY;
     }
@@ -105,10 +150,14 @@ final class Host {
     }
 
     void compact() {
-        server.compact(machine.index(), store(machine));
+        if (compactsWithoutCopy && isMachineDurable && isOpened()) {
+            server.compact(machine.index());
+        } else {
+            server.compact(machine.index(), store(machine));
+        }
     }
 
-    private String store(Machine state) {
+    String store(Machine state) {
         String name = id + "-" + ++names;
         snapshots.put(name, state);
         return name;
@@ -120,7 +169,9 @@ final class Host {
         Output output = server.takeOutput();
         assertTrue(
                 hasOutput
-                        || (output.record() == null
+                        || (!mustSave(output)
+                                && !output.wantsSnapshot()
+                                && output.status() == null
                                 && output.packets().isEmpty()
                                 && output.restore() == null
                                 && output.commands().isEmpty()
@@ -128,19 +179,50 @@ final class Host {
                                 && output.unusedSnapshots().isEmpty()),
                 () -> id + " has an Output that hasOutput denied: " + output.packets());
         assertTrue(!server.hasOutput(), () -> id + " has an Output right after one was taken");
-        unsaved.addLast(output);
+        if (!isOpened() || mustSave(output)) {
+            assertTrue(!isOpened() || unsaved.isEmpty(), "two Saves are open");
+            unsaved.addLast(output);
+        }
+        if (isOpened()) {
+            finish(output);
+        }
     }
 
-    /** Takes an Output, and does all that waits. */
+    private boolean mustSave(Output output) {
+        return isOpened() ? output.save() != null : output.record() != null;
+    }
+
+    /** Takes Outputs, and does all that waits. */
     void turn() {
-        take();
-        flush();
+        do {
+            take();
+            flush();
+        } while (server.hasOutput());
     }
 
     void flush() {
-        while (!unsaved.isEmpty()) {
-            Output output = unsaved.removeFirst();
-            save(output);
+        while (!unsaved.isEmpty() && !isDiskHanging) {
+            flushOldest();
+        }
+    }
+
+    boolean waitsForDisk() {
+        return !unsaved.isEmpty();
+    }
+
+    /** The size of what the oldest waiting Output saves. */
+    int oldestBytes() {
+        Output output = unsaved.getFirst();
+        byte[] record = isOpened() ? output.save().encode() : output.record();
+        return record == null ? 0 : record.length;
+    }
+
+    void flushOldest() {
+        Output output = unsaved.removeFirst();
+        save(output);
+        if (isOpened()) {
+            server.saved(output.save());
+        } else {
             finish(output);
         }
     }
@@ -154,12 +236,10 @@ final class Host {
     }
 
     private void save(Output output) {
-        byte[] record = output.record();
-        if (output.replacesEarlierRecords()) {
-            records.clear();
-        }
-        if (record != null) {
-            records.add(record);
+        if (isOpened()) {
+            disk.write(output.save(), running);
+        } else {
+            disk.write(output);
         }
         listener.saved(this);
     }
@@ -194,6 +274,15 @@ final class Host {
         }
         for (String name : output.unusedSnapshots()) {
             assertNotNull(snapshots.remove(name), () -> name + " is unused twice");
+        }
+        if (output.status() != null) {
+            listener.changed(output.status());
+        }
+        if (output.wantsSnapshot()) {
+            snapshotsWanted++;
+            if (answersWantedSnapshots) {
+                server.offerSnapshot(machine.index(), store(machine));
+            }
         }
     }
 

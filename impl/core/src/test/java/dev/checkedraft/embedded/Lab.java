@@ -1,11 +1,14 @@
 package dev.checkedraft.embedded;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.server.Answer;
+import dev.checkedraft.server.Command;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
 import dev.checkedraft.server.ServerBuilder;
+import dev.checkedraft.server.Status;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,6 +31,8 @@ final class Lab implements Host.Listener {
 
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<Request, Answer> answers = new HashMap<>();
+    private final Map<Long, Host.Machine> history = new HashMap<>();
+    private final Caller caller;
     private final List<String> firstVoters;
     private final Consumer<ServerBuilder> settings;
     private List<Flight> flights = new ArrayList<>();
@@ -38,25 +43,29 @@ final class Lab implements Host.Listener {
     /** The packets that did not pass. */
     final List<Host.Parcel> held = new ArrayList<>();
 
+    /** The statuses that Outputs have had. */
+    final List<Status> statuses = new ArrayList<>();
+
     Predicate<Packet> passes = packet -> true;
     ToIntFunction<Packet> delay = packet -> 0;
     boolean reportsSnapshots = true;
     long now = 0;
 
-    Lab(String voters) {
-        this(voters, 0, builder -> {});
+    Lab(Caller caller, String voters) {
+        this(caller, voters, 0, builder -> {});
     }
 
-    Lab(String voters, Consumer<ServerBuilder> settings) {
-        this(voters, 0, settings);
+    Lab(Caller caller, String voters, Consumer<ServerBuilder> settings) {
+        this(caller, voters, 0, settings);
     }
 
-    Lab(String voters, int lease) {
-        this(voters, lease, builder -> {});
+    Lab(Caller caller, String voters, int lease) {
+        this(caller, voters, lease, builder -> {});
     }
 
     /** Servers with leases of so many ticks; with none if that is 0. */
-    Lab(String voters, int lease, Consumer<ServerBuilder> settings) {
+    Lab(Caller caller, String voters, int lease, Consumer<ServerBuilder> settings) {
+        this.caller = caller;
         this.firstVoters = names(voters);
         this.settings = lease == 0 ? settings : settings.andThen(builder -> leases(builder, lease));
         firstVoters.forEach(this::add);
@@ -73,14 +82,15 @@ final class Lab implements Host.Listener {
         return builder.leases(() -> now * TICK_NANOS, Duration.ofNanos(ticks * TICK_NANOS), Duration.ZERO);
     }
 
+    /** Without a tail, unless the settings ask for one, so that a few writes make a follower need a snapshot. */
     ServerBuilder builder(String id) {
-        ServerBuilder builder = RaftServer.builder(id, firstVoters);
+        ServerBuilder builder = RaftServer.builder(id, firstVoters).tailBytes(0);
         settings.accept(builder);
         return builder;
     }
 
     Host add(String id) {
-        Host host = new Host(id, () -> builder(id), this::send, this);
+        Host host = new Host(id, caller, () -> builder(id), this::send, this);
         hosts.put(id, host);
         host.start();
         return host;
@@ -105,6 +115,76 @@ final class Lab implements Host.Listener {
 
     void isolate(String letters) {
         passes = packet -> letters.contains(packet.from()) == letters.contains(packet.to());
+    }
+
+    /** Lets only the packets among these servers pass. */
+    void connect(String letters) {
+        passes = among(letters);
+    }
+
+    static Predicate<Packet> among(String letters) {
+        return packet -> letters.contains(packet.from()) && letters.contains(packet.to());
+    }
+
+    static String kind(Packet packet) {
+        String text = packet.toString();
+        return text.substring(0, text.indexOf(' '));
+    }
+
+    long count(String kind) {
+        return sent.stream().filter(packet -> kind(packet).equals(kind)).count();
+    }
+
+    /** Restarts these servers, which then know of no leader. */
+    void restart(String letters) {
+        names(letters).forEach(id -> host(id).start());
+    }
+
+    /** Lets this server campaign until it leads, without any tick. */
+    void elect(String id) {
+        for (int k = 0; !host(id).leads(); k++) {
+            assertTrue(k < 5, id + " is not elected");
+            server(id).campaign();
+            settle();
+        }
+    }
+
+    /** Lets time pass, but only these servers tick. */
+    void run(int ticks, String letters) {
+        for (int k = 0; k < ticks; k++) {
+            settle();
+            now++;
+            names(letters).forEach(id -> host(id).tick());
+            settle();
+        }
+    }
+
+    /** Delivers the packets that have not passed so far, and of which something holds. */
+    void release(Predicate<Packet> which) {
+        List<Host.Parcel> due =
+                held.stream().filter(parcel -> which.test(parcel.packet())).toList();
+        assertTrue(!due.isEmpty(), "no such packet is held");
+        due.forEach(parcel -> host(parcel.packet().to()).receive(parcel));
+        settle();
+    }
+
+    /** Fails if two state machines have ever had different commands up to one index. */
+    @Override
+    public void applied(Host host, Command command) {
+        assertEquals(
+                history.computeIfAbsent(host.machine.count(), count -> host.machine),
+                host.machine,
+                "two state machines differ");
+    }
+
+    @Override
+    public void changed(Status status) {
+        statuses.add(status);
+    }
+
+    boolean isDone(String id, long request) {
+        Answer answer = answer(id, request);
+        return answer != null && answer.outcome() == Answer.Outcome.DONE;
     }
 
     void heal() {

@@ -14,9 +14,12 @@ import java.util.Set;
 final class Network {
     private record Flight(Host.Parcel parcel, long arrival, boolean isLost, boolean isCopy) {}
 
+    private static final Set<String> RARE_KINDS = Set.of("Vote", "VoteResponse", "TimeoutNow", "Admit", "UseSnapshot");
+
     private final Random random;
     private final Set<List<String>> cuts = new HashSet<>();
     private List<Flight> flights = new ArrayList<>();
+    private final List<Host.Parcel> old = new ArrayList<>();
     private Host held = null;
     private long now = 0;
     private double loss = 0;
@@ -61,13 +64,29 @@ final class Network {
         }
     }
 
+    /** Delivers some of the earlier packets again. */
+    void sendOldPackets() {
+        for (Host.Parcel parcel : old) {
+            if (random.nextInt(old.size()) < 60) {
+                flights.add(new Flight(parcel, now + random.nextInt(8), false, true));
+            }
+        }
+    }
+
     void send(Host.Parcel parcel) {
+        if (isRare(parcel) || random.nextInt(300) == 0) {
+            old.add(parcel);
+        }
         int copy = parcel.snapshot() == null ? 0 : random.nextInt(40);
         flights.add(new Flight(parcel, now + copy + random.nextInt(jitter + 1), random.nextDouble() < loss, false));
         if (random.nextDouble() < loss / 2) {
             // A copy that comes late, perhaps terms later.
             flights.add(new Flight(parcel, now + random.nextInt(400), false, true));
         }
+    }
+
+    private static boolean isRare(Host.Parcel parcel) {
+        return parcel.snapshot() != null || RARE_KINDS.contains(Lab.kind(parcel.packet()));
     }
 
     /** Delivers what is due. A packet for a paused host waits. */

@@ -1,11 +1,14 @@
 package dev.checkedraft.embedded;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.lang.reflect.AccessibleObject;
+import java.lang.reflect.Constructor;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -19,10 +22,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Each bug of {@code server-bugs.txt} is found within as many runs as {@link ServerPropertyTest} makes. */
+/**
+ * Each bug of {@code server-bugs.txt} is found: by the test that it names, or else within as many runs as {@link
+ * ServerPropertyTest} makes.
+ */
 @Tag("planted") // compiles and runs a server for each bug
 class PlantedServerBugsTest {
-    record Bug(String name, String file, String find, String replacement) {
+    /** @param test a class and its method without parameters; empty for the random runs */
+    record Bug(String name, String file, String find, String replacement, String test) {
         @Override
         public String toString() {
             return name;
@@ -35,7 +42,8 @@ class PlantedServerBugsTest {
                 .skip(1)
                 .map(block ->
                         block.lines().map(line -> line.replace("\\n", "\n")).toList())
-                .map(lines -> new Bug(lines.get(0), lines.get(1), lines.get(2), lines.get(3)));
+                .map(lines -> new Bug(
+                        lines.get(0), lines.get(1), lines.get(2), lines.get(3), lines.size() > 4 ? lines.get(4) : ""));
     }
 
     @ParameterizedTest
@@ -43,15 +51,27 @@ class PlantedServerBugsTest {
     void isFound(Bug bug, @TempDir Path folder) throws IOException, ReflectiveOperationException {
         compile(bug, folder);
         try (URLClassLoader loader = new ChangedClasses(folder)) {
-            var run = loader.loadClass(ServerPropertyTest.class.getName())
-                    .getMethod("run", int.class, int.class, double.class);
-            Throwable found = assertThrows(
-                            InvocationTargetException.class,
-                            () -> run.invoke(null, 0, ServerPropertyTest.RUNS, ServerPropertyTest.CLOCK_ERROR))
+            Throwable found = assertThrows(InvocationTargetException.class, () -> runTest(bug, loader))
                     .getCause();
-            assertInstanceOf(AssertionError.class, found);
+            // The server itself may notice what the bug has done.
+            assertTrue(found instanceof AssertionError || found instanceof IllegalStateException, found::toString);
             System.out.println(bug + ": " + found.getMessage());
         }
+    }
+
+    private static void runTest(Bug bug, ClassLoader loader) throws ReflectiveOperationException {
+        if (bug.test().isEmpty()) {
+            loader.loadClass(ServerPropertyTest.class.getName())
+                    .getMethod("run", int.class, int.class, double.class)
+                    .invoke(null, 0, ServerPropertyTest.RUNS, ServerPropertyTest.CLOCK_ERROR);
+            return;
+        }
+        String[] names = bug.test().split("\\.", -1);
+        Class<?> type = loader.loadClass(Lab.class.getPackageName() + "." + names[0]);
+        Constructor<?> constructor = type.getDeclaredConstructor();
+        Method method = type.getDeclaredMethod(names[1]);
+        AccessibleObject.setAccessible(new AccessibleObject[] {constructor, method}, true);
+        method.invoke(constructor.newInstance());
     }
 
     private static void compile(Bug bug, Path folder) throws IOException {

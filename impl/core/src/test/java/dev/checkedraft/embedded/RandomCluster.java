@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -37,6 +38,11 @@ public final class RandomCluster {
         default void starts(String id, ServerBuilder builder) {}
 
         default void saved(String id) {}
+
+        /** Whether servers may be opened, and lose their disks. */
+        default boolean allowsOpen() {
+            return this == NONE;
+        }
     }
 
     /** The name of a server that never runs. */
@@ -57,6 +63,15 @@ public final class RandomCluster {
     private final boolean hasLearners;
     private final boolean hasSmallLimits;
     private final double diskSpeed;
+
+    /** The callers among which each start chooses. A host that has opened its server never goes back to starting it. */
+    private final List<Caller> callers;
+
+    /** For each server that rejoins, the term of its lost disk. */
+    private final Map<String, Long> lostTerms = new HashMap<>();
+
+    private Host lastRejoined = null;
+    private int termsGoneBack = 0;
     private double load = 0.2;
     private boolean startsWithoutPromises = false;
     private long step = 0;
@@ -73,11 +88,14 @@ public final class RandomCluster {
         hasLearners = random.nextBoolean();
         hasSmallLimits = random.nextBoolean();
         diskSpeed = random.nextBoolean() ? 1 : 0.5;
+        List<Caller> all = List.of(Caller.values());
+        callers = List.of(all.subList(0, 1), all, all.subList(1, 3)).get(tracing.allowsOpen() ? random.nextInt(3) : 0);
         tracing.begin(Stream.concat(ids.stream(), Stream.of(ABSENT)).toList(), firstVoters);
         for (String id : ids) {
             clockRates.put(id, 1 + clockError * (random.nextInt(3) - 1));
-            Host host = new Host(id, () -> builder(id), network::send, new Observers());
+            Host host = new Host(id, anyCaller(), () -> builder(id), network::send, new Observers());
             host.isMachineDurable = random.nextBoolean();
+            host.compactsWithoutCopy = random.nextBoolean();
             hosts.put(id, host);
             start(host);
         }
@@ -98,6 +116,14 @@ public final class RandomCluster {
         public void answered(Host host, Answer answer) {
             clients.answered(host, answer);
         }
+
+        @Override
+        public void changed(Status status) {
+            if (status.role() != Status.Role.REJOINING && lostTerms.containsKey(status.id())) {
+                termsGoneBack += lostTerms.remove(status.id()) > status.term() ? 1 : 0;
+                lastRejoined = hosts.get(status.id());
+            }
+        }
     }
 
     /** Each start has other settings, and a clock with another origin. */
@@ -107,6 +133,7 @@ public final class RandomCluster {
                 .seed(random.nextLong())
                 .heartbeatInterval(1 + random.nextInt(3))
                 .electionTimeout(shortest, 2 * shortest)
+                .tailBytes(100 * random.nextInt(3))
                 .requestTimeout(REQUEST_TIMEOUT);
         if (hasSmallLimits) {
             builder.maxPacketBytes(50)
@@ -126,7 +153,14 @@ public final class RandomCluster {
         return builder;
     }
 
+    private Caller anyCaller() {
+        return callers.get(random.nextInt(callers.size()));
+    }
+
     private void start(Host host) {
+        if (host.caller == Caller.STARTS && random.nextInt(4) == 0) {
+            host.caller = anyCaller();
+        }
         host.start();
         if (hasLearners) {
             host.server.setLearners(hosts.keySet());
@@ -159,12 +193,24 @@ public final class RandomCluster {
         return clients.done(Clients.Kind.TRANSFER);
     }
 
+    /** How often a server has rejoined in a term before that of its lost disk. */
+    int termsGoneBack() {
+        return termsGoneBack;
+    }
+
+    boolean hasRejoined() {
+        return lastRejoined != null;
+    }
+
     private void inject(Fault fault) {
         Host any = pick(host -> true);
         Host leader = pick(host -> host.runs() && host.leads());
         switch (fault) {
             case NONE -> {}
-            case HEAL -> network.heal();
+            case HEAL -> {
+                network.heal();
+                hosts.values().forEach(host -> host.isDiskHanging = false);
+            }
             case WEATHER -> network.changeWeather();
             case SPLIT -> isolate(someIds());
             case CUT_LINKS -> someIds().forEach(to -> network.cut(any.id, to));
@@ -197,6 +243,13 @@ public final class RandomCluster {
                 runSteps(random.nextInt(30));
                 crash(leader);
             }
+            case HANG_DISK -> {
+                Host slow = random.nextBoolean() ? leader : any;
+                slow.isDiskHanging = slow.isOpened();
+            }
+            case LOSE_DISK -> loseDisk(random.nextInt(4) == 0 ? leader : any);
+            case STAND_UNHEARD -> standUnheard(leader);
+            case OLD_PACKETS -> network.sendOldPackets();
             case COMPACT -> hosts.values().forEach(host -> ifRuns(host, host::compact));
             case LOAD -> load = List.of(0.02, 0.2, 2.0).get(random.nextInt(3));
         }
@@ -222,6 +275,65 @@ public final class RandomCluster {
         isolate(Set.of(leader.id));
         network.hold(null);
         load = usualLoad;
+    }
+
+    /** Mostly it leaves a quorum that has disks. Without one, only safety is checked. */
+    private void loseDisk(Host host) {
+        long empty = hosts.values().stream().filter(Host::isEmpty).count();
+        int voters = statuses().stream()
+                .mapToInt(status -> status.voters().size())
+                .min()
+                .orElse(0);
+        if (callers.size() > 1 && (2 * (empty + 1) < voters || random.nextInt(10) == 0)) {
+            lostTerms.putIfAbsent(
+                    host.id, host.server == null ? 0 : host.server.status().term());
+            host.loseDisk();
+            start(host);
+        }
+    }
+
+    private void standUnheard(Host leader) {
+        if (!leader.runs() || !leader.leads() || leader.server.status().voters().size() < 4) {
+            return;
+        }
+        Status led = leader.server.status();
+        List<String> others = new ArrayList<>(led.voters());
+        others.remove(leader.id);
+        Collections.shuffle(others, random);
+        if (lastRejoined != null && others.remove(lastRejoined.id)) {
+            others.add(0, lastRejoined.id);
+        }
+        List<String> side = others.subList(0, led.voters().size() / 2 + 1);
+        Host candidate = hosts.get(side.get(0));
+        isolate(new TreeSet<>(side));
+        side.forEach(id -> start(hosts.get(id)));
+        candidate.server.campaign();
+        for (int k = 0; k < 12 && candidate.server.status().role() != Status.Role.CANDIDATE; k++) {
+            runSteps(1);
+        }
+        side.forEach(from -> network.cut(from, candidate.id));
+        side.subList(2, side.size()).forEach(to -> network.cut(candidate.id, to));
+        runSteps(8);
+        if (random.nextInt(3) > 0) {
+            loseDisksAhead(led.term());
+        }
+    }
+
+    /** The servers that are in a later term crash, and rejoin one after the other. */
+    private void loseDisksAhead(long term) {
+        List<Host> ahead = hosts.values().stream()
+                .filter(host -> host.runs() && host.server.status().term() > term)
+                .toList();
+        ahead.forEach(host -> host.isPaused = true);
+        for (Host host : ahead) {
+            isolate(ahead.stream()
+                    .filter(other -> other != host && other.isPaused)
+                    .map(other -> other.id)
+                    .collect(Collectors.toSet()));
+            loseDisk(host);
+            host.isPaused = false;
+            runUntil(() -> !lostTerms.containsKey(host.id));
+        }
     }
 
     private void resume(Host host) {
@@ -340,11 +452,17 @@ public final class RandomCluster {
         load = 0.2;
         for (Host host : hosts.values()) {
             resume(host);
+            host.isDiskHanging = false;
             if (host.server == null) {
                 start(host);
             }
         }
         Set<String> quorum = bareQuorum();
+        if (quorum.isEmpty()) {
+            assertTrue(hosts.values().stream().anyMatch(Host::isEmpty), "there is no quorum");
+            runFor(100);
+            return;
+        }
         hosts.values().stream().filter(host -> !quorum.contains(host.id)).forEach(Host::crash);
         // Requests from before count for nothing, so first let a leader without a quorum notice that.
         runFor(25);
@@ -358,6 +476,7 @@ public final class RandomCluster {
         }
         statuses().forEach(status -> assertFalse(status.voters().contains(ABSENT), status::toString));
         clients.checkAnswered(2 * REQUEST_TIMEOUT + 20);
+        hosts.values().stream().filter(Host::isEmpty).forEach(this::start);
         checkFollowersCatchUp();
     }
 
@@ -389,9 +508,10 @@ public final class RandomCluster {
                         .allMatch(host -> host == null || host.server == null || host.machine.equals(leader.machine));
     }
 
-    /** One of the smallest sets of servers that are a quorum by the voters of each of them. */
+    /** One of the smallest sets of servers with disks that are a quorum by the voters of each of them; empty if none is. */
     private Set<String> bareQuorum() {
-        List<String> ids = List.copyOf(hosts.keySet());
+        List<String> ids =
+                hosts.keySet().stream().filter(id -> !hosts.get(id).isEmpty()).toList();
         Map<String, Status> statuses = new HashMap<>();
         ids.forEach(id -> statuses.put(id, hosts.get(id).server.status()));
         List<Set<String>> quorums = new ArrayList<>();
@@ -412,7 +532,7 @@ public final class RandomCluster {
         List<Set<String>> bare = quorums.stream()
                 .filter(up -> quorums.stream().noneMatch(other -> other.size() < up.size() && up.containsAll(other)))
                 .toList();
-        return bare.get(random.nextInt(bare.size()));
+        return bare.isEmpty() ? Set.of() : bare.get(random.nextInt(bare.size()));
     }
 
     private static boolean isMajority(Set<String> up, Set<String> voters) {

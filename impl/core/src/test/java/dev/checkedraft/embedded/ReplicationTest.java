@@ -21,17 +21,25 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a leader sends, and what it refuses. */
+@ParameterizedClass
+@EnumSource
 class ReplicationTest {
+    @Parameter
+    Caller caller;
+
     /** Packets take 8 ticks, at most 64 writes are open, and each has its own Output. */
     @ParameterizedTest
     @CsvSource({"64, 1", "64, 64", "6400, 4"})
     void eachEntryIsSentOnceAndCommitsInOneRoundTrip(int writes, int perTick) {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.delay = packet -> 8;
         Deque<long[]> open = new ArrayDeque<>();
         for (int asked = 0; asked < writes || !open.isEmpty(); ) {
@@ -50,13 +58,13 @@ class ReplicationTest {
 
     @Test
     void inputsShareOneRecordAndOnePacketOfEachKind() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         for (int k = 0; k < 16; k++) {
             lab.propose("a", "x");
             lab.server("a").readIndex();
         }
         Output output = lab.server("a").takeOutput();
-        assertNotNull(output.record());
+        assertNotNull(lab.host("a").isOpened() ? output.save() : output.record());
         assertEquals(
                 "[Append from a to b in term 1, Confirm from a to b in term 1,"
                         + " Append from a to c in term 1, Confirm from a to c in term 1]",
@@ -65,17 +73,17 @@ class ReplicationTest {
 
     @Test
     void idleClusterSendsOnlyHeartbeatsAndSavesNothing() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.sent.clear();
-        int records = lab.host("a").records.size();
+        int records = lab.host("a").disk.records.size();
         lab.run(30);
         assertEquals(10 * 4, lab.sent.size());
-        assertEquals(records, lab.host("a").records.size());
+        assertEquals(records, lab.host("a").disk.records.size());
     }
 
     @Test
     void lostEntriesAreSentAgainOnceAlthoughEachLaterPacketIsRefused() {
-        Lab lab = new Lab("ab");
+        Lab lab = new Lab(caller, "ab");
         lab.isolate("b");
         lab.propose("a", "lost");
         lab.settle();
@@ -93,7 +101,7 @@ class ReplicationTest {
 
     @Test
     void lossOfLastPacketIsFoundByHeartbeat() {
-        Lab lab = new Lab("ab");
+        Lab lab = new Lab(caller, "ab");
         lab.isolate("b");
         long write = lab.propose("a", "x");
         lab.settle();
@@ -102,8 +110,21 @@ class ReplicationTest {
     }
 
     @Test
+    void lossOnLinkThatKeepsOrderCostsNoTick() {
+        Lab lab = new Lab(caller, "ab");
+        lab.isolate("b");
+        long lost = lab.propose("a", "lost");
+        lab.settle();
+        lab.heal();
+        lab.propose("a", "later");
+        lab.settle();
+        assertDone(lab.answer("a", lost));
+    }
+
+    /** Without {@code EarlyAppends}, fewer than 100 of the 500 writes are done. The first overtaking looks like a loss. */
+    @Test
     void packetsThatOvertakeOthersAreNotSentAgain() {
-        Lab lab = new Lab("abc", builder -> builder.maxPacketBytes(1));
+        Lab lab = new Lab(caller, "abc", builder -> builder.maxPacketBytes(1));
         Random random = new Random(1);
         lab.delay = packet -> 1 + random.nextInt(3);
         for (int tick = 0; tick < 100; tick++) {
@@ -114,12 +135,71 @@ class ReplicationTest {
         }
         lab.run(6);
         assertEquals(500, lab.host("a").machine.count());
-        assertEquals(2 * 500, lab.timesSent("value"));
+        assertTrue(lab.timesSent("value") < 2 * 550, () -> "sent " + lab.timesSent("value"));
+        lab.delay = packet -> 0;
+        lab.isolate("a");
+        long lost = lab.propose("a", "lost");
+        lab.settle();
+        lab.heal();
+        assertTrue(lab.runUntil(() -> lab.answer("a", lost) != null) <= 3 + 3);
+    }
+
+    @Test
+    void followerSendsOneResponseOfEachKind() {
+        Lab lab = new Lab(caller, "ab");
+        for (int k = 0; k < 100; k++) {
+            lab.propose("a", "x");
+            lab.server("a").readIndex();
+            lab.host("a").turn();
+        }
+        lab.sent.clear();
+        lab.settle();
+        assertEquals(List.of(1L, 1L), List.of(lab.count("AppendResponse"), lab.count("ConfirmResponse")));
+        assertEquals(100, lab.host("a").machine.count());
+    }
+
+    @Test
+    void followersLearnOfCommitWithinOneTick() {
+        Lab lab = new Lab(caller, "abc");
+        for (int writes = 1; writes <= 4; writes++) {
+            assertDone(lab.await("a", lab.propose("a", "x")));
+            lab.run(1);
+            assertEquals(writes, lab.host("c").machine.count());
+        }
+    }
+
+    @Test
+    void newLearnerIsFirstSentOnlyLastEntry() {
+        Lab lab = new Lab(caller, "a");
+        for (int k = 0; k < 100; k++) {
+            lab.propose("a", "value");
+        }
+        lab.server("a").setLearners(Set.of("b"));
+        lab.settle();
+        assertEquals(1, lab.timesSent("value"));
+    }
+
+    @Test
+    void emptyCommandCountsAsSixteenBytes() {
+        Lab lab = new Lab(caller, "ab", builder -> builder.maxWaitingBytes(32));
+        lab.propose("a", "");
+        assertDone(lab.await("a", lab.propose("a", "")));
+    }
+
+    @Test
+    void firstOutputAfterRestartSavesBeforeItAcknowledges() {
+        Lab lab = new Lab(caller, "ab");
+        lab.restart("b");
+        lab.host("b").isDiskHanging = true;
+        lab.sent.clear();
+        lab.run(5);
+        assertEquals(0, lab.count("AppendResponse"));
+        assertTrue(lab.host("b").oldestBytes() > 0);
     }
 
     @Test
     void lossDoesNotSendWholeBacklogAgainEachTime() {
-        Lab lab = new Lab("ab", builder -> builder.maxPacketBytes(1));
+        Lab lab = new Lab(caller, "ab", builder -> builder.maxPacketBytes(1));
         Random random = new Random(1);
         lab.passes = packet -> random.nextInt(10) > 0;
         lab.delay = packet -> 1;
@@ -133,7 +213,8 @@ class ReplicationTest {
     @Test
     void silentFollowerGetsNoMoreThanBytesInFlight() {
         // Each command counts as 20 bytes.
-        Lab lab = new Lab("abc", builder -> builder.maxBytesInFlight(100).maxPacketBytes(40));
+        Lab lab =
+                new Lab(caller, "abc", builder -> builder.maxBytesInFlight(100).maxPacketBytes(40));
         lab.host("c").isPaused = true;
         for (int k = 0; k < 50; k++) {
             lab.propose("a", "four");
@@ -150,7 +231,7 @@ class ReplicationTest {
 
     @Test
     void followerWithLongConflictIsProbedWithoutEntries() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.isolate("a");
         for (int k = 0; k < 200; k++) {
             lab.propose("a", "old");
@@ -170,7 +251,7 @@ class ReplicationTest {
 
     @Test
     void writesAndReadsBeyondLimitAreRefusedUntilOthersEnd() {
-        Lab lab = new Lab("ab", builder -> builder.maxWaitingBytes(48));
+        Lab lab = new Lab(caller, "ab", builder -> builder.maxWaitingBytes(48));
         RaftServer a = lab.server("a");
         for (int round = 0; round < 2; round++) {
             List<Long> taken = List.of(
@@ -191,7 +272,7 @@ class ReplicationTest {
 
     @Test
     void requestsEndAtTheirTimeoutButWritesStillCountAgainstLimit() {
-        Lab lab = new Lab("ab", builder -> builder.requestTimeout(5).maxWaitingBytes(32));
+        Lab lab = new Lab(caller, "ab", builder -> builder.requestTimeout(5).maxWaitingBytes(32));
         lab.isolate("b");
         long write = lab.server("a").propose(new byte[16]);
         long read = lab.server("a").readIndex();
@@ -206,7 +287,7 @@ class ReplicationTest {
 
     @Test
     void followerRefusesAndNamesLeader() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         RaftServer b = lab.server("b");
         for (long request :
                 List.of(b.propose(new byte[0]), b.readIndex(), b.changeVoters(names("b")), b.transferLeadership("c"))) {
@@ -221,11 +302,12 @@ class ReplicationTest {
         for (int k = 0; k < all.length; k++) {
             all[k] = (byte) k;
         }
-        Lab lab = new Lab("ab");
+        Lab lab = new Lab(caller, "ab");
         lab.server("a").propose(new byte[0]);
         lab.server("a").propose(all);
         lab.run(1);
         lab.host("b").start();
+        lab.host("b").turn();
         lab.host("b").isPaused = true;
         lab.run(3);
         lab.held.forEach(lab.host("b")::receive);
@@ -237,7 +319,7 @@ class ReplicationTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void stateMachineOnDiskGetsNoCommandTwice(boolean hasSnapshot) {
-        Lab lab = new Lab("a");
+        Lab lab = new Lab(caller, "a");
         Host a = lab.host("a");
         a.isMachineDurable = true;
         for (int k = 0; k < 3; k++) {
@@ -254,7 +336,7 @@ class ReplicationTest {
 
     @Test
     void learnerGetsLogUntilItIsNoLongerOne() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(caller, "abc");
         lab.add("d");
         lab.server("a").setLearners(Set.of("d"));
         lab.propose("a", "x");

@@ -28,6 +28,12 @@ public class ServerPropertyTest {
         Statistics.label("a transfer is done")
                 .collect(cluster.transfersDone() > 0)
                 .coverage(checker -> checker.check(true).percentage(share -> share > 10));
+        Statistics.label("a server rejoins")
+                .collect(cluster.hasRejoined())
+                .coverage(checker -> checker.check(true).percentage(share -> share > 5));
+        Statistics.label("a server rejoins in an earlier term")
+                .collect(cluster.termsGoneBack() > 0)
+                .coverage(checker -> checker.check(true).count(count -> count > 0));
     }
 
     @Test

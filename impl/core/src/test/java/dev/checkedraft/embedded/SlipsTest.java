@@ -28,7 +28,7 @@ class SlipsTest {
     }
 
     private static Lab withWrites() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(Caller.STARTS, "abc");
         for (int k = 0; k < 3; k++) {
             assertDone(lab.await("a", lab.propose("a", "x")));
         }
@@ -40,7 +40,7 @@ class SlipsTest {
         Lab lab = withWrites();
         assertRefused(
                 "began with the voters [a, b, c]",
-                () -> RaftServer.builder("a", names("abcd")).start(lab.host("a").records, 0));
+                () -> RaftServer.builder("a", names("abcd")).start(lab.host("a").disk.records, 0));
         RaftServer d = RaftServer.builder("d", names("abcd")).start(List.of(), 0);
         d.campaign();
         Packet request = d.takeOutput().packets().get(0);
@@ -51,16 +51,16 @@ class SlipsTest {
 
     @Test
     void otherClusterWithSameServers() {
-        Lab one = new Lab("abc", builder -> builder.clusterName("one"));
-        Lab two = new Lab("abc", builder -> builder.clusterName("two"));
+        Lab one = new Lab(Caller.STARTS, "abc", builder -> builder.clusterName("one"));
+        Lab two = new Lab(Caller.STARTS, "abc", builder -> builder.clusterName("two"));
         assertRefused("cluster name", () -> two.server("b").receive(one.sent.get(0)));
-        assertRefused("in the cluster \"one\"", () -> two.builder("a").start(one.host("a").records, 0));
+        assertRefused("in the cluster \"one\"", () -> two.builder("a").start(one.host("a").disk.records, 0));
     }
 
     @Test
     void recordsThatAreNotWhole() {
         Lab lab = withWrites();
-        List<byte[]> records = lab.host("a").records;
+        List<byte[]> records = lab.host("a").disk.records;
         int last = records.size() - 1;
         assertRefused("saved by a", () -> lab.builder("b").start(records, 0));
         assertRefused("lacks a record", () -> lab.builder("a").start(records.subList(1, last), 0));
@@ -77,17 +77,17 @@ class SlipsTest {
     @Test
     void replacedRecordsMayStayInPart() {
         Lab lab = withWrites();
-        List<byte[]> records = new ArrayList<>(lab.host("a").records.subList(1, 3));
+        List<byte[]> records = new ArrayList<>(lab.host("a").disk.records.subList(1, 3));
         lab.host("a").compact();
         lab.settle();
-        records.addAll(lab.host("a").records);
+        records.addAll(lab.host("a").disk.records);
         assertEquals(4, lab.builder("a").start(records, 0).status().snapshotIndex());
     }
 
     @Test
     void followerThatHasLostItsRecords() {
         Lab lab = withWrites();
-        lab.host("c").records.clear();
+        lab.host("c").disk.records.clear();
         lab.host("c").start();
         assertSays(IllegalStateException.class, "c has acknowledged index 4 to a", () -> lab.run(3));
     }
@@ -103,7 +103,7 @@ class SlipsTest {
 
     @Test
     void clockThatGoesBack() {
-        Lab lab = new Lab("abc", 10);
+        Lab lab = new Lab(Caller.STARTS, "abc", 10);
         lab.run(5);
         lab.now--;
         assertSays(IllegalStateException.class, "gone back", lab.server("a")::readIndex);
@@ -113,7 +113,7 @@ class SlipsTest {
 
     @Test
     void packetsAndSnapshotsInWrongPlaces() {
-        Lab lab = new Lab("abc");
+        Lab lab = new Lab(Caller.STARTS, "abc");
         lab.host("c").crash();
         lab.await("a", lab.propose("a", "x"));
         lab.run(25);

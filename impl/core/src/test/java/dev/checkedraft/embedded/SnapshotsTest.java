@@ -2,6 +2,7 @@ package dev.checkedraft.embedded;
 
 import static dev.checkedraft.embedded.Lab.assertAnswer;
 import static dev.checkedraft.embedded.Lab.assertDone;
+import static dev.checkedraft.embedded.Lab.names;
 import static dev.checkedraft.server.Answer.Outcome.UNKNOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -12,11 +13,23 @@ import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compaction, and snapshots for followers. */
+@ParameterizedClass
+@EnumSource
 class SnapshotsTest {
+    @Parameter
+    Caller caller;
+
     private static void write(Lab lab, int ticks) {
         for (int k = 0; k < ticks; k++) {
             lab.propose("a", "x");
@@ -25,8 +38,8 @@ class SnapshotsTest {
     }
 
     /** c needs a snapshot. */
-    private static Lab withFollowerBehindSnapshot() {
-        Lab lab = new Lab("abc");
+    private Lab withFollowerBehindSnapshot() {
+        Lab lab = new Lab(caller, "abc");
         lab.host("c").crash();
         write(lab, 30);
         lab.host("a").compact();
@@ -37,7 +50,7 @@ class SnapshotsTest {
 
     @Test
     void followerThatLagsGetsEntriesAndLogIsStillCompacted() {
-        Lab lab = new Lab("abc", builder -> builder.maxBytesInFlight(17 * 5));
+        Lab lab = new Lab(caller, "abc", builder -> builder.maxBytesInFlight(17 * 5));
         lab.delay = packet -> packet.to().equals("c") ? 5 : 0;
         for (int k = 0; k < 50; k++) {
             write(lab, 1);
@@ -51,19 +64,100 @@ class SnapshotsTest {
         assertEquals(
                 Set.of(lab.server("a").status().snapshot()),
                 lab.host("a").snapshots.keySet());
-        assertEquals(1, lab.host("a").records.size());
+        lab.host("a").compact();
+        write(lab, 1);
+        assertEquals(1, lab.host("a").disk.state().entries().size());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 0", "6, 1"})
+    void logIsKeptOnlyUpToLimit(int writes, int snapshots) {
+        Lab lab = new Lab(caller, "abc", builder -> builder.maxKeptBytes(17 * 5));
+        lab.isolate("c");
+        for (int k = 0; k < writes; k++) {
+            write(lab, 1);
+            lab.host("a").compact();
+        }
+        lab.heal();
+        lab.run(10);
+        assertEquals(writes, lab.host("c").machine.count());
+        assertEquals(snapshots, lab.snapshotsSent());
+    }
+
+    /** c is down while all others compact, and then another leads. */
+    @ParameterizedTest
+    @CsvSource({"5, 0", "6, 1"})
+    void followerThatLacksOnlyTailGetsNoSnapshot(int writes, int snapshots) {
+        Lab lab = new Lab(caller, "abc", builder -> builder.tailBytes(17 * 5));
+        write(lab, 30);
+        lab.host("c").crash();
+        write(lab, writes);
+        lab.run(100);
+        names("ab").forEach(id -> lab.host(id).compact());
+        lab.await("a", lab.server("a").transferLeadership("b"));
+        lab.restart("c");
+        lab.run(10);
+        assertEquals(30 + writes, lab.host("c").machine.count());
+        assertEquals(snapshots, lab.snapshotsSent());
     }
 
     @Test
-    void logIsKeptOnlyUpToLimit() {
-        Lab lab = new Lab("abc", builder -> builder.maxKeptBytes(17 * 5));
-        lab.isolate("c");
-        write(lab, 1);
+    void newestSnapshotIsSentAfterCopyHasFailed() {
+        Lab lab = withFollowerBehindSnapshot();
+        String damaged = lab.server("a").status().snapshot();
+        lab.passes = packet -> !damaged.equals(packet.snapshot());
+        write(lab, 10);
         lab.host("a").compact();
-        write(lab, 4);
-        assertEquals(0, lab.server("a").status().snapshotIndex());
-        write(lab, 1);
-        assertEquals(2, lab.server("a").status().snapshotIndex());
+        assertTrue(lab.runUntil(() -> lab.host("c").machine.count() == 40) <= 20);
+    }
+
+    /** The copy from a arrives when b leads, or while c is in a later term and knows no leader. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void copyIsUsedWhoeverLeads(boolean knowsLeader) {
+        Lab lab = withFollowerBehindSnapshot();
+        lab.host("b").compact();
+        lab.passes = packet -> packet.snapshot() == null;
+        lab.reportsSnapshots = false;
+        write(lab, 5);
+        assertDone(lab.await("a", lab.server("a").transferLeadership("b")));
+        if (!knowsLeader) {
+            lab.restart("c");
+        }
+        lab.release(packet -> packet.snapshot() != null && packet.from().equals("a"));
+        assertEquals(knowsLeader ? 35 : 0, lab.host("c").machine.count());
+        lab.run(3);
+        assertEquals(35, lab.host("c").machine.count());
+        assertEquals(1, lab.host("c").snapshots.size());
+    }
+
+    @Test
+    void lateCopyThatIsTooOldIsGivenUp() {
+        Lab lab = withFollowerBehindSnapshot();
+        lab.passes = packet -> packet.snapshot() == null;
+        write(lab, 5);
+        lab.host("b").compact();
+        assertDone(lab.await("a", lab.server("a").transferLeadership("b")));
+        lab.release(packet -> packet.snapshot() != null && packet.from().equals("a"));
+        assertEquals(0, lab.host("c").machine.count());
+        lab.heal();
+        lab.runUntil(() -> lab.host("c").machine.count() == 35);
+        assertEquals(1, lab.host("c").snapshots.size());
+    }
+
+    @Test
+    void followerThatIsNoLongerWantedGetsNoFurtherSnapshot() {
+        Lab lab = new Lab(caller, "a");
+        write(lab, 3);
+        lab.host("a").compact();
+        lab.add("b");
+        lab.passes = packet -> packet.snapshot() == null;
+        lab.server("a").setLearners(Set.of("b"));
+        lab.run(5);
+        lab.server("a").setLearners(Set.of());
+        lab.run(100);
+        assertEquals(1, lab.snapshotsSent());
+        assertEquals(Map.of(), lab.server("a").status().followers());
     }
 
     @Test
@@ -131,8 +225,8 @@ class SnapshotsTest {
     }
 
     @Test
-    void writeWhoseCommandIsReplacedBySnapshotIsNotDone() {
-        Lab lab = new Lab("abc");
+    void writeIsDoneOnlyTogetherWithItsCommand() {
+        Lab lab = new Lab(caller, "abc");
         lab.passes = packet -> !packet.to().equals("a");
         long write = lab.propose("a", "x");
         lab.settle();
@@ -145,7 +239,12 @@ class SnapshotsTest {
         acknowledgements.forEach(lab.host("a")::receive);
         lab.host("a").receive(snapshot);
         lab.host("a").turn();
-        assertAnswer(UNKNOWN, Reason.NOT_LEADER, lab.answer("a", write));
+        if (caller == Caller.STARTS) {
+            assertAnswer(UNKNOWN, Reason.NOT_LEADER, lab.answer("a", write));
+        } else {
+            // The command is applied while the snapshot still waits for its Save.
+            assertDone(lab.answer("a", write));
+        }
         assertEquals(1, lab.host("a").machine.count());
     }
 
@@ -153,15 +252,13 @@ class SnapshotsTest {
     private static Host.Parcel snapshotFor(Lab lab, String id) {
         Host host = lab.host(id);
         RaftServer real = host.server;
-        List<byte[]> records = List.copyOf(host.records);
-        host.machine = Host.Machine.EMPTY;
-        host.server = lab.builder(id).start(List.of(), 0);
-        host.isPaused = false;
+        Disk disk = host.disk;
+        host.disk = new Disk();
+        host.start();
         lab.passes = packet -> packet.snapshot() == null;
         lab.runUntil(() -> lab.snapshotsSent() > 0);
         host.server = real;
-        host.records.clear();
-        host.records.addAll(records);
+        host.disk = disk;
         return lab.held.get(lab.held.size() - 1);
     }
 

@@ -1,0 +1,135 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.LogChange;
+import java.util.List;
+
+/** The bytes of a {@link Save}. A change needs a new format, and a reader for the old one. */
+final class SaveCodec {
+    /** A record of a started server. If it has a base, its log begins right after the snapshot. */
+    private static final int OF_START = 65;
+
+    /** A record of an opened server: the values of its header, then its entries. */
+    private static final int RECORD = 66;
+
+    private static final int HEADER = 67;
+
+    private SaveCodec() {}
+
+    static byte[] encode(Save save) {
+        return save.isOfStart
+                ? encodeOfStart(save)
+                : header(RECORD, save).entries(save.log.entries()).finish();
+    }
+
+    static Save decode(byte[] bytes) {
+        if (bytes.length > 0 && bytes[0] == OF_START) {
+            return decodeOfStart(bytes);
+        }
+        Decoder in = new Decoder(bytes, RECORD);
+        Save header = header(in);
+        List<Entry> entries = in.entries();
+        in.finish();
+        long from = header.from() - entries.size();
+        if (from < header.firstIndex()) {
+            throw in.malformed("no entry below index " + header.firstIndex());
+        }
+        return header.with(header.base(), new LogChange(from, entries));
+    }
+
+    static byte[] encodeHeader(Save save) {
+        return header(HEADER, save).finish();
+    }
+
+    /** Returns a Save without entries, at the end of the log. */
+    static Save decodeHeader(byte[] bytes) {
+        try {
+            Decoder in = new Decoder(bytes, HEADER);
+            Save header = header(in);
+            in.finish();
+            return header;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("cannot read the header of a Save: " + e.getMessage(), e);
+        }
+    }
+
+    private static Encoder header(int format, Save save) {
+        Save.Base base = save.base();
+        StoredSnapshot snapshot = base.snapshot();
+        Encoder out = new Encoder(format).number(save.number);
+        owner(out, base.owner()).flag(base.hasRejoined()).prefix(base.prefix());
+        out.number(snapshot.index()).number(snapshot.lastCommand()).optionalName(snapshot.name());
+        return termVoteAndPromise(out, save).number(save.lastIndex());
+    }
+
+    private static Save header(Decoder in) {
+        long number = in.number();
+        Save.Base base = new Save.Base(
+                owner(in), in.flag(), in.prefix(), new StoredSnapshot(in.number(), in.number(), in.optionalName()));
+        Save save =
+                new Save(number, base, hardState(in), in.number(), new LogChange(in.number() + 1, List.of()), false);
+        StoredSnapshot snapshot = base.snapshot();
+        if (snapshot.index() < base.prefix().index()
+                || snapshot.index() > save.lastIndex()
+                || snapshot.lastCommand() > snapshot.index()
+                || (snapshot.index() == 0 && snapshot.name() != null)) {
+            throw in.malformed("a snapshot within the log");
+        }
+        return save;
+    }
+
+    private static byte[] encodeOfStart(Save save) {
+        Save.Base base = save.base;
+        Encoder out = new Encoder(OF_START).number(save.number).flag(base != null);
+        if (base != null) {
+            owner(out, base.owner()).prefix(base.prefix());
+            String name = base.snapshot().name();
+            if (name != null) {
+                out.text(name);
+            }
+        }
+        return termVoteAndPromise(out, save)
+                .number(save.from())
+                .entries(save.log.entries())
+                .finish();
+    }
+
+    private static Save decodeOfStart(byte[] bytes) {
+        Decoder in = new Decoder(bytes, OF_START);
+        Save save = new Save(
+                in.number(),
+                in.flag() ? baseOfStart(in) : null,
+                hardState(in),
+                in.number(),
+                new LogChange(in.number(), in.entries()),
+                true);
+        in.finish();
+        return save;
+    }
+
+    private static Save.Base baseOfStart(Decoder in) {
+        Owner owner = owner(in);
+        Prefix prefix = in.prefix();
+        return new Save.Base(
+                owner, false, prefix, new StoredSnapshot(prefix.index(), prefix.index() == 0 ? null : in.name()));
+    }
+
+    private static Encoder owner(Encoder out, Owner owner) {
+        return out.text(owner.id()).text(owner.clusterName()).names(owner.firstVoters());
+    }
+
+    private static Owner owner(Decoder in) {
+        return new Owner(in.name(), in.text(), Names.voters(in.names()));
+    }
+
+    private static Encoder termVoteAndPromise(Encoder out, Save save) {
+        return out.number(save.hardState.currentTerm())
+                .optionalName(save.hardState.votedFor())
+                .number(save.promise);
+    }
+
+    private static HardState hardState(Decoder in) {
+        return new HardState(in.number(), in.optionalName());
+    }
+}

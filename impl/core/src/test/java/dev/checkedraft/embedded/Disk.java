@@ -1,0 +1,75 @@
+package dev.checkedraft.embedded;
+
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.server.LogEntry;
+import dev.checkedraft.server.Output;
+import dev.checkedraft.server.Save;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** What a {@link Host} has made durable of its server, in memory: records, or a header and rows. */
+final class Disk {
+    final List<byte[]> records = new ArrayList<>();
+    Consumer<byte[]> onAppend = record -> {};
+    private final List<Long> lastIndexes = new ArrayList<>();
+    private final NavigableMap<Long, LogEntry> rows = new TreeMap<>();
+    private byte[] header = null;
+    private long firstIndex = 0;
+
+    /** The whole state; null if nothing is saved. */
+    Save state() {
+        if (header != null) {
+            return Save.of(header, rows.values());
+        }
+        return records.isEmpty() ? null : Save.sum(records);
+    }
+
+    void write(Output ofStart) {
+        byte[] record = ofStart.record();
+        if (ofStart.replacesEarlierRecords()) {
+            records.clear();
+        }
+        if (record != null) {
+            records.add(record);
+        }
+    }
+
+    /** Writes a Save, and deletes all that it frees. */
+    void write(Save save, Caller caller) {
+        assertTrue(save.firstIndex() >= firstIndex, "the first index falls");
+        firstIndex = save.firstIndex();
+        if (caller == Caller.OPENS_TABLE) {
+            writeToTable(save);
+        } else {
+            append(save);
+        }
+    }
+
+    private void append(Save save) {
+        while (lastIndexes.size() < records.size()) {
+            lastIndexes.add(Save.decode(records.get(lastIndexes.size())).lastIndex());
+        }
+        for (int k = records.size() - 1; k >= 0; k--) {
+            if (lastIndexes.get(k) < firstIndex) {
+                records.remove(k);
+                lastIndexes.remove(k);
+            }
+        }
+        records.add(save.encode());
+        onAppend.accept(save.encode());
+    }
+
+    private void writeToTable(Save save) {
+        header = save.header();
+        rows.tailMap(save.from()).clear();
+        for (LogEntry entry : save.entries()) {
+            rows.put(entry.index(), LogEntry.of(entry.index(), entry.term(), entry.isCommand(), entry.bytes()));
+        }
+        rows.headMap(firstIndex).clear();
+        records.clear();
+    }
+}
