@@ -5,6 +5,8 @@ import dev.checkedraft.server.Command;
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.Save;
+import dev.checkedraft.server.ServerBuilder;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -20,20 +22,31 @@ public final class Counters {
     static final Map<String, Node> UP = new TreeMap<>();
 
     static final class Node {
+        final ServerBuilder builder;
         final List<byte[]> records = new ArrayList<>(); // on disk
         final Map<String, Long> snapshots = new HashMap<>(); // on disk
         final Map<Long, Consumer<Answer>> clients = new HashMap<>();
         RaftServer server;
         long counter; // the state machine
 
-        void start(String id) {
-            counter = 0; // it is in memory, so it starts empty, at index 0
-            clients.clear();
-            server = RaftServer.builder(id, FIRST_VOTERS).start(records, 0);
-            UP.put(id, this);
+        Node(String id) {
+            builder = RaftServer.builder(id, FIRST_VOTERS);
         }
 
-        String save(long snapshot) {
+        void start() {
+            counter = 0; // it is in memory, so it starts empty, at index 0
+            clients.clear();
+            server = records.isEmpty() ? builder.rejoin(UUID.randomUUID()) : builder.open(Save.sum(records), 0);
+            UP.put(server.status().id(), this);
+        }
+
+        void write(Save save) {
+            records.add(save.encode()); // and sync
+            records.subList(0, records.size() - 1)
+                    .removeIf(record -> Save.decode(record).lastIndex() < save.firstIndex());
+        }
+
+        String store(long snapshot) {
             String name = UUID.randomUUID().toString();
             snapshots.put(name, snapshot);
             return name;
@@ -42,19 +55,20 @@ public final class Counters {
         void tick() {
             server.tick();
             Output output = server.takeOutput();
-            byte[] record = output.record();
-            if (record != null) records.add(record); // and sync
-            if (output.replacesEarlierRecords())
-                records.subList(0, records.size() - 1).clear();
+            if (output.save() != null) { // a real program writes on another thread, and goes on at once
+                write(output.save());
+                server.saved(output.save());
+            }
             output.packets().forEach(this::send);
             if (output.restore() != null) counter = snapshots.get(output.restore());
             for (Command command : output.commands()) {
                 counter += command.bytes()[0];
-                if (command.index() % 10 == 0) server.compact(command.index(), save(counter));
+                if (command.index() % 10 == 0) server.compact(command.index(), store(counter));
             }
             for (Answer answer : output.answers())
                 clients.remove(answer.request()).accept(answer);
             output.unusedSnapshots().forEach(snapshots::remove);
+            if (output.wantsSnapshot()) server.offerSnapshot(output.appliedIndex(), store(counter));
         }
 
         void send(Packet packet) {
@@ -63,7 +77,7 @@ public final class Counters {
             if (packet.snapshot() == null) {
                 if (to != null) to.server.receive(copy);
             } else {
-                if (to != null) to.server.receiveSnapshot(copy, to.save(snapshots.get(packet.snapshot())));
+                if (to != null) to.server.receiveSnapshot(copy, to.store(snapshots.get(packet.snapshot())));
                 server.reportSnapshot(packet);
             }
         }
@@ -83,12 +97,16 @@ public final class Counters {
     }
 
     public static void main(String[] args) {
-        FIRST_VOTERS.forEach(id -> new Node().start(id));
-        Node c = UP.remove("c"); // c is down, and misses 25 writes
+        for (String id : FIRST_VOTERS) {
+            Node node = new Node(id);
+            node.write(node.builder.create()); // once, when the cluster is founded
+            node.start();
+        }
         for (int k = 0; k < 25; k++) ask(server -> server.propose(new byte[] {2}));
+        new Node("c").start(); // c has lost its disk, and rejoins
+        while (UP.get("c").counter < 50) UP.values().forEach(Node::tick);
         UP.remove("a");
-        UP.get("b").start("b"); // b restarts from its records and its snapshot
-        c.start("c"); // c needs that snapshot, and b needs c for a quorum
+        UP.get("b").start(); // b restarts from its records and its snapshot, and needs c for a quorum
         System.out.println(ask(RaftServer::readIndex)); // 50
     }
 }
