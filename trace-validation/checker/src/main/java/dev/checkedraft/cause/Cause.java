@@ -1,6 +1,7 @@
 package dev.checkedraft.cause;
 
 import dev.checkedraft.drive.RunHistory.Moment;
+import dev.checkedraft.drive.RunMonitor;
 import dev.checkedraft.drive.RunResult;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.safety.rules.Rule;
@@ -13,7 +14,7 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The step at which a server has done what later loses a value or breaks a rule. Deviations before it are often harmless, and
+ * The step at which a server has done what loses a value, makes a read stale or breaks a rule. Deviations before it are often harmless, and
  * those after it only follow from it.
  *
  * @param text a sentence that begins with the server's name
@@ -52,8 +53,10 @@ public record Cause(int node, int step, String text, String rule, int shown) {
         CommitMissteps commits = new CommitMissteps(past, sink);
         MemberMissteps members = new MemberMissteps(past, sink);
         Skips skips = new Skips(past, sink);
+        List<Event> events = new ArrayList<>();
         for (Moment moment : moments) {
             Event event = past.add(moment);
+            events.add(event);
             elections.examine(event);
             if (knowsLogs) {
                 logs.examine(event);
@@ -62,12 +65,17 @@ public record Cause(int node, int step, String text, String rule, int shown) {
             }
             skips.examine(event);
         }
-        Optional<Misstep> cause = loss == null
-                ? ofRule(missteps, finding, past)
-                : missteps.stream()
-                        .map(Found::misstep)
-                        .filter(misstep -> misstep.endangers().test(loss.index()))
-                        .findFirst();
+        Optional<Misstep> cause;
+        if (finding.name().equals(RunMonitor.STALE_READ)) {
+            cause = Optional.ofNullable(ReadMissteps.find(past, events, blamed(finding)));
+        } else if (loss == null) {
+            cause = ofRule(missteps, finding, past);
+        } else {
+            cause = missteps.stream()
+                    .map(Found::misstep)
+                    .filter(misstep -> misstep.endangers().test(loss.index()))
+                    .findFirst();
+        }
         return cause.map(misstep -> new Cause(
                         misstep.event().node,
                         misstep.event().step(),
@@ -75,6 +83,11 @@ public record Cause(int node, int step, String text, String rule, int shown) {
                         misstep.rule(),
                         misstep.shown().step()))
                 .orElse(null);
+    }
+
+    /** The server whose name the text of a finding begins with. */
+    private static String blamed(Failure finding) {
+        return finding.text().split("[ ,]", 2)[0];
     }
 
     /**
@@ -93,8 +106,7 @@ public record Cause(int node, int step, String text, String rule, int shown) {
             long end = past.longestLog() + 1;
             fitting = fitting.filter(misstep -> LongStream.rangeClosed(1, end).anyMatch(misstep.endangers()));
         } else {
-            String blamed = finding.text().split("[ ,]", 2)[0];
-            fitting = fitting.filter(misstep -> misstep.event().name.equals(blamed));
+            fitting = fitting.filter(misstep -> misstep.event().name.equals(blamed(finding)));
         }
         return rule == Rule.COMMIT ? fitting.findFirst() : fitting.reduce((earlier, later) -> later);
     }

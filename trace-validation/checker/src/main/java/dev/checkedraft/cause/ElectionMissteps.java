@@ -147,7 +147,8 @@ final class ElectionMissteps {
         granted.computeIfAbsent(new InTerm(response.to(), term), first -> new HashSet<>())
                 .add(event.name);
         Position own = end(event.logBefore);
-        if (request != null && past.knowsLogs) {
+        // A vote that comes after the election, as for a repeated request, has no part in it.
+        if (request != null && past.knowsLogs && !leaders.contains(new InTerm(request.from(), term))) {
             Position theirs = new Position(request.logTerm(), request.logIndex());
             if (!theirs.isAtLeast(own)) {
                 found.add(
@@ -176,8 +177,8 @@ final class ElectionMissteps {
         if (first == null || first.candidate.equals(candidate)) {
             return;
         }
-        // A candidate may give its own vote to another one, unless it goes on to win.
-        LongPredicate endangers = first.candidate.equals(event.name) ? ifLeads(event.name, term) : index -> true;
+        // A second vote loses nothing unless it gives the term two leaders.
+        LongPredicate endangers = ifLeads(first.candidate, term).and(ifLeads(candidate, term));
         Consumer<Misstep> add =
                 its -> found.add(Topic.VOTE, new Misstep(its.event(), its.text(), its.rule(), endangers));
         String vote = "vote for " + first.candidate + " in term " + term;

@@ -55,6 +55,8 @@ final class MemberMissteps {
                 || !event.logBefore.lacks(last.commit, last.log.termAt(last.commit))
                 || own.equals(other)) {
             return;
+        } else if (own.overlap(other) && own.overlap(last.after.voters())) {
+            return; // each of its quorums has a server with the entry, so the election has another fault
         }
         String text = "is elected by its voters " + own + inLog(event.logBefore, own) + ", although it lacks "
                 + last.log.describe(last.commit) + ". " + last.name + " committed that in step " + last.step()

@@ -1,7 +1,6 @@
 package dev.checkedraft.conform.mutants;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
@@ -109,7 +108,10 @@ class TimingBugsTest {
         ConformReport report = test(OldNumber::new, isDescribed, ConformOptions.DEFAULT.runs());
         assertEquals(Grade.LOSES_DATA, report.grade(), report::text);
         assertEquals("StaleRead", report.findings().get(0).name(), report::text);
-        assertTrue(report.details().stream().noneMatch(line -> line.startsWith("cause")), report.details()::toString);
+        assertEquals(
+                isDescribed,
+                report.details().stream().anyMatch(line -> line.contains("a request from before that read")),
+                report.details()::toString);
     }
 
     @Test

@@ -1,0 +1,133 @@
+package dev.checkedraft.cause;
+
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.NodeIds;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Finds what a leader has taken for a quorum when it answers a stale read. */
+final class ReadMissteps {
+    private final Past past;
+    private final Event read;
+    private final Event answer;
+    private final Voters voters;
+
+    /** The voters that have responded to a request that was sent after the read arrived, and the leader if it is one. */
+    private final Set<String> confirming = new TreeSet<>();
+
+    /** The same servers without a vote, apart from the leader. */
+    private final Set<String> withoutVote = new TreeSet<>();
+
+    /** The voters whose responses have arrived after the read, but are to earlier requests. */
+    private final Set<String> early = new TreeSet<>();
+
+    private ReadMissteps(Past past, Event read, Event answer) {
+        this.past = past;
+        this.read = read;
+        this.answer = answer;
+        this.voters = read.before.voters();
+    }
+
+    /**
+     * Finds the misstep of a stale answer.
+     *
+     * @param events all events up to the step of a stale answer
+     * @param server the name of the server that answers
+     * @return null if its server is not known to have led, or may have had the confirmations of a quorum
+     */
+    static @Nullable Misstep find(Past past, List<Event> events, String server) {
+        Event answer = past.last(NodeIds.number(server), any -> true);
+        Event read = answer == null ? null : firstStaleRead(events, answer);
+        return answer == null || read == null || !(read.before.isReported() && read.before.leads())
+                ? null
+                : new ReadMissteps(past, read, answer).misstep();
+    }
+
+    /** The first read at the server of an answer that this answer can be stale for. No later one has more confirmations. */
+    private static @Nullable Event firstStaleRead(List<Event> events, Event answer) {
+        boolean isBehind = false;
+        for (Event event : events) {
+            isBehind |= event.moment.applied.stream()
+                    .anyMatch(value ->
+                            value.index() > answer.commit && !value.value().isEmpty());
+            Decision decision = event.moment.decision;
+            if (isBehind
+                    && event.node == answer.node
+                    && decision != null
+                    && ClusterRun.input(decision) instanceof Decision.Read) {
+                return event;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable Misstep misstep() {
+        collectResponses();
+        if (Past.isQuorum(read, confirming) || Past.isQuorum(answer, confirming)) {
+            return null;
+        }
+        String text = "answers the read of step " + read.step() + " with "
+                + (confirming.isEmpty()
+                        ? "no confirmation"
+                        : "only the confirmations of " + String.join(", ", confirming))
+                + (past.hasMembers ? past.outOf(read) : ", of " + past.servers + " servers");
+        if (!voters.include(answer.name) && sufficeWith(1)) {
+            return new Misstep(
+                    answer,
+                    text + Past.notAVoter(read),
+                    "A leader that has removed itself does not count itself in a quorum (4.2.2 of the thesis).");
+        } else if (!withoutVote.isEmpty() && sufficeWith(withoutVote.size())) {
+            return new Misstep(
+                    answer,
+                    text + ". It has also heard from " + String.join(", ", withoutVote) + ", without a vote",
+                    "Only voters confirm a read: the others have no part in electing the next leader (4.2.1, 6.4 of the thesis).");
+        } else if (!early.isEmpty() && sufficeWith(early.size())) {
+            return new Misstep(
+                    answer,
+                    text + ". It has also heard from " + String.join(", ", early)
+                            + ", but in response to a request from before that read",
+                    "Only responses to requests that were sent after a read has arrived confirm it (6.4 of the thesis).");
+        }
+        return new Misstep(
+                answer,
+                text,
+                "Before it answers a read, a leader learns from a quorum that it has not been replaced (8).");
+    }
+
+    /** Whether the confirmations would be a majority with so many more. */
+    private boolean sufficeWith(int more) {
+        return voters.sets().stream()
+                .allMatch(set -> 2 * (set.stream().filter(confirming::contains).count() + more) > set.size());
+    }
+
+    private void collectResponses() {
+        if (voters.include(answer.name)) {
+            confirming.add(answer.name);
+        }
+        for (Event event : past.of(answer.node)) {
+            Event response = event.step() < read.step() ? null : past.senderFor(event);
+            if (response == null || (response.after.isReported() && response.after.term() > event.after.term())) {
+                continue;
+            }
+            boolean isVoter = voters.include(response.name);
+            if (followsRead(response)) {
+                (isVoter ? confirming : withoutVote).add(response.name);
+            } else if (isVoter) {
+                early.add(response.name);
+            }
+        }
+        early.removeAll(confirming);
+    }
+
+    /** Whether the server of an event has by then got a message that the leader has sent since the read arrived. */
+    private boolean followsRead(Event response) {
+        return past.of(response.node).stream()
+                .filter(event -> event.step() <= response.step())
+                .map(past::senderFor)
+                .anyMatch(request -> request != null && request.node == read.node && request.step() >= read.step());
+    }
+}
