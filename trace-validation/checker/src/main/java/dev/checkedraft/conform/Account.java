@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** How a finding has come about: the lost value, the step that has caused it, and the milder findings of its run that matter. */
@@ -29,8 +30,8 @@ final class Account {
         this.failed = failed;
         Failure failure = failed.failure();
         RunResult run = failed.result();
-        boolean losesValue =
-                failure.grade() == Grade.LOSES_DATA && !failure.name().equals(RunMonitor.STALE_READ);
+        boolean isStaleRead = failure.name().equals(RunMonitor.STALE_READ);
+        boolean losesValue = failure.grade() == Grade.LOSES_DATA && !isStaleRead;
         Loss lost = losesValue ? Loss.find(run.history(), failure.step()) : null;
         Cause found = failure.isAtLeast(Grade.UNSAFE) ? Cause.find(run, failure, lost) : null;
         loss = lost;
@@ -50,12 +51,33 @@ final class Account {
                 .filter(other -> found == null
                         || run.setup().voters() > 0
                         || (other.step() <= lastSignOf(found, run) && isAt(run, other, found.node())))
+                .filter(other -> found == null || !isStaleRead || other.step() == failure.step())
                 .toList();
         milder.addAll(deviations.subList(Math.max(0, deviations.size() - MOST_DEVIATIONS), deviations.size()));
     }
 
     boolean explainsLoss() {
         return failed.failure().grade() == Grade.LOSES_DATA && cause != null;
+    }
+
+    /** Tells the findings of different bugs apart, as far as possible: by the rule of the cause, or else by the name. */
+    String kind() {
+        return failed.failure().grade() + ": "
+                + (cause == null ? failed.failure().name() : cause.rule());
+    }
+
+    /** The names of the milder findings that matter. */
+    List<String> namesOfMilder() {
+        return milder.stream().map(Failure::name).toList();
+    }
+
+    /** Whether the run has one of these findings, and no other deviations explain its harm in their place. */
+    boolean followsFrom(Set<String> names) {
+        boolean hasOne = failed.result().findings().all().stream()
+                .anyMatch(other -> other.step() <= failed.failure().step() && names.contains(other.name()));
+        return hasOne
+                && (milder.stream().anyMatch(other -> names.contains(other.name()))
+                        || milder.stream().noneMatch(other -> other.grade() == Grade.DEVIATES));
     }
 
     /** What a crash has lost only shows in the restart after it. */

@@ -256,8 +256,10 @@ public final class Conformance {
         clusters.forEach(cluster -> harms.addAll(cluster.harms()));
         Investigation started = investigation;
         List<FailedRun> findings = new ArrayList<>(started == null ? List.of() : started.finished());
-        for (FailedRun failed : failures.findingsWithWorst(harms)) {
-            if (findings.stream().noneMatch(other -> other.failure().isSameFinding(failed.failure()))) {
+        List<FailedRun> unshortened = new ArrayList<>(started == null ? List.of() : started.searched());
+        unshortened.addAll(failures.findingsWithWorst(harms));
+        for (FailedRun failed : unshortened) {
+            if (findings.stream().noneMatch(failed::isOfSameBug)) {
                 findings.add(failed.withNote(note));
             }
         }
@@ -391,7 +393,7 @@ public final class Conformance {
         return inProtocolOfPort(test -> test.replayed(schedule, true));
     }
 
-    /** Like {@link #replay(Schedule)}, but searches for harm after a finding, as a test does. */
+    /** Like {@link #replay(Schedule)}, but searches for harm that follows from its findings. */
     public ConformReport searchFrom(Schedule schedule) throws InterruptedException {
         return inProtocolOfPort(test -> {
             test.searchesAfterReplay = true;
@@ -418,8 +420,7 @@ public final class Conformance {
                     .map(failed -> new FailedRun(0, failed.failure(), result, replay.notes()))
                     .toList();
             if (searchesAfterReplay && !findings.isEmpty()) {
-                findings = withHarms(
-                        new Investigation(second, options, eventListener).withSearch(findings, List.of()), second);
+                findings = withHarms(new Investigation(second, options, eventListener).pursued(findings), second);
             }
             return reports.of(findings, null, () -> reports.replayed(schedule, result, replay.notes()))
                     .withDetails(found.knownLines());

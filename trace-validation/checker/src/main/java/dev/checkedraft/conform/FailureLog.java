@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Collects the findings of all runs of a test, and decides when the test has found enough. Thread-safe. */
@@ -18,6 +19,8 @@ final class FailureLog {
 
     /** For each name and grade, the first run that has such a finding, and the number of runs. */
     private final Map<String, Found> found = new TreeMap<>();
+    /** If the test goes on after its first finding, the first loss of each {@linkplain Account#kind kind}. */
+    private final Map<String, FailedRun> losses = new TreeMap<>();
     /** The test ends after this run. */
     private int lastRun = Integer.MAX_VALUE;
 
@@ -35,6 +38,13 @@ final class FailureLog {
 
         FailedRun(int run, Failure failure, RunResult result) {
             this(run, failure, result, List.of());
+        }
+
+        /** Whether another finding has the same name and grade, and in a loss also the same kind of cause. */
+        boolean isOfSameBug(FailedRun other) {
+            return failure.isSameFinding(other.failure)
+                    && (!failure.isAtLeast(Grade.LOSES_DATA)
+                            || new Account(this).kind().equals(new Account(other).kind()));
         }
 
         FailedRun withNote(String note) {
@@ -65,6 +75,9 @@ final class FailureLog {
             FailedRun failed = new FailedRun(run, failure, result.upTo(failure));
             String key = failure.name() + (isUndecidedRun(failure) ? " run" : " " + failure.grade());
             found.merge(key, new Found(failed, 1), Found::plus);
+            if (options.known() != null && failure.isAtLeast(Grade.LOSES_DATA)) {
+                losses.merge(new Account(failed).kind(), failed, (old, now) -> now.run < old.run ? now : old);
+            }
             if (endsTest(failure)) {
                 lastRun = Math.min(lastRun, run);
             }
@@ -110,11 +123,14 @@ final class FailureLog {
         return lastRun < Integer.MAX_VALUE;
     }
 
-    /** The first finding of each name and grade that is not known, the worst first. */
+    /** The first finding of each name and grade and the first loss of each kind, unless known, the worst first. */
     synchronized List<FailedRun> findings() {
+        List<FailedRun> firsts = found.values().stream().map(Found::first).toList();
+        Stream<FailedRun> furtherLosses = losses.values().stream()
+                .filter(loss -> firsts.stream()
+                        .noneMatch(first -> first.run == loss.run && first.failure.equals(loss.failure)));
         // Which runs after the last one were begun depends on the threads.
-        return found.values().stream()
-                .map(Found::first)
+        return Stream.concat(firsts.stream(), furtherLosses)
                 .filter(failed -> failed.run <= lastRun && !isKnown(failed.failure))
                 .sorted(FailedRun.WORST_FIRST)
                 .toList();

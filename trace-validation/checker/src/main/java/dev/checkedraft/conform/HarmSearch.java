@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -28,23 +29,35 @@ final class HarmSearch {
     /** The first runs have no slices, and only three servers if possible, so that their schedules are easy to read. */
     private static final int SIMPLE_RUNS = 150;
 
+    /** One run in this many plays a {@link Situation}, unless the runs are shared among findings. */
+    private static final int SITUATION_EVERY = 8;
+
     private final TestCluster cluster;
     private final ConformOptions options;
     private final Rng rng;
+    /** Draws the situations, so that the other runs do not depend on which of them fit the Raft. */
+    private final Rng ofSituations;
     /** By the name of a finding, schedules that end in it: those that break a rule, and the others. */
     private final Map<String, List<LinkedSchedule>> unsafe = new TreeMap<>();
 
     private final Map<String, List<LinkedSchedule>> deviating = new TreeMap<>();
 
+    /** Whether runs that end in a finding of this name are continued. */
+    private Predicate<String> isOpen = name -> true;
+
     /** The grade of the worst finding so far. */
     private Grade worst = Grade.DEVIATES;
 
+    /** The runs so far, apart from the situations. */
     private int runs = 0;
+
+    private int situations = 0;
 
     HarmSearch(TestCluster cluster, ConformOptions options) {
         this.cluster = cluster;
         this.options = options;
         this.rng = new Rng(options.seed());
+        this.ofSituations = new Rng(~options.seed());
     }
 
     /** Keeps the beginning of a run, up to one of its findings. */
@@ -56,7 +69,7 @@ final class HarmSearch {
                 .filter(item -> !(ClusterRun.input(item.decision()) instanceof Send))
                 .toList();
         boolean isUnsafe = finding.grade() == Grade.UNSAFE && items.equals(schedule.items());
-        if (items.isEmpty() || !(isUnsafe || finding.grade() == Grade.DEVIATES)) {
+        if (items.isEmpty() || !isOpen.test(finding.name()) || !(isUnsafe || finding.grade() == Grade.DEVIATES)) {
             return;
         }
         List<LinkedSchedule> alike =
@@ -68,9 +81,16 @@ final class HarmSearch {
         alike.add(schedule.with(items));
     }
 
+    /** From now on, continues only the runs that end in some findings. */
+    void continueOnly(Predicate<String> names) {
+        isOpen = isOpen.and(names);
+        unsafe.keySet().removeIf(names.negate());
+        deviating.keySet().removeIf(names.negate());
+    }
+
     /** The number of runs so far. */
     int runs() {
-        return runs;
+        return runs + situations;
     }
 
     /**
@@ -85,8 +105,8 @@ final class HarmSearch {
         worst = toBeat;
         RunResult best = null;
         while (cluster.cost() < end && !worst.isAtLeast(enough)) {
-            runs++;
-            RunResult result = nextRun();
+            RunResult situation = (runs + situations) % SITUATION_EVERY == SITUATION_EVERY - 1 ? situation() : null;
+            RunResult result = situation == null ? nextRun() : situation;
             Failure failure = result.failure();
             Grade grade = failure == null ? null : failure.grade();
             if (failure == null || grade == null) {
@@ -103,7 +123,33 @@ final class HarmSearch {
         return best;
     }
 
+    /**
+     * Makes one run of a search that goes on after a loss. A third each are situations, new stories, and continuations. All
+     * names get the same share of these, whatever their grades, so that one bug does not capture the search.
+     */
+    RunResult sharedRun() throws InterruptedException {
+        int part = rng.below(3);
+        RunResult situation = part == 0 ? situation() : null;
+        if (situation != null) {
+            return situation;
+        }
+        runs++;
+        List<List<LinkedSchedule>> beginnings = new ArrayList<>(deviating.values());
+        beginnings.addAll(unsafe.values());
+        return part == 1 || beginnings.isEmpty() ? newStory() : continued(Scene.any(rng, Scene.any(rng, beginnings)));
+    }
+
+    private @Nullable RunResult situation() throws InterruptedException {
+        TestCluster.SituationStory drawn = cluster.drawSituation(ofSituations);
+        if (drawn == null) {
+            return null;
+        }
+        situations++;
+        return kept(cluster.executeWithoutSteps(drawn.setup(), drawn.story()), 0);
+    }
+
     private RunResult nextRun() throws InterruptedException {
+        runs++;
         boolean ofUnsafe = !unsafe.isEmpty() && rng.chance(0.5);
         if (ofUnsafe || (!deviating.isEmpty() && rng.chance(0.4))) {
             Map<String, List<LinkedSchedule>> beginnings = ofUnsafe ? unsafe : deviating;
@@ -117,6 +163,10 @@ final class HarmSearch {
             Setup setup = cluster.setup(plan);
             return kept(cluster.executeWithoutSteps(setup, plan.steps(setup, cluster.isExact())), 0);
         }
+        return newStory();
+    }
+
+    private RunResult newStory() throws InterruptedException {
         Setup drawn = cluster.setupOfStory(rng);
         Setup setup = isTooLarge(drawn) ? drawn.with(3, drawn.maxEntries()) : drawn;
         Scheduler story = run -> story(run).play();

@@ -7,10 +7,13 @@ import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.text.Plurals;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** What a test does with its findings: searches for a worse one, and shortens their schedules. */
 final class Investigation {
@@ -26,8 +29,12 @@ final class Investigation {
     /** Stories lose data in fewer steps than this, so they may replace a longer schedule. */
     private static final int MOST_STEPS_OF_STORY = 40;
 
+    private static final String SEARCHING = "looking for a schedule in which this loses data";
+
     /** The findings whose schedules are final. */
     private final List<FailedRun> finished = new CopyOnWriteArrayList<>();
+
+    private final List<FailedRun> searched = new CopyOnWriteArrayList<>();
 
     private final TestCluster cluster;
     private final ConformOptions options;
@@ -50,9 +57,12 @@ final class Investigation {
     List<FailedRun> of(List<FailedRun> unshortened, Function<FailedRun, String> words) throws InterruptedException {
         // Starting a process costs budget, and which of them still run depends on how the threads have shared the runs.
         cluster.kill();
+        if (options.known() != null) {
+            return ofAll(unshortened, words);
+        }
         FailedRun worst = unshortened.get(0);
         List<FailedRun> shown = new ArrayList<>(unshortened);
-        boolean showsAll = options.known() != null || options.failOn() != Grade.DEVIATES;
+        boolean showsAll = options.failOn() != Grade.DEVIATES;
         if (!showsAll) {
             // The others are of the same run. The first has the shortest schedule, which shows best where to look.
             FailedRun first = unshortened.stream()
@@ -81,6 +91,49 @@ final class Investigation {
             }
         }
         return finished();
+    }
+
+    /** For a test that has gone on after its first finding: looks for the harm of each, and keeps a loss for each cause. */
+    private List<FailedRun> ofAll(List<FailedRun> unshortened, Function<FailedRun, String> words)
+            throws InterruptedException {
+        List<FailedRun> all = new ArrayList<>(unshortened);
+        if (canSearch(unshortened.get(0))) {
+            listener.accept("looking for schedules in which these findings lose data");
+            Pursuit pursuit = new Pursuit(cluster, options, unshortened, budgetOfSearch());
+            for (FailedRun failed : pursuit.all(found -> show(found, words))) {
+                all.add(failed.withNote(foundBy(pursuit.runs())));
+            }
+            all.sort(FailedRun.WORST_FIRST);
+            all.set(0, withLimitOfSearch(all.get(0), pursuit.runs()));
+        }
+        // The losses share one budget, and so do the milder findings.
+        long losses = all.stream()
+                .filter(failed -> failed.failure().isAtLeast(Grade.LOSES_DATA))
+                .count();
+        long worst = Math.max(1, losses);
+        Set<String> kinds = new HashSet<>();
+        for (int k = 0; k < all.size(); k++) {
+            FailedRun shortest = shorten(all.get(k), budget / (k < worst ? worst : all.size()));
+            shortest = losses == 1 && searched.isEmpty() ? byStory(shortest, true) : shortest;
+            // Without its needless steps, a loss may turn out to have the cause of another.
+            if (k >= losses || kinds.add(new Account(shortest).kind())) {
+                finished.add(shortest);
+            }
+            if (k == 0 && all.size() > 1 && shortest.failure().isAtLeast(Grade.UNSAFE)) {
+                listener.accept(words.apply(shortest));
+            }
+        }
+        return finished();
+    }
+
+    private void show(FailedRun found, Function<FailedRun, String> words) {
+        searched.add(0, found);
+        listener.accept("the search has found: " + words.apply(found));
+    }
+
+    /** What the search of a test that goes on has found so far. Another thread may call this. */
+    List<FailedRun> searched() {
+        return List.copyOf(searched);
     }
 
     /** The findings whose schedules are final so far, the worst first. Another thread may call this. */
@@ -119,40 +172,73 @@ final class Investigation {
      *
      * @param unshortened further findings, whose schedules the search may continue
      */
-    List<FailedRun> withSearch(List<FailedRun> findings, List<FailedRun> unshortened) throws InterruptedException {
+    private List<FailedRun> withSearch(List<FailedRun> findings, List<FailedRun> unshortened)
+            throws InterruptedException {
         FailedRun worst = findings.get(0);
         Grade grade = worst.failure().grade();
-        // Runs with a port that hangs take too long, and those with one that is not deterministic cannot be repeated.
-        boolean canSearch =
-                worst.failure().kind() != Failure.Kind.LATE && worst.failure().kind() != Failure.Kind.NOT_DETERMINISTIC;
-        if (grade == null || grade == Grade.LOSES_DATA || !canSearch || budget == 0) {
+        if (grade == null || grade == Grade.LOSES_DATA || !canSearch(worst)) {
             return findings;
         }
-        listener.accept("looking for a schedule in which this loses data");
+        listener.accept(SEARCHING);
         HarmSearch search = new HarmSearch(cluster, options);
         findings.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
         unshortened.forEach(failed -> search.mayContinue(failed.result(), failed.failure()));
         RunResult result = search.search(grade, Grade.LOSES_DATA, budgetOfSearch());
         Failure worse = result == null ? null : result.failure();
+        return withResult(
+                findings,
+                result == null || worse == null ? null : shorten(new FailedRun(worst.run(), worse, result), budget),
+                search.runs());
+    }
 
-        List<FailedRun> all = new ArrayList<>(findings);
-        String runs = Plurals.of(search.runs(), "runs");
-        if (result != null && worse != null) {
-            all.add(
-                    0,
-                    shorten(new FailedRun(worst.run(), worse, result), budget)
-                            .withNote("A search of " + runs + " found this, after a milder finding."));
+    /** Searches for harm that follows from the findings of one schedule, and returns these with the result. */
+    List<FailedRun> pursued(List<FailedRun> findings) throws InterruptedException {
+        if (findings.get(0).failure().isAtLeast(Grade.LOSES_DATA) || !canSearch(findings.get(0))) {
+            return findings;
         }
-        Failure first = all.get(0).failure();
-        if (!first.isAtLeast(Grade.LOSES_DATA)) {
-            String missing = first.isAtLeast(Grade.UNSAFE) ? "lost no data. " : "broke no rule and lost no data. ";
-            all.set(
-                    0,
-                    all.get(0)
-                            .withNote("A search of " + runs + " " + missing
-                                    + "It does not find all harm, so this may still be a serious bug."));
+        listener.accept(SEARCHING);
+        Pursuit pursuit = new Pursuit(cluster, options, findings, budgetOfSearch());
+        FailedRun worse = pursuit.ofSchedule(failed -> shorten(failed, budget));
+        List<FailedRun> all = withResult(findings, worse, pursuit.runs());
+        if (!pursuit.unrelated().isEmpty()) {
+            String note = "The search has also met harm that does not seem to follow from this schedule's findings ("
+                    + String.join("; ", pursuit.unrelated()) + "). A test with --go-on looks for its cause.";
+            all.set(0, all.get(0).withNote(note));
         }
         return all;
+    }
+
+    /** Runs with a port that hangs take too long, and those with one that is not deterministic cannot be repeated. */
+    private boolean canSearch(FailedRun worst) {
+        Failure failure = worst.failure();
+        return budget > 0
+                && failure.grade() != null
+                && failure.kind() != Failure.Kind.LATE
+                && failure.kind() != Failure.Kind.NOT_DETERMINISTIC;
+    }
+
+    /** @param worse what a search of so many runs has found; null for nothing */
+    private static List<FailedRun> withResult(List<FailedRun> findings, @Nullable FailedRun worse, int runs) {
+        List<FailedRun> all = new ArrayList<>(findings);
+        if (worse != null) {
+            all.add(0, worse.withNote(foundBy(runs)));
+        }
+        all.set(0, withLimitOfSearch(all.get(0), runs));
+        return all;
+    }
+
+    private static String foundBy(int runs) {
+        return "A search of " + Plurals.of(runs, "runs") + " found this, after a milder finding.";
+    }
+
+    /** Adds to the worst finding what the search has not found. */
+    private static FailedRun withLimitOfSearch(FailedRun worst, int runs) {
+        if (worst.failure().isAtLeast(Grade.LOSES_DATA)) {
+            return worst;
+        }
+        String missing = worst.failure().isAtLeast(Grade.UNSAFE) ? "lost no data" : "broke no rule and lost no data";
+        return worst.withNote("A search of " + Plurals.of(runs, "runs") + " " + missing
+                + ". It does not find all harm, so this may still be a serious bug.");
     }
 
     private FailedRun shorten(FailedRun failed, long inputs) throws InterruptedException {

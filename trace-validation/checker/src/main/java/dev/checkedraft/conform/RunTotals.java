@@ -213,7 +213,7 @@ final class RunTotals {
     /** What the runs have tested, and what they have not. */
     private List<String> evidence() {
         if (counts.lacksStates) {
-            return Stream.of(List.of(faults()), counts.checked.lines(), unchecked())
+            return Stream.of(List.of(faults()), counts.checked.lines(), unchecked(), untestedFeatures())
                     .flatMap(List::stream)
                     .toList();
         }
@@ -271,7 +271,21 @@ final class RunTotals {
         } else {
             addEvidenceOfPort(lines, spec);
         }
+        lines.addAll(untestedFeatures());
         return lines;
+    }
+
+    /** A line with the features that no run had; empty if there are none. Slices have a line of their own. */
+    private List<String> untestedFeatures() {
+        List<String> untested = new ArrayList<>(isExisting() ? PortCapabilities.NAMES : Extra.NAMES);
+        untested.removeAll(isExisting() ? optionRuns.keySet() : Extra.names(options.extras()));
+        untested.remove(PortCapabilities.NOT_ALONE);
+        if (!counts.lacksStates) {
+            untested.remove(PortCapabilities.SLICES);
+        }
+        return untested.isEmpty()
+                ? List.of()
+                : List.of("not tested, since no run has switched them on: " + String.join(", ", untested));
     }
 
     private String faults() {

@@ -35,7 +35,17 @@ record Scene(List<Integer> servers, Election election, List<Request> requests, N
         /** Its requests arrive, but the responses wait, and the scene has no leader. */
         UNHEARD,
         /** A leader transfers its leadership to it, if the Raft can do that. */
-        TRANSFERRED
+        TRANSFERRED,
+        /**
+         * The farthest server is a candidate in the same term. The voters crash within the first request, and the rival
+         * then asks them.
+         */
+        INTERRUPTED;
+
+        /** Whether the next server stands if the first does not win. */
+        boolean needsWinner() {
+            return this != UNHEARD && this != INTERRUPTED;
+        }
     }
 
     /** What clients ask for. Changes of voters move these towards the leader. */
@@ -90,7 +100,14 @@ record Scene(List<Integer> servers, Election election, List<Request> requests, N
             /** One does, and so does all that follows from it. It may do no harm itself, but its response looks new. */
             REPEATED_EXCHANGE,
             /** A request of each kind arrives that the leader has sent in earlier scenes, and so does its response. */
-            OLD_REQUESTS
+            OLD_REQUESTS,
+            /**
+             * The leader is asked to transfer its leadership to a server, and gives up. Its request arrives only when that
+             * server has timed out, and waits for the responses of the others.
+             */
+            LATE_TRANSFER,
+            /** A client reads at a server, which reaches only those that know of no later term than its own. */
+            ISOLATED_READ
         }
 
         /** The parts of a scene. */

@@ -43,8 +43,8 @@ final class SceneGenerator {
         this.hasMembers = setup.voters() > 0;
         this.usualChange = change();
         this.compacting = rng.chance(0.4) ? null : rng.chance(0.6) ? Target.FOLLOWERS : Target.LEADER;
-        // Old requests only matter after an opening that leaves some.
-        for (Kind kind : EnumSet.complementOf(EnumSet.of(Kind.OLD_REQUESTS))) {
+        // The other kinds only matter in an opening that prepares them.
+        for (Kind kind : EnumSet.range(Kind.CRASH_WITHIN, Kind.REPEATED_EXCHANGE)) {
             boolean compacts = hasSnapshots && (!isContended || rng.chance(0.4));
             if (kind == Kind.COMPACT ? compacts : rng.chance(isContended ? 0.3 : 0.5)) {
                 kinds.add(kind);
@@ -140,8 +140,7 @@ final class SceneGenerator {
         return switch (kind) {
             case CRASH_WITHIN -> draw(Moment.values(), 20, 30, 20, 20, 10);
             case COMPACT, RESTART -> draw(Moment.values(), 0, 18, 0, 15, 67);
-            case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE, OLD_REQUESTS ->
-                draw(Moment.values(), 15, 10, 20, 15, 40);
+            default -> draw(Moment.values(), 15, 10, 20, 15, 40);
         };
     }
 
@@ -156,8 +155,7 @@ final class SceneGenerator {
                     case CRASH_WITHIN, COMPACT ->
                         kind == Kind.COMPACT && compacting != null ? compacting : draw(all, 33, 5, 5, 35, 22);
                     case RESTART -> isEarly ? draw(all, 10, 55, 0, 20, 15) : draw(all, 20, 10, 10, 30, 30);
-                    case LATE_MESSAGES, REPEATED_MESSAGES, REPEATED_EXCHANGE, OLD_REQUESTS ->
-                        isEarly ? draw(all, 70, 10, 5, 10, 5) : draw(all, 15, 30, 20, 20, 15);
+                    default -> isEarly ? draw(all, 70, 10, 5, 10, 5) : draw(all, 15, 30, 20, 20, 15);
                 });
     }
 

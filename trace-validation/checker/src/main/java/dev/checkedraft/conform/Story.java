@@ -21,6 +21,8 @@ import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.sim.search.Rng;
 import java.util.ArrayList;
@@ -50,6 +52,9 @@ final class Story {
 
     /** Decides on the rarest openings. */
     private final Rng rare;
+
+    /** Whether the story is that of a situation, whose leaders always stand, and which has its own reads. */
+    private boolean isOfSituation = false;
 
     private Scene scene;
     /** The number of servers that the leader has needed in the last part of this scene, with itself. */
@@ -90,6 +95,12 @@ final class Story {
         } else {
             play(rng.oneOf(1, 2, 2, 3, 4, 6) + (generator.isContended ? 1 : 0));
         }
+    }
+
+    /** Plays a story that begins with a situation, which must fit the cluster. */
+    void play(Situation situation) {
+        isOfSituation = true;
+        play(situation.scenes(run.setup(), rng), 0);
     }
 
     /** Plays a number of scenes, and the ending. If the run has begun, what its last step has sent may arrive first. */
@@ -137,8 +148,9 @@ final class Story {
     /** If the first server cannot win, the next one stands. */
     private void play(Scene next) {
         for (int candidate : next.servers()) {
-            boolean stands = run.leads(candidate) || elections.shouldWin(candidate) || rng.chance(0.15);
-            if (stands && (lead(next.withLeader(candidate)) || next.election() == Election.UNHEARD)) {
+            boolean stands =
+                    isOfSituation || run.leads(candidate) || elections.shouldWin(candidate) || rng.chance(0.15);
+            if (stands && (lead(next.withLeader(candidate)) || !next.election().needsWinner())) {
                 break;
             }
         }
@@ -282,7 +294,7 @@ final class Story {
 
     /** Old messages may arrive, and then only those of the read, mostly at servers that do not depose a leader. */
     private void read(int node) {
-        for (int k = hasReads ? rng.oneOf(0, 0, 1, 1, 2) : 0; k > 0; k--) {
+        for (int k = hasReads && !isOfSituation ? rng.oneOf(0, 0, 1, 1, 2) : 0; k > 0; k--) {
             int first = run.messages().size();
             if (!network.give(new Read(node))) {
                 return;
@@ -436,6 +448,8 @@ final class Story {
                 network.deliverRequests(scene.leader(), rng.chance(0.8) ? servers : List.of()); // they learn its term
                 network.deliverOld(scene.leader(), servers);
             }
+            case LATE_TRANSFER -> servers.forEach(this::transferLate);
+            case ISOLATED_READ -> servers.forEach(this::readIsolated);
             case LATE_MESSAGES -> network.deliverLate(servers, scene.leader());
             case REPEATED_MESSAGES -> network.repeat(servers, rng.oneOf(2, 12, 12), rng.chance(0.55));
             case REPEATED_EXCHANGE -> {
@@ -444,6 +458,34 @@ final class Story {
                 network.exchange(first, false, scene.servers(), () -> run.candidateWithoutLastValue() > 0);
             }
         }
+    }
+
+    private void transferLate(int successor) {
+        int first = run.messages().size();
+        network.give(new Transfer(scene.leader(), successor));
+        List<NetworkMessage> request = network.inFlight(message -> message.age() >= first && message.to() == successor);
+        network.holdBack();
+        // The other messages arrive, so that the leader goes on leading.
+        for (int tick = 0; tick <= run.setup().minElectionTimeout() && leads(); tick++) {
+            network.give(new Tick(scene.leader()));
+            if (tick % run.setup().heartbeatInterval() == 0) {
+                network.exchange(false, scene.servers(), NEVER);
+            }
+        }
+        scene.followers().forEach(network::restart); // they forget their leader, and so grant requests
+        network.holdBack();
+        network.give(new Timeout(successor));
+        network.deliverRequests(successor, scene.followers());
+        network.deliver(request);
+    }
+
+    private void readIsolated(int node) {
+        int first = run.messages().size();
+        network.give(new Read(node));
+        List<Integer> behind = nodes.stream()
+                .filter(other -> run.currentTerm(other) <= run.currentTerm(node))
+                .toList();
+        network.exchange(first, false, behind, NEVER);
     }
 
     /** Without a described log, only the values that the servers apply show how far the leader has got. */

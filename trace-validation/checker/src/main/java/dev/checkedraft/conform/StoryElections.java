@@ -7,6 +7,7 @@ import dev.checkedraft.drive.ClusterRun;
 import dev.checkedraft.drive.Level;
 import dev.checkedraft.drive.NetworkMessage;
 import dev.checkedraft.port.Extra;
+import dev.checkedraft.schedule.Decision.Deliver;
 import dev.checkedraft.schedule.Decision.Heartbeat;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
@@ -18,6 +19,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Carries out the elections of a {@link Story}. */
@@ -50,6 +52,9 @@ final class StoryElections {
         int reached = 1;
         if (scene.election() == Election.RESUMED) {
             reached = collectVotes(scene, true);
+        } else if (scene.election() == Election.INTERRUPTED) {
+            interruptVotes(scene);
+            return reached;
         } else if (run.leads(candidate) && run.currentTerm(newest) > run.currentTerm(candidate)) {
             network.give(new Heartbeat(candidate));
             network.exchange(false, List.of(candidate, newest), () -> !run.leads(candidate));
@@ -179,6 +184,33 @@ final class StoryElections {
             // Only the rival can now give the leader a vote.
             deliverVotes(message -> message.from() == scene.farthest() && message.to() != scene.leader());
         }
+    }
+
+    /** Two servers stand in one term. The voters crash within the request of the first, and then get that of the second. */
+    private void interruptVotes(Scene scene) {
+        List<Integer> candidates = List.of(scene.leader(), scene.farthest());
+        candidates.stream().filter(run::leads).forEach(network::restart);
+        long term = run.currentTerm(newest(scene)) + 1;
+        for (int candidate : candidates) {
+            for (int k = 0; k < ATTEMPTS && run.currentTerm(candidate) < term; k++) {
+                network.give(new Timeout(candidate));
+            }
+        }
+        for (int voter : scene.followers().subList(0, scene.followers().size() - 1)) {
+            lastRequest(scene.leader(), voter).ifPresent(network::interrupt);
+            lastRequest(scene.farthest(), voter).ifPresent(network::give);
+        }
+        deliverVotes(message -> message.to() == scene.farthest() && message.from() != scene.leader());
+    }
+
+    private Optional<Deliver> lastRequest(int candidate, int voter) {
+        return network
+                .inFlight(message -> message.from() == candidate
+                        && message.to() == voter
+                        && message.kind() == MessageKind.REQUEST_VOTE)
+                .stream()
+                .reduce((earlier, later) -> later)
+                .map(request -> new Deliver(request.ref()));
     }
 
     /** The followers forget their leader: by a restart, by a timeout, or since their time passes. */

@@ -33,6 +33,9 @@ final class StoryNetwork {
 
     private static final int MOST_LATE = 24;
 
+    /** Three writes, each with its sync: a store may keep a term, the term of a vote and its candidate apart. */
+    private static final int MOST_DEEDS = 6;
+
     private final ClusterRun run;
     private final Rng rng;
     /** Whether a candidate or leader gets each response twice, so that one that counts both needs too few servers. */
@@ -59,9 +62,18 @@ final class StoryNetwork {
 
     /** Gives an input to a server, and returns whether it applied. A server that crashes or stops is restarted. */
     boolean give(Input input) {
-        int node = input.node();
         int deeds = rng.oneOf(1, 1, 1, 1, 1, 2, 2, 3, 4);
-        boolean crashes = rng.chance(crashing.getOrDefault(node, 0.0)) && crashing.remove(node) != null;
+        boolean crashes = rng.chance(crashing.getOrDefault(input.node(), 0.0)) && crashing.remove(input.node()) != null;
+        return give(input, crashes, deeds);
+    }
+
+    /** Gives an input within which the server crashes, after any of its first writes and syncs. */
+    void interrupt(Input input) {
+        give(input, true, 1 + rng.below(MOST_DEEDS));
+    }
+
+    private boolean give(Input input, boolean crashes, int deeds) {
+        int node = input.node();
         int sentBefore = run.messages().size();
         // Ports know only one of the two kinds of crashes, and existing Rafts only the other.
         boolean applies = (crashes && run.level == Level.ALL)

@@ -41,6 +41,9 @@ final class TestCluster implements AutoCloseable {
 
     private static final int IDLE_TICKS_PER_INPUT = 10;
 
+    /** After so many clusters that do not fit a situation, the Raft is taken to lack a feature that it needs. */
+    private static final int MOST_DRAWS = 100;
+
     /** The clusters whose processes are killed when this JVM exits. */
     private static final Set<TestCluster> OPEN = ConcurrentHashMap.newKeySet();
 
@@ -101,7 +104,8 @@ final class TestCluster implements AutoCloseable {
 
     /**
      * Plays the further stories of a run, if it has any, without the check of steps, up to the first one with a finding
-     * that is not known. They end after as many inputs as a run has steps, and depend only on the seed and the number of the run.
+     * that is not known. They end after as many inputs as a run has steps, and half of the time a {@link Situation}
+     * follows. They depend only on the seed and the number of the run.
      */
     List<RunResult> stories(RandomRun plan) throws InterruptedException {
         List<RunResult> results = new ArrayList<>();
@@ -113,13 +117,16 @@ final class TestCluster implements AutoCloseable {
         while (left > 0) {
             Setup setup = setupOfStory(rng);
             long seed = rng.below(Integer.MAX_VALUE);
-            Scheduler story = run -> new Story(run, seed, false).play();
-            RunResult result = executeShared(setup, story, Spec.NONE);
-            result = result == null ? executeWithoutSteps(setup, story) : result;
+            RunResult result = playStory(setup, run -> new Story(run, seed, false).play());
             results.add(result);
             // Without states, the other runs are stories, too, and much cheaper than with the check of steps.
             boolean goesOn = result.failure() == null && !result.counts().lacksStates;
             left = goesOn ? left - Math.max(1, result.counts().inputs) : 0;
+        }
+        boolean mayAdd = !results.isEmpty() && results.get(results.size() - 1).failure() == null;
+        SituationStory last = mayAdd && rng.chance(0.5) ? drawSituation(rng) : null;
+        if (last != null) {
+            results.add(playStory(last.setup, last.story));
         }
         return results;
     }
@@ -144,6 +151,28 @@ final class TestCluster implements AutoCloseable {
         // Another run may have caused the failure, so this one must be repeated in processes of its own.
         shared = null;
         return null;
+    }
+
+    /** A story that begins with a situation, and its cluster. */
+    record SituationStory(Setup setup, Scheduler story) {}
+
+    /** Draws a situation, and a cluster that fits it. Returns null if none does, and for a port. */
+    @Nullable
+    SituationStory drawSituation(Rng rng) throws InterruptedException {
+        Situation situation = rng.oneOf(Situation.values());
+        for (int k = 0; k < MOST_DRAWS && adapter instanceof ExistingAdapter existing; k++) {
+            Setup setup = setupOfStory(rng);
+            if (situation.fits(setup, existing.capabilities().with())) {
+                long seed = rng.below(Integer.MAX_VALUE);
+                return new SituationStory(setup, run -> new Story(run, seed, false).play(situation));
+            }
+        }
+        return null;
+    }
+
+    private RunResult playStory(Setup setup, Scheduler story) throws InterruptedException {
+        RunResult result = executeShared(setup, story, Spec.NONE);
+        return result == null ? executeWithoutSteps(setup, story) : result;
     }
 
     /** Draws the cluster of a story. */

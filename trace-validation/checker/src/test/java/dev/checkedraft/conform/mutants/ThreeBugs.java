@@ -1,0 +1,37 @@
+package dev.checkedraft.conform.mutants;
+
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** A Raft that answers reads at once, saves a new term with the candidate of its last vote first, and takes the voters of any snapshot. */
+public final class ThreeBugs extends JointRaft {
+    /** For whom it has last voted, in any term. */
+    private @Nullable String lastCandidate = null;
+
+    @Override
+    public void read(String name) {
+        if (role == Role.Leader && termAt(commit) == term) {
+            readStarts(name);
+            answer(name);
+        }
+    }
+
+    @Override
+    protected void handle(Message m) {
+        if (m.body() instanceof Vote && m.term() == term && m.from().equals(vote)) {
+            send(m.from(), term, new Voted(true, false));
+            return;
+        } else if (m.body() instanceof Vote && m.term() > term) {
+            long before = term;
+            term = m.term();
+            vote = lastCandidate;
+            writeTermAndVote();
+            sync();
+            term = before;
+        }
+        super.handle(m);
+        lastCandidate = vote == null ? lastCandidate : vote;
+        if (m.body() instanceof Install request && m.term() == term) {
+            voters = request.snapshot().voters();
+        }
+    }
+}
