@@ -110,7 +110,7 @@ class TimingBugsTest {
         assertEquals("StaleRead", report.findings().get(0).name(), report::text);
         assertEquals(
                 isDescribed,
-                report.details().stream().anyMatch(line -> line.contains("a request from before that read")),
+                report.details().stream().anyMatch(line -> line.contains("with only the confirmations of")),
                 report.details()::toString);
     }
 
