@@ -5,7 +5,6 @@ import dev.checkedraft.spec.proof.Plan.Help;
 import dev.checkedraft.spec.proof.Plan.Match;
 import dev.checkedraft.spec.proof.Plan.Refinement;
 import dev.checkedraft.spec.proof.Plan.Sort;
-import dev.checkedraft.spec.proof.smt.Definedness;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.NormalForm;
 import dev.checkedraft.spec.proof.smt.Query;
@@ -15,6 +14,7 @@ import dev.checkedraft.spec.proof.smt.Theory;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.ActionPath;
+import dev.checkedraft.spec.proof.translation.Definedness;
 import dev.checkedraft.spec.proof.translation.Environment;
 import dev.checkedraft.spec.proof.translation.Environment.Moment;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
@@ -65,7 +65,7 @@ final class Obligations {
     }
 
     /** So many conjuncts are shown together. */
-    private static final int TOGETHER = 16;
+    private static final int TOGETHER = 8;
 
     private final Claims known;
     private final Plan plan;
@@ -172,9 +172,7 @@ final class Obligations {
     private void init() {
         for (ActionPath first : spec.initial(plan.init())) {
             types(first, Place.initial(TYPES, first.translator));
-            Definedness definedness = definedness(first.translator, Set.of());
-            List<Term> defined = new ArrayList<>(List.of(definedness.ofAll(first.guards)));
-            first.ownEffects.forEach(effect -> defined.add(definedness.of(effect)));
+            List<Term> defined = List.of(first.guardsAreDefined(), first.effectsAreDefined());
             showTogether(
                     Place.initial(DEFINED, first.translator),
                     defined,
@@ -346,20 +344,18 @@ final class Obligations {
 
     // ------------------------------------------------------------------------------------------------ definedness
 
-    private Definedness definedness(Translator translator, Set<String> total) {
-        return new Definedness(translator.symbols, spec.variables(), total);
-    }
-
     /**
      * Adds the obligations that the claims about a state are well-defined or, for any two states of which {@code uses} hold,
      * those about steps.
      */
     private void defined(boolean ofSteps, Translator translator, List<String> uses) {
-        Definedness definedness = definedness(translator, plan.total());
+        Definedness definedness = new Definedness(translator, plan.total());
         for (Claim claim : plan.claims()) {
             if ((claim.sort() == Sort.STEP) == ofSteps && (chosen.test(DEFINED) || chosen.test(claim.name()))) {
                 Place at = Place.inState(DEFINED, translator, uses).with(claim.name());
-                List<Term> defined = List.of(definedness.of(formula(translator, claim.name(), Moment.BEFORE)));
+                List<Term> defined = temporal(claim.name()).parts().stream()
+                        .map(part -> definedness.ofWhole(part.node(), part.env()))
+                        .toList();
                 showTogether(at, defined, assuming(translator, List.of(), uses));
             }
         }
@@ -372,12 +368,9 @@ final class Obligations {
     /** Adds the obligations that a step is well-defined. */
     private void definedInStep(ActionPath step, int number) {
         Translator translator = step.translator;
-        Definedness definedness = definedness(translator, Set.of());
         Place at = Place.of(DEFINED, step, number, plan.defined());
-        List<Term> guards = List.of(definedness.ofAll(step.ownGuards));
-        showTogether(at, guards, assuming(translator, List.of(), plan.defined()));
-        List<Term> effects = step.ownEffects.stream().map(definedness::of).toList();
-        showTogether(at, effects, assuming(translator, step.guards, known.definedInStep()));
+        showTogether(at, List.of(step.guardsAreDefined()), assuming(translator, List.of(), plan.defined()));
+        showTogether(at, List.of(step.effectsAreDefined()), assuming(translator, step.guards, known.definedInStep()));
     }
 
     // -------------------------------------------------------------------------------------------------- assumptions

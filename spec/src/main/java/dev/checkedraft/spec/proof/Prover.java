@@ -304,6 +304,9 @@ public record Prover(int threads, int limit, int seed) {
 
     /** Removes the commands that Z3's parser for a single solver rejects. */
     static String commands(String text) {
-        return text.replace("(set-logic ALL)\n", "").replace("(check-sat)\n", "");
+        String first = "(set-logic ALL)\n";
+        String last = "(check-sat)\n";
+        return text.substring(
+                text.startsWith(first) ? first.length() : 0, text.length() - (text.endsWith(last) ? last.length() : 0));
     }
 }

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.proof;
 
 import dev.checkedraft.spec.proof.Plan.Sort;
+import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.Environment;
@@ -66,6 +67,10 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
         return always.isEmpty() || !always.stream().allMatch(part -> isOfStep(part.node))
                 ? "is said to be about a step, but has no prime: is its sort \"invariant\"?"
                 : null;
+    }
+
+    List<Part> parts() {
+        return Lists.join(initial, always);
     }
 
     public Term initially(Translator translator) {

@@ -13,6 +13,12 @@ class ProverTest {
     private static final String X = "(declare-fun x () Int)\n";
 
     @Test
+    void commandWithinASymbolStays() {
+        String declaration = "(declare-fun |\"(check-sat)\n\"| () Text)\n";
+        assertEquals(declaration, Prover.commands("(set-logic ALL)\n" + declaration + "(check-sat)\n"));
+    }
+
+    @Test
     void noObligationUsesTheAssertionsOfAnother() throws InterruptedException {
         String positive = X + "(assert (< 0 x))\n";
         assertEquals(

@@ -21,9 +21,6 @@ public final class NormalForm {
         if (!(term instanceof Apply apply)) {
             return literal(term, positive);
         }
-        if (apply.function().startsWith(Symbols.KEPT)) {
-            return Term.bool(positive);
-        }
         List<Term> parts = apply.arguments();
         boolean expands =
                 (apply.is("=") || apply.is("ite")) && apply.sort().equals(Term.BOOL) && Term.hasQuantifier(term);

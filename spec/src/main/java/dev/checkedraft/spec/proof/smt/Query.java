@@ -22,7 +22,24 @@ import java.util.stream.Collectors;
 public final class Query {
     /** The functions of SMT-LIB that terms use, and the constructors of the sort Vote. */
     static final Set<String> BUILT_IN = Set.of(
-            "and", "or", "not", "=>", "=", "ite", "<=", "<", "+", "-", "*", "true", "false", "for", "nil", "distinct");
+            "and",
+            "or",
+            "not",
+            "=>",
+            "=",
+            "ite",
+            "<=",
+            "<",
+            "+",
+            "-",
+            "*",
+            "div",
+            "mod",
+            "true",
+            "false",
+            "for",
+            "nil",
+            "distinct");
 
     private final Symbols symbols;
     private final Theory theory;
@@ -160,7 +177,7 @@ public final class Query {
 
     /** Whether a symbol is interpreted by the solver: a built-in function or a number. */
     static boolean isBuiltIn(String function) {
-        return BUILT_IN.contains(function) || Character.isDigit(function.charAt(0));
+        return BUILT_IN.contains(function) || Term.isNumeral(function);
     }
 
     /** The query in SMT-LIB 2, for any solver. */

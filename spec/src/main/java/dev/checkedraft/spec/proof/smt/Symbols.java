@@ -18,7 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The functions and constants introduced by a translation, with their definitions. */
 public final class Symbols {
-    static final String KEPT = "new.kept.";
+    /** The function that stands for a value that TLA+ leaves open. */
+    public static final String OPEN = "new.open";
 
     /** The names of symbols that stand for a set of servers, a record or a sequence; no operator of a spec has a dot. */
     public static final String SET = "new.set";
@@ -49,9 +50,6 @@ public final class Symbols {
     private final Map<String, String> known = new HashMap<>();
 
     private final Map<String, Named> named = new HashMap<>();
-
-    /** For the symbol of each CHOOSE, the condition that there is a candidate. */
-    private final Map<String, Term> choices = new HashMap<>();
 
     /** For each symbol, those for the same operator in another state. */
     private final Map<String, Set<String>> siblings = new HashMap<>();
@@ -92,18 +90,6 @@ public final class Symbols {
     /** The meaning for which {@link #named} created a symbol; null if it did not create it. */
     public @Nullable Named named(String symbol) {
         return named.get(symbol);
-    }
-
-    /**
-     * Records the condition under which a CHOOSE has a candidate, in terms of the variables of its symbol, see {@link
-     * #named}.
-     */
-    public void choice(String symbol, Term condition) {
-        choices.putIfAbsent(symbol, condition);
-    }
-
-    public Term choice(String symbol) {
-        return choices.getOrDefault(symbol, Term.TRUE);
     }
 
     /** Makes the definition of a symbol trigger on another symbol too. */
@@ -150,20 +136,9 @@ public final class Symbols {
         return declared(variant, List.of(value), Term.BOOL);
     }
 
-    /**
-     * A value that TLA+ leaves open. Each is another, even if the expressions are the same, and {@link Definedness} finds
-     * it.
-     */
+    /** A value that TLA+ leaves open. Each is another, even if the expressions are the same. */
     public Term open(String sort, Set<Variable> free) {
-        return fresh(Definedness.OPEN, List.copyOf(free), sort);
-    }
-
-    /**
-     * A formula that is true, but keeps a term for {@link Definedness}: that a value is a server, for example, says nothing to the
-     * solver, yet TLA+ leaves open whether an entry beyond the end of a log is one.
-     */
-    public Term kept(Term term) {
-        return declared(KEPT + term.sort(), List.of(term), Term.BOOL);
+        return fresh(OPEN, List.copyOf(free), sort);
     }
 
     /** Creates a constant with this name, or a similar one if it is taken. */
@@ -198,7 +173,8 @@ public final class Symbols {
     public Apply named(String base, List<Variable> variables, String sort, Term meaning, Function<Term, Term> formula) {
         Map<Variable, String> numbers = new HashMap<>();
         variables.forEach(variable -> numbers.put(variable, "?" + numbers.size() + variable.sort()));
-        String key = base + ":" + sort + ":" + canonical(meaning, numbers);
+        // The meaning may have other free variables, such as the index of a sequence, which get the next numbers.
+        String key = base + ":" + variables.stream().map(Variable::sort).toList() + sort + canonical(meaning, numbers);
         String symbol = known.get(key);
         if (symbol == null) {
             Apply applied = fresh(base, List.copyOf(variables), sort);

@@ -183,6 +183,9 @@ public sealed interface Term {
 
     /** A name in SMT-LIB syntax, quoted if necessary. */
     static String symbol(String name) {
+        if (Character.isDigit(name.charAt(0)) && !isNumeral(name)) {
+            return "|" + name + "|";
+        }
         for (int k = 0; k < name.length(); k++) {
             char c = name.charAt(k);
             boolean plain = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
@@ -191,6 +194,11 @@ public sealed interface Term {
             }
         }
         return name;
+    }
+
+    /** Whether a function's name is a number. A name of TLA+ may begin with a digit, too. */
+    static boolean isNumeral(String name) {
+        return name.chars().allMatch(Character::isDigit);
     }
 
     private static Set<Variable> union(List<Term> terms) {

@@ -12,8 +12,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Chooses triggers for quantified clauses, so that proofs do not depend on a solver's heuristics. */
 public final class Triggers {
-    private static final Set<String> INTERPRETED =
-            Set.of("and", "or", "not", "=>", "=", "ite", "<=", "<", ">=", ">", "+", "-", "*", "true", "false");
+    private static final Set<String> INTERPRETED = Set.of(
+            "and", "or", "not", "=>", "=", "ite", "<=", "<", ">=", ">", "+", "-", "*", "div", "mod", "true", "false");
 
     private Triggers() {}
 

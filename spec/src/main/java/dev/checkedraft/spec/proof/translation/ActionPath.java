@@ -18,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.LetInNode;
 import tla2sany.semantic.LevelConstants;
@@ -35,6 +36,9 @@ import tla2sany.semantic.SymbolNode;
  */
 public final class ActionPath {
     private record Equation(String variable, SemanticNode value, Environment env, boolean known) {}
+
+    /** A guard, with the way to the condition that it has a value. */
+    private record Guard(Term formula, Function<Definedness, Term> defined) {}
 
     /** A guard about the state after the step, which can be translated only after the walk. */
     private record Later(SemanticNode guard, Environment env, boolean known) {}
@@ -64,10 +68,6 @@ public final class ActionPath {
     public final List<Term> guards = new ArrayList<>();
     /** The guards that do not depend on the state after the step. */
     public final List<Term> guardsBefore = new ArrayList<>();
-    /** The guards apart from those of the known relation. */
-    public final List<Term> ownGuards = new ArrayList<>();
-    /** What the path's equations say about the variables after the step, apart from those of the known relation. */
-    public final List<Term> ownEffects = new ArrayList<>();
     /** By variable, the condition that its new value has its type; only those that are not true of every value. */
     public final Map<String, Term> typeConditions = new LinkedHashMap<>();
     /** The definitions without parameters that hold of the step. */
@@ -81,6 +81,9 @@ public final class ActionPath {
     private int made;
     /** The first choices of the paths that remain to be walked, with the next one on top. */
     private final Deque<List<Integer>> pending;
+
+    /** The guards apart from those of the known relation. */
+    private final List<Guard> ownGuards = new ArrayList<>();
 
     private final List<Later> laterGuards = new ArrayList<>();
     private final Set<String> unchanged = new LinkedHashSet<>();
@@ -180,6 +183,27 @@ public final class ActionPath {
         return undefined;
     }
 
+    /** The condition that each guard has a value if those before it hold, apart from those of the known relation. */
+    public Term guardsAreDefined() {
+        Definedness definedness = new Definedness(translator, Set.of());
+        List<Term> defined = new ArrayList<>();
+        List<Term> before = new ArrayList<>();
+        for (Guard guard : ownGuards) {
+            defined.add(Term.implies(Term.and(before), guard.defined.apply(definedness)));
+            before.add(guard.formula);
+        }
+        return Term.and(defined);
+    }
+
+    /** The condition that the new value of each variable is defined, apart from those of the known relation. */
+    public Term effectsAreDefined() {
+        Definedness definedness = new Definedness(translator, Set.of());
+        return Term.and(equations.stream()
+                .filter(equation -> !equation.known)
+                .map(equation -> definedness.ofWhole(equation.value, equation.env))
+                .toList());
+    }
+
     // ------------------------------------------------------------------------------------------------------- walking
 
     private void walk(SemanticNode node, Environment env, boolean choosing) {
@@ -193,7 +217,7 @@ public final class ActionPath {
             walk(application, env, choosing);
         } else {
             constrain(null, node);
-            guard(translator.formula(node, env));
+            guard(node, true, env, within);
         }
     }
 
@@ -227,12 +251,14 @@ public final class ActionPath {
         return false;
     }
 
-    private void guard(Term guard) {
-        guard(guard, within);
+    /** Adds the guard that a formula has this truth value. */
+    private void guard(SemanticNode node, boolean holds, Environment env, boolean known) {
+        Term formula = translator.formula(node, env);
+        guard(new Guard(holds ? formula : Term.not(formula), definedness -> definedness.ofWhole(node, env)), known);
     }
 
-    private void guard(Term guard, boolean known) {
-        guards.add(guard);
+    private void guard(Guard guard, boolean known) {
+        guards.add(guard.formula);
         if (!known) {
             ownGuards.add(guard);
         }
@@ -283,14 +309,18 @@ public final class ActionPath {
             }
             case "$DisjList", "\\lor" -> walk(args[choose(args.length)], env, choosing);
             case "$BoundedExists" -> {
-                Environment inner = new SetTranslator(translator).instance(node, env, this::guard);
+                Environment inner = new SetTranslator(translator)
+                        .instance(
+                                node,
+                                env,
+                                inSets -> guard(
+                                        new Guard(inSets, definedness -> definedness.ofBounds(node, env)), within));
                 constrain(null, node);
                 walk(args[0], inner, choosing);
             }
             case "$IfThenElse" -> {
-                Term condition = translator.formula(args[0], env);
                 boolean yes = choose(2) == 0;
-                guard(yes ? condition : Term.not(condition));
+                guard(args[0], yes, env, within);
                 conditions.add((yes ? "" : "not ") + tree.text(args[0]));
                 walk(args[yes ? 1 : 2], env, choosing);
             }
@@ -318,7 +348,7 @@ public final class ActionPath {
         int chosen = choose(guarded + 1);
         if (chosen < guarded) {
             SemanticNode[] arm = Nodes.arguments(arms[chosen]);
-            guard(translator.formula(arm[0], env));
+            guard(arm[0], true, env, within);
             if (!choosing) {
                 conditions.add(tree.text(arm[0]));
             }
@@ -326,7 +356,7 @@ public final class ActionPath {
             return;
         }
         for (int k = 0; k < guarded; k++) {
-            guard(Term.not(translator.formula(Nodes.arguments(arms[k])[0], env)));
+            guard(Nodes.arguments(arms[k])[0], false, env, within);
         }
         if (hasOther) {
             conditions.add("OTHER");
@@ -401,9 +431,6 @@ public final class ActionPath {
             translator.takeRead();
             Translation value = translator.eval(equation.value, equation.env);
             Term formula = equal(after, value, equation.value);
-            if (!equation.known) {
-                ownEffects.add(formula);
-            }
             if (defines) {
                 String symbol = equation.variable + "'";
                 Kind kind = kinds.get(equation.variable);
@@ -433,7 +460,7 @@ public final class ActionPath {
             }
         }
         checkAssigned(new LinkedHashSet<>(kinds.keySet()), read);
-        laterGuards.forEach(later -> guard(translator.formula(later.guard, later.env), later.known));
+        laterGuards.forEach(later -> guard(later.guard, true, later.env, later.known));
     }
 
     private Term equal(Translation after, Translation value, SemanticNode node) {

@@ -23,12 +23,18 @@ final class ChooseExpression {
     private final OpApplNode node;
     private final Environment env;
     private final Translation.Set set;
+    private final Kind kind;
 
     ChooseExpression(Translator translator, OpApplNode node, Environment env) {
         this.translator = translator;
         this.node = node;
         this.env = env;
         this.set = translator.set(node.getBdedQuantBounds()[0], env);
+        Kind element = set.element();
+        if (element == null || !element.isTerm()) {
+            throw Nodes.unknown(node, "a choice from " + (element == null ? "the empty set" : "a set of " + element));
+        }
+        this.kind = element;
     }
 
     /**
@@ -37,45 +43,54 @@ final class ChooseExpression {
      * least natural number of a set, {@code \A y \in S : x <= y}.
      */
     Translation translate() {
-        Kind kind = set.element();
-        if (kind == null || !kind.isTerm()) {
-            throw Nodes.unknown(node, "a choice from " + kind);
-        }
         Variable x = translator.symbols.variable("x", kind);
-        Term satisfied = Term.and(set.has(new Scalar(x, kind)), condition(x, kind));
-        boolean greatest = set.finite() && isExtremum(kind, List.of(">=", "\\geq"));
-        Term key = Term.forall(List.of(x), satisfied);
-        boolean least = kind.equals(Kinds.INT) && isLeast();
+        Term satisfied = satisfied(x);
+        // Not Term.forall, which leaves out an x that P does not mention: P(x) and \A y : P(y) would be one choice.
+        Term key = new Term.Quantified(true, List.of(x), satisfied, List.of());
+        Function<Term, Term> definition = symbol -> isGreatest()
+                ? Term.and(Term.implies(exists(x), set.has(new Scalar(symbol, kind))), condition(symbol))
+                : Term.implies(exists(x), Term.substitute(satisfied, Map.of(x, symbol)));
+        List<Variable> free = Lists.without(satisfied.free(), x);
+        return new Scalar(translator.symbols.named("CHOOSE", free, kind.sort(), key, definition), kind);
+    }
+
+    /** The condition that some element satisfies P. */
+    Term hasCandidate() {
+        return valued(exists(translator.symbols.variable("x", kind)));
+    }
+
+    private Term exists(Variable x) {
         Term inSet = set.has(new Scalar(x, kind));
         Term some = Term.exists(List.of(x), inSet);
-        Term candidates = least
-                ? Term.and(some, Term.forall(List.of(x), Term.implies(inSet, Term.atMost(Term.number(0), x))))
-                : some;
-        Term exists = greatest || least ? candidates : Term.exists(List.of(x), satisfied);
-        Function<Term, Term> definition = symbol -> greatest
-                ? Term.and(Term.implies(some, set.has(new Scalar(symbol, kind))), condition(symbol, kind))
-                : Term.implies(exists, Term.substitute(satisfied, Map.of(x, symbol)));
-        List<Variable> free = Lists.without(satisfied.free(), x);
-        Term.Apply name = translator.symbols.named("CHOOSE", free, kind.sort(), key, definition);
-        translator.symbols.choice(name.function(), valued(exists));
-        return new Scalar(name, kind);
+        if (kind.equals(Kinds.INT) && isLeast()) {
+            return Term.and(some, Term.forall(List.of(x), Term.implies(inSet, Term.atMost(Term.number(0), x))));
+        }
+        return isGreatest() ? some : Term.exists(List.of(x), satisfied(x));
+    }
+
+    private Term satisfied(Variable x) {
+        return Term.and(set.has(new Scalar(x, kind)), condition(x));
+    }
+
+    private boolean isGreatest() {
+        return set.finite() && isExtremum(List.of(">=", "\\geq"));
     }
 
     /** The formula that a value satisfies P. */
-    private Term condition(Term value, Kind kind) {
+    private Term condition(Term value) {
         return translator.formula(node.getArgs()[0], SetTranslator.with(node, new Scalar(value, kind), env));
     }
 
     /** Whether P has the form {@code \A y \in S : x <= y}. */
     @SuppressWarnings("ReferenceEquality") // a symbol is one object in SANY's tree
     private boolean isLeast() {
-        return isExtremum(Kinds.INT, List.of("<=", "\\leq", "=<"))
+        return isExtremum(List.of("<=", "\\leq", "=<"))
                 && Nodes.arguments(Nodes.arguments(node.getArgs()[0])[0])[0] instanceof OpApplNode first
                 && first.getOperator() == node.getBdedQuantSymbolLists()[0][0];
     }
 
     /** Whether P has the form {@code \A y \in S : f(x) R f(y)}, where R is one of these comparisons. */
-    private boolean isExtremum(Kind kind, List<String> comparisons) {
+    private boolean isExtremum(List<String> comparisons) {
         if (!(node.getArgs()[0] instanceof OpApplNode all)
                 || !Nodes.operator(all).equals("$BoundedForall")
                 || all.getBdedQuantSymbolLists().length != 1

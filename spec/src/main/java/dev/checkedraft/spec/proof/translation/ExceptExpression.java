@@ -21,10 +21,15 @@ final class ExceptExpression {
         SemanticNode[] args = node.getArgs();
         Translation function = translator.eval(args[0], env);
         for (int k = 1; k < args.length; k++) {
-            SemanticNode[] pair = Nodes.arguments(args[k]);
-            function = changed(function, Nodes.arguments(pair[0]), 0, pair[1], env);
+            function = changed(function, args[k], env);
         }
         return function;
+    }
+
+    /** A function after one change, {@code ![a][b] = e}. */
+    Translation changed(Translation function, SemanticNode change, Environment env) {
+        SemanticNode[] pair = Nodes.arguments(change);
+        return changed(function, Nodes.arguments(pair[0]), 0, pair[1], env);
     }
 
     private Translation changed(Translation old, SemanticNode[] path, int from, SemanticNode value, Environment env) {

@@ -47,10 +47,7 @@ final class SetTranslator {
             case "$CartesianProd" -> product(args, env);
             case "\\in" -> Translation.bool(in(args, true, env));
             case "\\notin" -> Translation.bool(in(args, false, env));
-            case "\\subseteq" -> {
-                Translation part = translator.eval(args[0], env);
-                yield Translation.bool(kept(part, subset(values.set(part), set(args[1], env))));
-            }
+            case "\\subseteq" -> Translation.bool(subset(translator.eval(args[0], env), set(args[1], env)));
             case "\\union", "\\cup", "\\intersect", "\\cap", "\\" ->
                 combined(name, set(args[0], env), set(args[1], env));
             case "SUBSET" -> {
@@ -58,7 +55,7 @@ final class SetTranslator {
                 yield new Translation.Set(
                         new Kind.SetOf(element(all, "the subsets of a set")),
                         all.finite(),
-                        value -> subset(values.set(value), all));
+                        value -> subset(value, all));
             }
             case "DOMAIN" -> {
                 if (!translator.isAssumption && translator.isConstant(args[0], env)) {
@@ -81,6 +78,11 @@ final class SetTranslator {
             case "Nat" ->
                 new Translation.Set(
                         Kinds.INT, false, value -> Term.atMost(Term.number(0), values.term(value, Kinds.INT)));
+            case "Int" ->
+                new Translation.Set(Kinds.INT, false, value -> {
+                    values.term(value, Kinds.INT);
+                    return Term.TRUE;
+                });
             case ".." -> interval(translator.integer(args[0], env), translator.integer(args[1], env));
             case "Seq" -> sequences(set(args[0], env));
             case "Cardinality" ->
@@ -101,26 +103,8 @@ final class SetTranslator {
 
     private Term in(SemanticNode[] args, boolean isIn, Environment env) {
         Translation.Set set = set(args[1], env);
-        Translation value = translator.eval(args[0], env);
-        Term in = set.has(value);
-        return kept(value, isIn ? in : Term.not(in));
-    }
-
-    /** A formula about a value, which still depends on the value if it does not mention all of it. */
-    private Term kept(Translation value, Term formula) {
-        if (value instanceof Translation.Tuple tuple) {
-            Term kept = formula;
-            for (Translation part : tuple.parts()) {
-                kept = kept(part, kept);
-            }
-            return kept;
-        }
-        return value instanceof Scalar scalar
-                        && scalar.term() instanceof Term.Apply term
-                        && !Term.contains(formula, term::equals)
-                        && !(term.arguments().isEmpty() && translator.constantNames.containsValue(value))
-                ? Term.and(translator.symbols.kept(term), formula)
-                : formula;
+        Term in = set.has(translator.eval(args[0], env));
+        return isIn ? in : Term.not(in);
     }
 
     // ---------------------------------------------------------------------------------------------------------- sets
@@ -194,9 +178,11 @@ final class SetTranslator {
                 });
     }
 
-    private Term subset(Translation.Set a, Translation.Set b) {
-        Kind kind = a.element();
-        return kind == null ? Term.TRUE : values.all("x", kind, value -> Term.implies(a.has(value), b.has(value)));
+    private Term subset(Translation part, Translation.Set whole) {
+        Translation.Set set = values.set(part);
+        Kind kind = set.element();
+        Term isSubset = kind == null ? Term.TRUE : values.all("x", kind, x -> Term.implies(set.has(x), whole.has(x)));
+        return values.given(TypedValues.isSet(part), isSubset);
     }
 
     private Translation.Set records(OpApplNode node, Environment env) {
@@ -333,6 +319,18 @@ final class SetTranslator {
         return forall
                 ? Term.forall(bound.terms, Term.implies(bound.guard, body))
                 : Term.exists(bound.terms, Term.and(bound.guard, body));
+    }
+
+    /**
+     * The formula that a condition holds for all values of the identifiers that a node binds.
+     *
+     * @param condition gets the formula that they are in their sets
+     */
+    Term forEach(OpApplNode node, Environment env, BiFunction<Term, Environment, Term> condition) {
+        Binding<Variable> bound = bind(node, env, values::variables);
+        return bound.guard.equals(Term.FALSE)
+                ? Term.TRUE
+                : Term.forall(bound.terms, condition.apply(bound.guard, bound.env));
     }
 
     /** Translates {@code {x \in S : P}}. If P contains quantifiers, membership gets a symbol of its own. */

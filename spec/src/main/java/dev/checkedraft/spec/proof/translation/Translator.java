@@ -139,8 +139,9 @@ public class Translator {
         }
         if (node instanceof StringNode string) {
             String name = "\"" + string.getRep() + "\"";
-            if (name.chars().anyMatch(c -> c == '|' || c == '\\') || name.indexOf('"', 1) != name.length() - 1) {
-                throw Nodes.unknown(node, "a string with a quotation mark, bar or backslash");
+            if (name.chars().anyMatch(c -> c == '|' || c == '\\' || c < ' ')
+                    || name.indexOf('"', 1) != name.length() - 1) {
+                throw Nodes.unknown(node, "a string with a quotation mark, bar, backslash or control character");
             }
             return new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
         }
@@ -459,6 +460,13 @@ public class Translator {
         return switch (name) {
             case "+", "-", "*" ->
                 Translation.integer(Term.apply(name, Term.INT, integer(args[0], env), integer(args[1], env)));
+            case "-." -> Translation.integer(Term.apply("-", Term.INT, Term.number(0), integer(args[0], env)));
+            // They agree with those of SMT-LIB if the divisor is positive, and otherwise have no value.
+            case "\\div", "%" -> {
+                Term divisor = integer(args[1], env);
+                Term value = Term.apply(name.equals("%") ? "mod" : "div", Term.INT, integer(args[0], env), divisor);
+                yield given(Term.atMost(Term.number(1), divisor), Translation.integer(value));
+            }
             case "<" -> compared("<", args[0], args[1], env);
             case ">" -> compared("<", args[1], args[0], env);
             case "<=", "\\leq", "=<" -> compared("<=", args[0], args[1], env);

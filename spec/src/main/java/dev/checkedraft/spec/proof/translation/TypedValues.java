@@ -195,6 +195,18 @@ public final class TypedValues {
         });
     }
 
+    /**
+     * The condition under which {@link #set} is right about a value: that of an entry has sets of voters only if it is a
+     * configuration.
+     */
+    static Term isSet(Translation value) {
+        return value instanceof Scalar scalar && scalar.kind().equals(Kinds.VALUE)
+                ? Term.or(
+                        Term.equal(scalar.term(), Term.apply("Initial", Kinds.VALUE.sort())),
+                        Term.apply("isConfiguration", Term.BOOL, scalar.term()))
+                : Term.TRUE;
+    }
+
     /** A set in the form of its elements: of the servers in it or, if it is a configuration, of its sets of voters. */
     Translation.Set set(Translation value) {
         if (value instanceof Translation.Set set) {
@@ -322,7 +334,7 @@ public final class TypedValues {
             return Term.equal(x.term(), term(b, x.kind()));
         }
         if (a instanceof Translation.Set || b instanceof Translation.Set) {
-            return equalSets(set(a), set(b));
+            return given(Term.and(isSet(a), isSet(b)), equalSets(set(a), set(b)));
         }
         if (b instanceof Scalar) {
             return equal(b, a);
@@ -441,7 +453,10 @@ public final class TypedValues {
                 .parts().stream().map(part -> given(condition, part)).toList());
     }
 
-    private Term given(Term condition, Term value) {
+    Term given(Term condition, Term value) {
+        if (condition.equals(Term.TRUE)) {
+            return value;
+        }
         Set<Variable> free = new LinkedHashSet<>(condition.free());
         free.addAll(value.free());
         return Term.ite(condition, value, symbols.open(value.sort(), free));

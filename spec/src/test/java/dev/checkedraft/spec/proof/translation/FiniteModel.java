@@ -1,6 +1,5 @@
 package dev.checkedraft.spec.proof.translation;
 
-import dev.checkedraft.spec.proof.smt.Definedness;
 import dev.checkedraft.spec.proof.smt.Kind;
 import dev.checkedraft.spec.proof.smt.Symbols;
 import dev.checkedraft.spec.proof.smt.Term;
@@ -337,7 +336,7 @@ class FiniteModel {
         if (function.startsWith("\"")) {
             return function.substring(1, function.length() - 1);
         }
-        if (function.startsWith(Definedness.OPEN)) {
+        if (function.startsWith(Symbols.OPEN)) {
             return Kleene.UNDEFINED;
         }
         if (function.startsWith("Message.is.")) {
