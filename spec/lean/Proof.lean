@@ -67,12 +67,13 @@ theorem RecordedRun.committedEntriesSurvive (run : RecordedRun β) (τ) :
 end
 
 /-- Gives `Claim` a witness for a THEOREM: the constants meet its ASSUMEs, and the run its spec. -/
-macro "by_witness" : tactic => `(tactic|
-  exact ⟨Witness.constants, Witness.run, by decide +kernel, by
-    simp only [Raft!Spec, RaftProperties!HistorySpec, RaftMembership!Spec,
-      RaftMembershipProperties!MembersSpec, Witness.init, Witness.steps, Witness.recorded,
-      and_self, true_or, implies_true],
-    Witness.commits⟩)
+macro "by_witness " spec:term : tactic => `(tactic|
+  exact ⟨Witness.constants, _, by decide +kernel, $spec, Witness.commits _⟩)
+
+/-- Shows that this witness takes each action of the spec. -/
+macro "takes_each " spec:term : tactic => `(tactic| (
+  refine ⟨Witness.constants, _, by decide +kernel, $spec, ?_⟩
+  and_intros <;> is_taken))
 
 theorem _root_.proof : Claim where
   «Raft!Safety holds» β _ spec := by
@@ -114,8 +115,23 @@ theorem _root_.proof : Claim where
     · exact ⟨_, rfl⟩
     · obtain ⟨-, -, config, -, is⟩ := last.resolve_left ‹_›
       exact ⟨config, is.symm⟩
-  «Raft!Safety has a witness» := by by_witness
-  «RaftProperties!THEOREM1 has a witness» := by by_witness
-  «RaftMembership!Safety has a witness» := by by_witness
-  «RaftMembershipProperties!HistoryMissesNoRun has a witness» := by by_witness
-  «RaftMembershipProperties!MembersSafety has a witness» := by by_witness
+  «Raft!Safety has a witness» := by
+    by_witness Witness.spec
+  «Raft!Safety takes each action» := by
+    takes_each Witness.spec
+  «RaftProperties!THEOREM1 has a witness» := by
+    by_witness Witness.historySpec
+  «RaftProperties!THEOREM1 takes each action» := by
+    takes_each Witness.historySpec
+  «RaftMembership!Safety has a witness» := by
+    by_witness Witness.membersSpec
+  «RaftMembership!Safety takes each action» := by
+    takes_each Witness.membersSpec
+  «RaftMembershipProperties!HistoryMissesNoRun has a witness» := by
+    by_witness ⟨Witness.spec, Witness.recorded⟩
+  «RaftMembershipProperties!HistoryMissesNoRun takes each action» := by
+    takes_each ⟨Witness.spec, Witness.recorded⟩
+  «RaftMembershipProperties!MembersSafety has a witness» := by
+    by_witness ⟨Witness.membersSpec, Witness.membersRecorded⟩
+  «RaftMembershipProperties!MembersSafety takes each action» := by
+    takes_each ⟨Witness.membersSpec, Witness.membersRecorded⟩

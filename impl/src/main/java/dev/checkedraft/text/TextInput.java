@@ -8,6 +8,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -55,6 +57,24 @@ public final class TextInput {
         }
         PushbackInputStream unpacked = new PushbackInputStream(new GzipInput(all), PEEKED);
         return decode(unpacked, peek(unpacked));
+    }
+
+    /**
+     * Reads a whole file, such as one in TLA+. Bytes that are not UTF-8 become U+FFFD, which is harmless in a comment.
+     *
+     * @throws TextException if it cannot be decoded, or has more than {@code mostBytes}; the message names the file
+     */
+    public static String read(Path file, int mostBytes) throws IOException {
+        try (InputStream raw = Files.newInputStream(file);
+                InputStream in = utf8(raw)) {
+            byte[] bytes = in.readNBytes(mostBytes + 1);
+            if (bytes.length > mostBytes) {
+                throw new TextException("expected at most " + mostBytes + " bytes of text");
+            }
+            return new String(bytes, StandardCharsets.UTF_8);
+        } catch (TextException e) {
+            throw new TextException(file + ": " + e.getMessage());
+        }
     }
 
     /** Whether these bytes are text in UTF-8. */

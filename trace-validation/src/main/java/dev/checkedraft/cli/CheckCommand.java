@@ -18,7 +18,6 @@ import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.DistributedCheck;
 import dev.checkedraft.spec.run.ModelChecker;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -114,7 +113,7 @@ final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        SpecFiles files = files(folder);
+        SpecFiles files = SpecFolder.of(folder);
         if (list) {
             for (Model each : files.models().all()) {
                 System.out.printf(Locale.ROOT, "%-26s %s%n", each.name(), each.about());
@@ -152,14 +151,6 @@ final class CheckCommand implements Callable<Integer> {
             next = files.models().after(next.get());
         }
         return code == ExitCode.OK && changedStates != null ? reportChangedRuns(files, options, changedStates) : code;
-    }
-
-    /** The files in an edited copy of the folder spec, or the built-in ones. */
-    static SpecFiles files(@Nullable Path folder) throws IOException {
-        if (folder != null && !Files.isRegularFile(folder.resolve("Raft.tla"))) {
-            throw new WrongUsage("--spec " + folder + ": expected a copy of the folder spec, but it has no Raft.tla");
-        }
-        return folder == null ? SpecFiles.extract() : SpecFiles.in(folder);
     }
 
     /**
@@ -228,6 +219,9 @@ final class CheckCommand implements Callable<Integer> {
             }
         }
         System.out.println(describe(chosen, result));
+        if (result.outcome() instanceof CheckOutcome.Failure failure && failure.isOfReading()) {
+            return ExitCode.USAGE;
+        }
         if (result.checkpoint() != null) {
             System.out.println("to continue from the last checkpoint: --recover "
                     + ShellCommand.quoted(String.valueOf(result.checkpoint())));

@@ -2,10 +2,10 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.text.TextInput;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
 /**
@@ -17,15 +17,18 @@ record FormulaArgument(String text, String source) {
     /** More than {@link Formulas} accepts. */
     private static final int MOST_BYTES = 1 << 20;
 
+    /** Any file that exists is read. An argument that only looks like the name of one is reported as a missing file. */
     static FormulaArgument of(String argument) throws IOException {
-        boolean isFile = argument.matches("[^\\n\\\\=]+\\.tla")
-                || (argument.matches("[\\w./~ -]{1,1000}") && Files.exists(Path.of(argument)));
-        if (!isFile) {
+        Path file;
+        try {
+            file = Path.of(argument);
+        } catch (InvalidPathException e) {
             return new FormulaArgument(argument, "formula");
         }
-        try (InputStream in = Files.newInputStream(Path.of(argument))) {
-            return new FormulaArgument(new String(in.readNBytes(MOST_BYTES), StandardCharsets.UTF_8), argument);
-        }
+        boolean exists = Files.exists(file) && !Files.isDirectory(file);
+        return exists || argument.matches("[^\\n\\\\]+\\.(tla|txt)")
+                ? new FormulaArgument(TextInput.read(file, MOST_BYTES), argument)
+                : new FormulaArgument(argument, "formula");
     }
 
     Formulas parse(SpecFiles spec, boolean isOfMembers) throws IOException {

@@ -22,8 +22,8 @@ import picocli.CommandLine.Parameters;
         name = "invariant",
         description = {
             "Prove or refute an invariant of your own.",
-            "The formula is TLA+ over the variables of Raft.tla. It is proved for any number of servers, terms and"
-                    + " entries, or refuted by a run. If neither succeeds, a small state shows what the proof lacks."
+            "The formula is TLA+ about each state or each step of Raft.tla. It is proved for any number of servers, terms"
+                    + " and entries, or refuted by a run. If neither succeeds, a small state shows what the proof lacks."
                     + " See docs/INVARIANTS.md."
         },
         mixinStandardHelpOptions = true,
@@ -42,13 +42,16 @@ final class InvariantCommand implements Callable<Integer> {
             description = "a formula, or a file with definitions of several, which may rely on each other")
     private String argument = "";
 
-    @Option(names = "--members", description = "the formula is about RaftMembership.tla, in which the voters change")
+    @Option(
+            names = "--members",
+            description =
+                    "the formula is about RaftMembership.tla, in which the voters change; a file that extends it needs no such option")
     private boolean members;
 
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "look for a violation in N random runs of the core; default: as many as fit in 25 seconds")
+            description = "look for a violation in N random runs of the core; default: as many as fit in 30 seconds")
     private @Nullable Integer runs;
 
     @Option(names = "--save", paramLabel = "FILE", description = "write the schedule of the first violation to FILE")
@@ -68,7 +71,7 @@ final class InvariantCommand implements Callable<Integer> {
             throw new WrongUsage("--runs is 0 or more, not " + count);
         }
         AtomicFile.check(save);
-        Formulas formulas = FormulaArgument.of(argument).parse(CheckCommand.files(folder), members);
+        Formulas formulas = FormulaArgument.of(argument).parse(SpecFolder.of(folder), members);
         boolean isEdited = folder != null || SpecEvaluator.isEdited();
         List<Answer> answers =
                 new InvariantSearch(formulas, folder == null ? count : Integer.valueOf(0), isEdited).answers();

@@ -23,6 +23,9 @@ final class LeanProof {
     private static final Pattern DECLARATION =
             Pattern.compile("^(?:@\\[.*] )?(?:theorem|def) ([^\\s:]+)|^ {2}«(\\S+![^»]+)»");
 
+    /** The release notes up to this version correct ways in which the kernel accepts a proof of False. */
+    private static final String CORRECTED = "4.34.1";
+
     private LeanProof() {}
 
     /**
@@ -38,7 +41,7 @@ final class LeanProof {
                 throw new WrongUsage("--lean goes only with --spec and --out, not with " + option.longestName());
             }
         }
-        Path spec = CheckCommand.files(edited).root();
+        Path spec = SpecFolder.of(edited).root();
         Path folder = kept == null ? Cleanup.temporaryDirectory("lean") : kept;
         LeanProject project = new LeanProject(folder);
         String missing = project.missing();
@@ -47,8 +50,13 @@ final class LeanProof {
             return ExitCode.UNDECIDED;
         }
         long start = System.nanoTime();
-        List<String> theorems = project.print(spec);
-        theorems.forEach(place -> System.out.println("THEOREM at " + place));
+        List<List<String>> theorems = project.print(spec);
+        theorems.forEach(lines -> lines.forEach(line -> System.out.println(PrintableText.of(line))));
+        String version = project.version();
+        System.out.println("checking with Lean " + version
+                + (LeanProject.isAtLeast(version, CORRECTED)
+                        ? ""
+                        : ", whose kernel has known faults: see docs/LEAN.md"));
         LeanProject.Verdict verdict = project.check();
         if (verdict.result() == LeanProject.Result.PROVED) {
             System.out.printf(
@@ -71,8 +79,11 @@ final class LeanProof {
                         "not supported: Lean finds no types for these definitions; a new parameter may need a line in lean/types.txt; "
                                 + details;
                     case UNPROVED ->
-                        "not proved: either the spec is wrong, which \"raft check hunt\" mostly shows, or the proof must follow the edit; "
-                                + details;
+                        "not proved: either the spec is wrong, which \"raft check hunt\" mostly shows, or the proof must follow the edit"
+                                + (version.equals(project.pinned())
+                                        ? ""
+                                        : " or this Lean, since it was written for " + project.pinned())
+                                + "; " + details;
                     default -> "not proved: the proof compiles, but is rejected";
                 });
         if (verdict.result() != LeanProject.Result.REJECTED && errors.isEmpty()) {

@@ -46,6 +46,55 @@ class InvariantCommandTest {
     }
 
     @Test
+    void fileIsAboutTheSpecThatItExtends() {
+        String text = """
+                EXTENDS RaftMembership
+                Durable == \\A i \\in Server : commitIndex[i] > 0 =>
+                               2 * Cardinality({j \\in Server : Len(log[j]) >= commitIndex[i]}) > Cardinality(Server)
+                """;
+        assertAnswer(1, "(RaftMembership.tla)", raft("invariant", text));
+    }
+
+    @Test
+    void serversAndValuesOfTheSpecHaveNoNames() {
+        assertAnswer(2, "its servers have no names", raft("invariant", "\\A i \\in Server : votedFor[i] # \"Nil\""));
+    }
+
+    @Test
+    @Tag("long")
+    void runsGoThroughManyTermsAndServers() {
+        assertAnswer(
+                1,
+                "with 7 servers",
+                raft("invariant", "Cardinality({i \\in Server : role[i] = Leader}) <= 3", "--runs=5000"));
+    }
+
+    @Test
+    @Tag("prover")
+    void proofSaysWhichPremiseWasNeverTrue() {
+        String text = "\\A i \\in Server : commitIndex[i] > Len(log[i]) => role[i] = Leader";
+        assertAnswer(
+                0,
+                "commitIndex[i] > Len(log[i]) was never true in 10 random runs",
+                raft("invariant", text, "--runs=10"));
+    }
+
+    @Test
+    @Tag("prover")
+    void neitherSaysHowFarItHasLookedAndGuessesNothing() {
+        CommandRun run = raft("invariant", "\\A i \\in Server : currentTerm[i] < 1000", "--runs=10");
+        assertAnswer(3, " terms and ", run);
+        assertFalse(run.out().contains("probably"), run.out());
+    }
+
+    @Test
+    @Tag("prover")
+    void tlcRefutesAPropertyOfSteps() {
+        String text = "\\A i \\in Server : role[i] = Candidate => role'[i] # Follower";
+        assertAnswer(1, "refuted", raft("invariant", text, "--runs=0"));
+    }
+
+    @Test
     @Tag("prover")
     void provesEachFormulaOfAFile() throws IOException {
         Path file = Files.writeString(dir.resolve("mine.tla"), """

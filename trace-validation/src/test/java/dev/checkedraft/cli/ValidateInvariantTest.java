@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +21,15 @@ class ValidateInvariantTest {
             {"event":"StartElection","node":"a_1","state":{"currentTerm":1,"role":"Candidate"}}
             {"event":"HandleRequestVote","node":"b_1","state":{"currentTerm":1}}
             {"event":"HandleRequestVoteResponse","node":"a_1","state":{"role":"Leader"}}
+            """;
+
+    /** A server whose name is that of a constant leads, and commits a value. */
+    private static final String ALONE = """
+            {"format":"checked-raft-trace","version":1,"servers":["Nil"],"observes":["currentTerm","votedFor","role","commitIndex","log"]}
+            {"event":"StartElection","node":"Nil","state":{"currentTerm":1,"votedFor":"Nil","role":"Leader","commitIndex":1,\
+            "log":{"from":1,"entries":[{"term":1,"value":""}]}}}
+            {"event":"Propose","node":"Nil","value":"größer ∀","state":{"commitIndex":2,\
+            "log":{"from":2,"entries":[{"term":1,"value":"größer ∀"}]}}}
             """;
 
     @TempDir
@@ -83,6 +94,60 @@ class ValidateInvariantTest {
 
     @Test
     void formulaWithoutValueIsWrong() throws IOException {
-        validate("\\A i \\in Server : role[i].term = 0", 2, "has no value in the first state");
+        validate("\\A i \\in Server : 1 \\div currentTerm[i] = 0", 2, "has no value in the first state");
+    }
+
+    @Test
+    void stringsAreTheNamesAndValuesOfTheTrace() throws IOException {
+        CommandRun run = validate(ALONE, """
+                Leads == \\A i \\in Server : i = "Nil" => role[i] # Leader
+                Voted == \\A i \\in Server : votedFor[i] = Nil
+                Value_ == \\A k \\in DOMAIN log["Nil"] : log["Nil"][k].value # "größer ∀"
+                NoOp_ == \\A k \\in DOMAIN log["Nil"] : log["Nil"][k].value # ""
+                Other == \\A k \\in DOMAIN log["Nil"] : log["Nil"][k].value # "other"
+                """, 1, "no entry had the value \"other\"");
+        for (String name : List.of("Leads", "Voted", "Value_", "NoOp_")) {
+            assertTrue(run.out().contains(name + " does not hold"), run.out());
+        }
+        validate(ALONE, "\\A i \\in Server : i = \"n9\" => FALSE", 2, "there is no server \"n9\"");
+    }
+
+    @Test
+    void saysWhichSpecAndWhichPremiseWasNeverTrue() throws IOException {
+        CommandRun run = validate(
+                "EXTENDS RaftMembership\nA == \\A i \\in Server : currentTerm[i] > 1 => FALSE",
+                0,
+                "formula:2:24: currentTerm[i] > 1 was never true");
+        assertTrue(run.out().contains("RaftMembership.tla"), run.out());
+    }
+
+    /** The trace has only some of {@code vars}, which matters only where the action does not hold. */
+    @Test
+    void eachEventIsAStep() throws IOException {
+        CommandRun run = validate("""
+                Rises == [][\\A i \\in Server : currentTerm'[i] >= currentTerm[i]]_vars
+                Stays == \\A i \\in Server : role[i] = Candidate => role'[i] = Candidate
+                Moves == [][role' # role]_<<role, log>>
+                Once == [][role' # role]_role
+                """, 1, "t.ndjson:4: Stays does not hold");
+        for (String text : List.of("Rises holds", "Moves was not checked in 1 of 3 steps", "Once holds")) {
+            assertTrue(run.out().contains(text), run.out());
+        }
+    }
+
+    @Test
+    void historyIsRecordedFromWhatTheTraceReports() throws IOException {
+        CommandRun run = validate("Led_ == <<1, \"a_1\">> \\notin elected\nLogs == Led = {}", 1, "t.ndjson:4: Led_");
+        assertTrue(run.out().contains("so termLog is not known"), run.out());
+        validate(ALONE, "Len(committed) < 2 \\/ termLog[1][2] # committed[2].entry", 1, "t.ndjson:3: Formula");
+    }
+
+    @Test
+    void fileMayHaveAnyNameAndEncoding() throws IOException {
+        Path file = dir.resolve("a=b (1).txt");
+        Files.writeString(file, "∀ i ∈ Server : role[i] ≠ Leader", StandardCharsets.UTF_16);
+        validate(file.toString(), 1, "t.ndjson:4: Formula");
+        Files.writeString(file, "\\* Prüfung\nOneLeaderPerTerm", StandardCharsets.ISO_8859_1);
+        validate(file.toString(), 0, "holds");
     }
 }

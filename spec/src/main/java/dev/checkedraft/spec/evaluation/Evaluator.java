@@ -1,11 +1,14 @@
 package dev.checkedraft.spec.evaluation;
 
+import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.spec.result.TlaValue;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -15,6 +18,12 @@ import java.util.stream.Collectors;
 public interface Evaluator {
     /** A state in which no constant and no variable has a value yet. */
     State newState();
+
+    /** Has the string at a place in the module stand for another value. */
+    void replaceString(Place place, TlaValue value);
+
+    /** The premises in a formula that are not among these, and not within another that is not; see {@link State#premises}. */
+    List<Premise> premisesBesides(String formula, Set<Place> met);
 
     /**
      * Loads a module.

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -22,10 +23,16 @@ public record Failure(
         Map<String, TlaValue> bound,
         Map<String, TlaValue> operands,
         @Nullable String error) {
+    private static final Pattern INFINITE = Pattern.compile("(?i)(enumera|cardinality).*\\b(Nat|Int|Seq)\\b");
 
     /** Whether the formula is false, and not just without a value. */
     public boolean isFalse() {
         return error == null;
+    }
+
+    /** Whether it may have a value, which TLC cannot compute because it cannot list the elements of an infinite set. */
+    public boolean isOfInfiniteSet() {
+        return error != null && INFINITE.matcher(error).find();
     }
 
     /** The failure in words: the part, and below it the values. */

@@ -1,8 +1,10 @@
 package dev.checkedraft.spec.evaluation;
 
+import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -35,6 +37,30 @@ public interface State {
     /** Why a formula such as {@code A} or {@code [][A]_v} does not hold of the step to another state; null if it does. */
     @Nullable
     Failure failure(String formula, State after);
+
+    /** The same, but for {@code [][A]_v} it is A that has to hold, whether or not v changes. */
+    @Nullable
+    Failure failureOfAction(String formula, State after);
+
+    /**
+     * Adds the premises in a formula that are met in this state, or in the step to another.
+     *
+     * @return whether all its premises are now among them
+     */
+    boolean premises(String formula, State after, Set<Place> met);
+
+    /** A state with the same values. The two share their constants. */
+    State copy();
+
+    /** Whether a variable has the same value in another state. */
+    boolean hasSame(String variable, State other);
+
+    /**
+     * Gives a variable the value that an equation {@code variable' = e} in an action has for the step to this state.
+     *
+     * @return whether there is such a value
+     */
+    boolean assign(String variable, String action, State before);
 
     /** The states after this one, by the relation with this name; none if TLC cannot enumerate them. */
     List<State> successors(String next);

@@ -1,22 +1,28 @@
 package dev.checkedraft.spec.evaluation;
 
+import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.result.ReadingOrder;
 import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.spec.result.TlaValue;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.StringNode;
 import tla2sany.semantic.SymbolNode;
 import tlc2.tool.Action;
 import tlc2.tool.StateVec;
@@ -39,8 +45,8 @@ public final class TlcEvaluator implements Evaluator {
     private final SourceText sources;
     private final Map<String, OpDeclNode> variables = new LinkedHashMap<>();
 
-    /** The state whose constants the tool has. */
-    private @Nullable TlcState current;
+    /** The constants that the tool has. */
+    private @Nullable Map<String, Value> current;
 
     public TlcEvaluator(Path folder, String module, Path config) {
         ToolIO.setMode(ToolIO.TOOL);
@@ -63,6 +69,37 @@ public final class TlcEvaluator implements Evaluator {
     @Override
     public State newState() {
         return new TlcState(TLCState.Empty.createEmpty(), new HashMap<>());
+    }
+
+    @Override
+    public void replaceString(Place place, TlaValue value) {
+        synchronized (tool) {
+            Set<Integer> seen = new HashSet<>();
+            for (OpDefNode definition : tool.getRootModule().getOpDefs()) {
+                replaceString(definition, place, TlcValues.of(value), seen);
+            }
+        }
+    }
+
+    private void replaceString(SemanticNode node, Place place, Value value, Set<Integer> seen) {
+        if (!node.getLocation().source().equals(place.module()) || !seen.add(node.getUid())) {
+            return;
+        }
+        if (node instanceof StringNode && Nodes.range(node).equals(place)) {
+            node.setToolObject(tool.getId(), value);
+        }
+        OpDefNode definition = Nodes.mentioned(node);
+        if (definition != null) {
+            replaceString(definition, place, value, seen);
+        }
+        Nodes.children(node).forEach(part -> replaceString(part, place, value, seen));
+    }
+
+    @Override
+    public List<Premise> premisesBesides(String formula, Set<Place> met) {
+        synchronized (tool) {
+            return new TlcPremises(tool, met).others(definition(formula), sources);
+        }
     }
 
     private OpDefNode definition(String name) {
@@ -166,11 +203,11 @@ public final class TlcEvaluator implements Evaluator {
         }
 
         /** Makes the tool use this state's constants. */
-        @SuppressWarnings("ReferenceEquality") // states have no equality but identity
+        @SuppressWarnings("ReferenceEquality") // the same map, not an equal one, stays the same
         private TlcFormulas formulas(TLCState after) {
-            if (current != this) {
+            if (current != constants) {
                 constants.forEach((name, value) -> symbol(name).setToolObject(tool.getId(), value));
-                current = this;
+                current = constants;
             }
             return new TlcFormulas(tool, sources, state, after);
         }
@@ -195,6 +232,49 @@ public final class TlcEvaluator implements Evaluator {
             synchronized (tool) {
                 return formulas(((TlcState) after).state)
                         .failure(definition(formula).getBody());
+            }
+        }
+
+        @Override
+        public @Nullable Failure failureOfAction(String formula, State after) {
+            synchronized (tool) {
+                return formulas(((TlcState) after).state)
+                        .failureOfAction(definition(formula).getBody());
+            }
+        }
+
+        @Override
+        public boolean premises(String formula, State after, Set<Place> met) {
+            synchronized (tool) {
+                formulas(TLCState.Empty);
+                return new TlcPremises(tool, met).meet(definition(formula), state, ((TlcState) after).state);
+            }
+        }
+
+        @Override
+        public State copy() {
+            synchronized (tool) {
+                return new TlcState(state.copy(), constants);
+            }
+        }
+
+        @Override
+        public boolean hasSame(String variable, State other) {
+            synchronized (tool) {
+                return get(variable).equals(((TlcState) other).get(variable));
+            }
+        }
+
+        @Override
+        public boolean assign(String variable, String action, State before) {
+            synchronized (tool) {
+                Value value = ((TlcState) before)
+                        .formulas(state)
+                        .assigned(variable, definition(action).getBody(), Context.Empty);
+                if (value != null) {
+                    put(variable, value);
+                }
+                return value != null;
             }
         }
 

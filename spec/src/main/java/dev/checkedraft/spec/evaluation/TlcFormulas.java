@@ -4,6 +4,7 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.result.SourceText;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -16,7 +17,6 @@ import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.Subst;
 import tla2sany.semantic.SubstInNode;
-import tla2sany.st.Location;
 import tlc2.tool.EvalControl;
 import tlc2.tool.IContextEnumerator;
 import tlc2.tool.TLCState;
@@ -24,6 +24,7 @@ import tlc2.tool.coverage.CostModel;
 import tlc2.tool.impl.FastTool;
 import tlc2.util.Context;
 import tlc2.value.impl.BoolValue;
+import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /**
@@ -41,6 +42,9 @@ final class TlcFormulas {
     private final SourceText sources;
     private final TLCState before;
     private final TLCState after;
+
+    /** Whether {@code [][A]_v} holds of a step that leaves v as it is. */
+    private boolean mayStutter = true;
 
     TlcFormulas(FastTool tool, SourceText sources, TLCState before, TLCState after) {
         this.tool = tool;
@@ -66,6 +70,12 @@ final class TlcFormulas {
     @Nullable
     Failure failure(SemanticNode formula) {
         return failure(formula, Context.Empty, Map.of());
+    }
+
+    @Nullable
+    Failure failureOfAction(SemanticNode formula) {
+        mayStutter = false;
+        return failure(formula);
     }
 
     private @Nullable Failure failure(SemanticNode node, Context context, Map<String, TlaValue> bound) {
@@ -105,7 +115,8 @@ final class TlcFormulas {
         }
         return switch (Nodes.operator(node)) {
             case "$ConjList", "\\land" -> inConjuncts(application, context, bound);
-            case "[]", "$SquareAct" -> failure(args[0], context, bound);
+            case "[]" -> failure(mayStutter ? args[0] : Nodes.arguments(args[0])[0], context, bound);
+            case "$SquareAct" -> failure(args[0], context, bound);
             case "=>" -> holds(args[0], context) ? failure(args[1], context, bound) : null;
             case "$IfThenElse" -> failure(args[holds(args[0], context) ? 1 : 2], context, bound);
             case "$BoundedForall" -> inInstances(application, context, bound);
@@ -173,7 +184,7 @@ final class TlcFormulas {
         } catch (StackOverflowError e) {
             error = "The recursion does not end.";
         }
-        return new Failure(place(node), text(node), bound, operands, error);
+        return new Failure(Nodes.range(node), text(node), bound, operands, error);
     }
 
     private static boolean isWorthShowing(TlaValue value, String text) {
@@ -190,16 +201,8 @@ final class TlcFormulas {
         return line.length() <= LONGEST ? line : line.substring(0, LONGEST) + " ...";
     }
 
-    private static SourceText.Place place(SemanticNode node) {
-        Location at = node.getLocation();
-        return new SourceText.Place(at.source(), at.beginLine(), at.beginColumn(), at.endLine(), at.endColumn());
-    }
-
     private String text(SemanticNode node) {
-        return sources.text(place(node))
-                .replaceAll("\\\\\\*.*", "")
-                .replaceAll("\\s+", " ")
-                .strip();
+        return sources.line(Nodes.range(node));
     }
 
     private Context within(SubstInNode instance, Context context) {
@@ -211,6 +214,40 @@ final class TlcFormulas {
     }
 
     // ------------------------------------------------------------------------------------------- which step is taken
+
+    /** The value of e, in a conjunct {@code variable' = e} of an action; null if there is none, or it has no value. */
+    @Nullable
+    Value assigned(String variable, SemanticNode node, Context context) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            return definition.getArity() == 0 ? assigned(variable, definition.getBody(), context) : null;
+        } else if (node instanceof LetInNode let) {
+            return assigned(variable, let.getBody(), context);
+        } else if (node instanceof SubstInNode instance) {
+            return assigned(variable, instance.getBody(), within(instance, context));
+        } else if (Nodes.operator(node).equals("=")) {
+            SemanticNode[] sides = Nodes.arguments(node);
+            boolean assigns = Nodes.operator(sides[0]).equals("'")
+                    && variable.equals(Nodes.variable(Nodes.arguments(sides[0])[0]));
+            return assigns ? enumerated(sides[1], context) : null;
+        }
+        Value found = null;
+        for (SemanticNode part : Nodes.isConjunction(node) ? Nodes.children(node) : List.<SemanticNode>of()) {
+            found = found == null ? assigned(variable, part, context) : found;
+        }
+        return found;
+    }
+
+    /** TLC would evaluate a set or function only when it is used, and so keep all earlier states. */
+    private @Nullable Value enumerated(SemanticNode node, Context context) {
+        try {
+            Value value = value(node, context);
+            Value whole = value instanceof TupleValue ? value : value.toSetEnum();
+            return (whole == null ? value.toFcnRcd() : whole).normalize();
+        } catch (RuntimeException e) {
+            return null;
+        }
+    }
 
     /** The arguments of an application of the action, within a formula, that holds of the step; null if none does. */
     @Nullable

@@ -12,8 +12,8 @@ import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * The model in which TLC looks for a run that breaks a user's formula. It has a reduced network only if the formula does
- * not read {@code messages}.
+ * The model in which TLC looks for a run that breaks a user's formula. It has a reduced network only if the formula is
+ * about the states of the servers alone.
  *
  * @param module the module of the project that it extends
  * @param with the changes to the configuration
@@ -35,25 +35,37 @@ public record FormulaModel(String module, String config, List<String> with, Stri
     private static final FormulaModel OF_MEMBERS =
             new FormulaModel("MCMembership", "MCMembership.cfg", List.of(), "2 servers, 2 terms and 3 entries");
 
-    /** The model for a formula; null if there is none, because all models of changing members have reduced networks. */
+    /**
+     * The model for a formula; null if there is none, because all models of changing members have reduced networks. These
+     * have other messages and steps than the spec, and not all of its history.
+     */
     public static @Nullable FormulaModel of(Formulas formulas, String name) {
-        boolean readsMessages = formulas.reads(name).contains("messages");
+        Formula formula = formulas.formula(name);
+        boolean fitsReduced = !formula.reads().contains("messages")
+                && !formula.isOfSteps()
+                && formulas.history().isEmpty();
         if (formulas.isOfMembers()) {
-            return readsMessages ? null : OF_MEMBERS;
+            return fitsReduced ? OF_MEMBERS : null;
         }
-        return readsMessages ? OF_MESSAGES : OF_SERVERS;
+        return fitsReduced ? OF_SERVERS : OF_MESSAGES;
     }
 
     /** Checks formulas, until one is violated. The run that violates it is a shortest one. */
     public CheckResult check(Formulas formulas, List<String> names) throws IOException, InterruptedException {
         StringBuilder text = new StringBuilder(
                 "---- MODULE " + MODULE + " ----\nEXTENDS " + module + "\nUser == INSTANCE " + Formulas.MODULE + "\n");
-        names.forEach(name -> text.append(invariant(name) + " == User!" + name + "\n"));
+        List<String> invariants = new ArrayList<>();
+        List<String> properties = new ArrayList<>();
+        for (String name : names) {
+            Formula formula = formulas.formula(name);
+            text.append(invariant(name) + " == " + formula.claim("User!") + "\n");
+            (formula.isOfSteps() ? properties : invariants).add(invariant(name));
+        }
         Files.writeString(formulas.files().root().resolve("models").resolve(MODULE + ".tla"), text + "====\n");
         List<String> changes = new ArrayList<>(with);
-        changes.addAll(List.of("Narrate = TRUE", "no PROPERTIES"));
-        changes.add("INVARIANTS "
-                + String.join(" ", names.stream().map(FormulaModel::invariant).toList()));
+        changes.add("Narrate = TRUE");
+        changes.add(invariants.isEmpty() ? "no INVARIANTS" : "INVARIANTS " + String.join(" ", invariants));
+        changes.add(properties.isEmpty() ? "no PROPERTIES" : "PROPERTIES " + String.join(" ", properties));
         CheckOptions options = CheckOptions.defaults().withWorkers(1).withTimeout(TIMEOUT);
         return new ModelChecker(formulas.files(), options)
                 .check(Model.of(MODULE, config, changes, Model.Expectation.ok()));

@@ -4,9 +4,7 @@ import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
-import dev.checkedraft.spec.run.SyntaxErrorReader;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -14,95 +12,71 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.ASTConstants;
 import tla2sany.semantic.LevelConstants;
-import tla2sany.semantic.OpArgNode;
-import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 
 /**
- * A user's formulas about the states of Raft, as a module beside the specs. The module extends only Raft.tla or
- * RaftMembership.tla, so no name of a proof or a model is in the user's way; those have an instance of it.
+ * A user's formulas about the states and steps of Raft, as a module beside the specs. Every way to check a formula begins here,
+ * so each refuses the same texts.
  */
 public final class Formulas {
     static final String MODULE = "UserFormulas";
 
-    /** The name of a formula that is given without one. */
-    private static final String UNNAMED = "Formula";
+    /** The action that gives the history variables their next values. It is defined if a formula reads one. */
+    public static final String HISTORY_NEXT = "Recorded_";
 
     /** Far beyond any real file, and little enough for the parser. */
     private static final int MOST_CHARACTERS = 100_000;
 
-    /** With these, a formula about Raft.tla is also one about RaftMembership.tla. */
-    private static final List<String> OF_RAFT = List.of(
-            "Follower",
-            "Candidate",
-            "Leader",
-            "NoMatch",
-            "Init",
-            "Max(a_, b_)",
-            "Min(a_, b_)",
-            "TermAt(a_, b_)",
-            "LastTerm(a_)");
-
-    private static final Pattern PLACE = Pattern.compile(MODULE + "\\.tla:(\\d+)");
-
     private final SpecFiles files;
-    private final String source;
+    private final FormulaText text;
     private final boolean isOfMembers;
     private final List<String> constants;
-
-    /** By the name of each formula, the variables and constants that it reads. */
-    private final Map<String, Set<String>> reads = new LinkedHashMap<>();
-
+    private final List<String> history;
+    private final Map<String, Formula> formulas = new LinkedHashMap<>();
     private final List<String> helpers = new ArrayList<>();
+    private final List<Literal> literals;
 
-    private Formulas(SpecFiles files, String source, boolean isOfMembers, SpecTree tree) {
+    private Formulas(SpecFiles files, FormulaText text, boolean isOfMembers, SpecTree tree) {
         this.files = files;
-        this.source = source;
+        this.text = text;
         this.isOfMembers = isOfMembers;
         this.constants = tree.constants();
+        List<String> variables = tree.variables(isOfMembers ? FormulaModule.MEMBERS : FormulaModule.RAFT);
+        this.history = tree.variables().stream()
+                .filter(name -> !variables.contains(name))
+                .toList();
         List<OpDefNode> own = tree.definitions().stream()
                 .filter(one -> one.getLocation().source().equals(MODULE)
+                        && one.getBody().getLocation().source().equals(MODULE)
                         && one.getBody().getLocation().endLine() > 1)
                 .sorted(Comparator.comparing(OpDefNode::getLocation))
                 .toList();
-        Set<Integer> used = new HashSet<>();
-        for (OpDefNode formula : formulas(own)) {
-            if (formula.getLevel() > LevelConstants.VariableLevel) {
-                throw wrong(
-                        formula,
-                        "is about steps or runs: write what holds in each state, without primes, UNCHANGED, [] and <>",
-                        source);
-            }
-            collectUsed(formula.getBody(), used);
-            Set<String> names = new TreeSet<>();
-            formula.getBody().getAllParams().stream()
-                    .filter(OpDeclNode.class::isInstance)
-                    .forEach(name -> names.add(name.getName().toString()));
-            reads.put(formula.getName().toString(), names);
+        List<OpDefNode> checked = formulas(own);
+        if (checked.isEmpty()) {
+            throw new IllegalArgumentException(text.source() + ": no formula: write one, or definitions without"
+                    + " parameters, such as Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
         }
-        if (reads.isEmpty()) {
-            throw new IllegalArgumentException(source + ": no formula: write one, or definitions without parameters,"
-                    + " such as Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
+        Set<Integer> used = new HashSet<>();
+        for (OpDefNode formula : checked) {
+            collectUsed(formula.getBody(), used);
+            formulas.put(formula.getName().toString(), Formula.of(formula, variables));
         }
         for (OpDefNode definition : own) {
-            String name = definition.getName().toString();
-            if (!reads.containsKey(name) && !used.contains(definition.getUid())) {
-                throw wrong(
+            boolean isHelper = !formulas.containsKey(definition.getName().toString());
+            if (isHelper && !used.contains(definition.getUid())) {
+                throw Formula.wrong(
                         definition,
-                        "is used by no formula: remove it, or bind its parameters, as in \\A i \\in Server : ...",
-                        source);
-            } else if (!reads.containsKey(name) && definition.getArity() == 0) {
-                helpers.add(name);
+                        "is used by no formula: remove it, or bind its parameters, as in \\A i \\in Server : ...");
+            } else if (definition.getArity() > 0 && definition.getLevel() == LevelConstants.TemporalLevel) {
+                throw Formula.wrong(definition, "has [] and parameters: put the [][...]_vars around its use");
+            } else if (isHelper && definition.getArity() == 0) {
+                helpers.add(definition.getName().toString());
             }
         }
+        List<String> actions = history.isEmpty() ? List.of("Init", "Next") : List.of("Init", "Next", HISTORY_NEXT);
+        this.literals = new TypeCheck(tree, text, actions).check(checked);
     }
 
     /**
@@ -111,35 +85,25 @@ public final class Formulas {
      *
      * @param spec the specs, which are not changed
      * @param source the name of the text in messages
-     * @param isOfMembers whether the formulas are about RaftMembership.tla
+     * @param isOfMembers whether the formulas are about RaftMembership.tla even if the text does not extend that
      * @throws IllegalArgumentException if the text is no such thing; the message has the place, and says what to write
      */
     public static Formulas parse(SpecFiles spec, String text, String source, boolean isOfMembers) throws IOException {
         if (text.length() > MOST_CHARACTERS) {
             throw new IllegalArgumentException(source + ": more than " + MOST_CHARACTERS + " characters of formulas");
         }
-        FormulaText own = FormulaText.of(text, source);
-        // All that is added is in the first line, so that the user's lines and columns are easy to tell.
-        String head = "---- MODULE " + MODULE + " ---- EXTENDS " + (isOfMembers ? membership() : "Raft")
-                + (own.hasNames() ? "" : " " + UNNAMED + " ==");
+        FormulaText own = new FormulaText(text, source);
         SpecFiles files = spec.copy();
-        String body = own.body().stripTrailing();
-        Files.writeString(files.root().resolve(MODULE + ".tla"), head + "\n" + body + "\n====\n");
+        FormulaModule module = new FormulaModule(own, files.root(), isOfMembers);
         try {
-            return new Formulas(files, source, isOfMembers, SpecTree.read(files.root(), MODULE));
-        } catch (IOException e) {
-            String error = SyntaxErrorReader.first(
-                            String.valueOf(e.getMessage()).replaceFirst("^.*?\\.tla: ", ""))
-                    .filter(first -> !first.startsWith("Could not"))
-                    .orElse(source + ": this cannot be parsed: close all comments and strings");
-            throw new IllegalArgumentException(located(advised(error, source, isOfMembers), source), e);
+            return new Formulas(files, own, module.isOfMembers(), module.read());
+        } catch (SpecTree.Unreadable e) {
+            throw new IllegalArgumentException(ParserAdvice.of(e.output(), own, spec(module.isOfMembers())), e);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(own.located(String.valueOf(e.getMessage())), e);
+        } catch (StackOverflowError e) {
+            throw new IllegalArgumentException(source + ": this is nested too deeply: give names to some parts", e);
         }
-    }
-
-    private static String membership() {
-        return OF_RAFT.stream()
-                .map(name -> name + " == Raft!" + name)
-                .collect(Collectors.joining(" ", "RaftMembership ", ""));
     }
 
     private static List<OpDefNode> formulas(List<OpDefNode> own) {
@@ -163,66 +127,29 @@ public final class Formulas {
      * a quantifier may have the name of a later definition.
      */
     private static void collectUsed(SemanticNode node, Set<Integer> used) {
-        OpDefNode definition = definition(node);
+        OpDefNode definition = Nodes.mentioned(node);
         if (definition != null && definition.getLocation().source().equals(MODULE) && used.add(definition.getUid())) {
             collectUsed(definition.getBody(), used);
         }
         Nodes.children(node).forEach(part -> collectUsed(part, used));
     }
 
-    /** The definition that a node applies, or passes as an argument; null if none, or a built-in one. */
-    private static @Nullable OpDefNode definition(SemanticNode node) {
-        return node instanceof OpArgNode argument
-                        && argument.getOp() instanceof OpDefNode passed
-                        && passed.getKind() != ASTConstants.BuiltInKind
-                ? passed
-                : Nodes.ownDefinition(node);
-    }
-
-    /** The parser's error, with what to write instead. */
-    private static String advised(String error, String source, boolean isOfMembers) {
-        String plain = error.replaceAll(",? ?(at |in )?line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
-                .replaceFirst("[\\s.]*$", "");
-        if (error.contains("Unknown operator") || error.contains("Could not find declaration")) {
-            return plain + ": bind it, as in \\A i \\in Server : ..., or define it. A formula can use the variables"
-                    + " (currentTerm, votedFor, log, role, commitIndex, votesGranted, votesRefused, matchIndex,"
-                    + " messages) and operators of " + (isOfMembers ? "RaftMembership.tla" : "Raft.tla");
-        } else if (error.contains("already defined")
-                || error.contains("Multiply-defined")
-                || error.contains("duplicates")) {
-            return plain + ": choose another name";
-        } else if (error.contains("\"====\"") || error.contains("<EOF>")) {
-            return plain.replaceFirst(":\\d+:\\d+: .*", "").replace(MODULE + ".tla", source)
-                    + ": the text ends too early: complete the formula, and close all brackets";
-        } else if (error.contains("Encountered") || error.contains("Lexical error")) {
-            return plain.replaceFirst("Was expecting .*?Encountered", "Encountered")
-                            .replaceFirst(" and token .*", "")
-                    + ": write TLA+, such as \\A i \\in Server : commitIndex[i] <= Len(log[i]); in a shell, within"
-                    + " single quotes";
-        }
-        return plain;
-    }
-
-    private static IllegalArgumentException wrong(OpDefNode definition, String what, String source) {
-        String place = located(Nodes.place(definition.getBody()), source);
-        return new IllegalArgumentException(place + ": " + definition.getName() + " " + what);
-    }
-
     /** A message in which places in the module are places in the user's text. */
     public String located(String message) {
-        return located(message, source);
-    }
-
-    private static String located(String message, String source) {
-        return PLACE.matcher(message)
-                .replaceAll(place -> Matcher.quoteReplacement(source + ":"
-                        + Math.max(
-                                1, Integer.parseInt(place.group().substring(MODULE.length() + ".tla:".length())) - 1)));
+        return text.located(message);
     }
 
     /** The names of the formulas, in the order of the text. */
     public List<String> names() {
-        return List.copyOf(reads.keySet());
+        return List.copyOf(formulas.keySet());
+    }
+
+    public Formula formula(String name) {
+        Formula formula = formulas.get(name);
+        if (formula == null) {
+            throw new IllegalArgumentException("there is no formula " + name);
+        }
+        return formula;
     }
 
     /** The definitions without parameters that are not checked by themselves, because formulas use them as a part. */
@@ -230,13 +157,27 @@ public final class Formulas {
         return List.copyOf(helpers);
     }
 
-    /** The variables and constants on which a formula depends. */
-    public Set<String> reads(String name) {
-        return reads.getOrDefault(name, Set.of());
+    /** The history variables; none unless the text uses a name of the proof. */
+    public List<String> history() {
+        return history;
+    }
+
+    /** The strings that stand for servers and values. */
+    public List<Literal> literals() {
+        return literals;
     }
 
     public boolean isOfMembers() {
         return isOfMembers;
+    }
+
+    /** The module that the formulas are about. */
+    public String spec() {
+        return spec(isOfMembers);
+    }
+
+    private static String spec(boolean isOfMembers) {
+        return isOfMembers ? FormulaModule.MEMBERS : FormulaModule.RAFT;
     }
 
     /** A copy of the specs, with the module of the formulas. */
@@ -246,6 +187,8 @@ public final class Formulas {
 
     /** Loads the formulas into TLC. */
     public Evaluator evaluator() throws IOException {
-        return Evaluator.of(files.root(), MODULE, "Init", "Next", constants);
+        Evaluator evaluator = Evaluator.of(files.root(), MODULE, "Init", "Next", constants);
+        literals.forEach(literal -> evaluator.replaceString(literal.place(), literal.meaning()));
+        return evaluator;
     }
 }

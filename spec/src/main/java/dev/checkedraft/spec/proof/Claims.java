@@ -118,6 +118,18 @@ final class Claims {
                 .toList();
     }
 
+    /** Whether a search may use a fact, which may have a prime. With all facts of a large proof, the solver loses its way. */
+    boolean offers(String fact) {
+        return plan.offered().isEmpty() || plan.offered().contains(stateOf(fact)) || unplanned.contains(stateOf(fact));
+    }
+
+    /** The claims that the plan which this one extends adds to those that it builds on itself; none if it builds on none. */
+    List<String> lastAdded() {
+        return extended == null || extended.inherits().isEmpty()
+                ? List.of()
+                : extended.claims().stream().map(Claim::name).toList();
+    }
+
     /** The same with another entry for a claim, which is checked like one that is read. */
     Claims with(Claim entry) {
         List<Claim> claims = new ArrayList<>(plan.claims());
@@ -251,6 +263,11 @@ final class Claims {
         plan.definedAfter().stream().filter(use -> !steps.contains(use)).forEach(use -> defined.add(stateOf(use)));
         if (!states.containsAll(defined)) {
             throw new IOException(file + ": unreachable or defined uses what is no invariant or consequence");
+        }
+        for (String fact : plan.offered()) {
+            if (find(fact) == null) {
+                throw new IOException(file + ": offered names " + fact + ", which is no claim");
+            }
         }
         for (String kind : plan.kinds()) {
             Claim claim = find(kind);

@@ -31,6 +31,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param defined the claims that show that no formula has a value that TLA+ leaves unspecified
  * @param definedAfter further claims for that purpose, for formulas about the state after a step
  * @param total the named operators that are well-defined for all arguments, which is shown once instead of at each use
+ * @param offered the claims that {@link PlanSearch} may use, besides those that it is to prove; all if empty
  * @param refinements the specs that this one refines; at most one
  * @param claims the claims, ordered so that each uses only earlier ones about the same state
  */
@@ -52,6 +53,7 @@ record Plan(
         List<String> defined,
         List<String> definedAfter,
         Set<String> total,
+        List<String> offered,
         List<Refinement> refinements,
         List<Claim> claims) {
 
@@ -82,6 +84,7 @@ record Plan(
                 Lists.join(base.defined, defined),
                 Lists.join(base.definedAfter, definedAfter),
                 union(base.total, total),
+                Lists.join(base.offered, offered),
                 refinements,
                 claims);
     }
@@ -103,6 +106,7 @@ record Plan(
                 defined,
                 definedAfter,
                 total,
+                offered,
                 otherRefinements,
                 otherClaims);
     }

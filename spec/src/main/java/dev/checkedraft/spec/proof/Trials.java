@@ -5,6 +5,7 @@ import dev.checkedraft.spec.proof.Plan.Refinement;
 import dev.checkedraft.spec.proof.Plan.Sort;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.translation.ActionPath;
+import dev.checkedraft.spec.proof.translation.Definedness;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,6 +58,14 @@ final class Trials {
     private List<Obligation> of(Claims trial, String name, Predicate<String> actions, int servers) {
         return new Obligations(trial, expressions, spec, spec.theory(servers), steps, name::equals, true)
                 .ofClaims(actions);
+    }
+
+    /** Translates the condition that a claim has a value, which may have parts that the claim's own translation leaves out. */
+    void translateDefinedness(Claim claim) {
+        Definedness definedness = new Definedness(spec.states(), known.plan().total());
+        TemporalFormula.of(spec.tree.definition(claim.name()).getBody())
+                .parts()
+                .forEach(part -> definedness.ofWhole(part.node(), part.env()));
     }
 
     /** The claims about one state that the proof of a claim of this sort may use of the state before a step. */

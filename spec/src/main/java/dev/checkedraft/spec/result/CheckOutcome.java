@@ -26,8 +26,17 @@ public sealed interface CheckOutcome {
         }
     }
 
-    /** TLC failed. The message is one line, with the location if there is one. */
-    record Failure(String message) implements CheckOutcome {}
+    /**
+     * TLC failed.
+     *
+     * @param message one line, with the location if there is one
+     * @param isOfReading whether it could not read the modules or the configuration
+     */
+    record Failure(String message, boolean isOfReading) implements CheckOutcome {
+        public Failure(String message) {
+            this(message, false);
+        }
+    }
 
     /** TLC was stopped before it had a result. The reason is one line. */
     record Undecided(String reason) implements CheckOutcome {}

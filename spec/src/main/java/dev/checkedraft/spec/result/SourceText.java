@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.result;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +53,11 @@ public final class SourceText {
             text.append(line, from, Math.max(from, to)).append('\n');
         }
         return text.toString();
+    }
+
+    /** The text of a range on one line, without the comments at the ends of its lines. */
+    public String line(Place place) {
+        return text(place).replaceAll("\\\\\\*.*", "").replaceAll("\\s+", " ").strip();
     }
 
     /** The name of the definition that contains a range. */
@@ -108,9 +114,16 @@ public final class SourceText {
                 .toList();
     }
 
+    /** The lines of a module. Its comments need not be in UTF-8. */
+    public static List<String> lines(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
+    }
+
     private static List<String> read(Path file) {
         try {
-            return Files.readAllLines(file);
+            return lines(file);
         } catch (IOException e) {
             return List.of();
         }

@@ -15,12 +15,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tlc2.output.EC;
 
 /** Builds the result of a run from TLC's messages. The codes are those of tlc2.output.EC. */
 final class ResultReader {
+    /** TLC's exit codes for a module, and for a configuration, that it cannot read. */
+    private static final Set<Integer> UNREADABLE = Set.of(150, 151);
+
     private static final Pattern STATISTICS = Pattern.compile(
             "([\\d,]+) states generated.*?([\\d,]+) distinct states found.*?([\\d,]+) states left on queue");
     private static final Pattern PROGRESS =
@@ -161,7 +165,10 @@ final class ResultReader {
             // The distributed mode prints a counterexample without its initial state, and does not name the property.
             outcome = new CheckOutcome.Violation(Kind.PROPERTY, config.allProperties());
         } else if (failure != null) {
-            outcome = new CheckOutcome.Failure(oneLine(failure) + place());
+            String message = oneLine(failure) + place();
+            // For an error in the syntax of a configuration, TLC has no exit code of its own.
+            boolean isOfReading = UNREADABLE.contains(exit) || message.startsWith(config.name() + ":");
+            outcome = new CheckOutcome.Failure(message, isOfReading);
         } else if (stopped != null) {
             outcome = new CheckOutcome.Undecided(stopped);
         } else if (exit == 0 && (finished || simulation)) {

@@ -8,12 +8,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.InductionFailure;
+import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Proof;
+import dev.checkedraft.spec.proof.ProofVerdict;
+import dev.checkedraft.spec.proof.Prover;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("prover") // each test searches for proofs
 class FormulaProofTest {
@@ -21,17 +27,23 @@ class FormulaProofTest {
 
     private static FormulaProof prove(String text) throws IOException, InterruptedException {
         Formulas formulas = Formulas.parse(SPEC, text, "mine.tla", false);
-        return FormulaProof.withoutSimpleFacts(formulas, formulas.names());
+        return FormulaProof.of(formulas, formulas.names());
     }
+
+    /** True, but not inductive without {@link #ANSWERED}. */
+    private static final String COUNTED = "\\A i, j \\in Server : j \\in votesRefused[i] =>"
+            + " \\E m \\in messages : m.type = \"RequestVote\" /\\ m.from = i /\\ m.to = j";
+
+    private static final String ANSWERED = "\\A r \\in messages : r.type = \"RequestVoteResponse\" =>"
+            + " \\E m \\in messages : m.type = \"RequestVote\" /\\ m.from = r.to /\\ m.to = r.from";
 
     @Test
     void formulasRelyOnEachOtherInAnyOrder() throws IOException, InterruptedException {
-        FormulaProof proof = prove("""
-                Own == \\A i \\in Server : matchIndex[i][i] = 0
-                Others == \\A m \\in messages : m.from # m.to
-                """);
-        assertTrue(proof.isProved("Own") && proof.isProved("Others"));
-        assertTrue(proof.uses("Own").contains("Others"), () -> proof.uses("Own").toString());
+        FormulaProof proof = prove("Counted == " + COUNTED + "\nAnswered == " + ANSWERED);
+        assertTrue(proof.isProved("Counted") && proof.isProved("Answered"));
+        assertTrue(
+                proof.uses("Counted").contains("Answered"),
+                () -> proof.uses("Counted").toString());
     }
 
     @Test
@@ -70,9 +82,76 @@ class FormulaProofTest {
     /** To the solver, an entry beyond the end of a log is some entry; in TLA+ it may be anything. */
     @Test
     void formulaWithoutValueIsNotProved() throws IOException, InterruptedException {
-        FormulaProof proof = prove("\\A i \\in Server : log[i][1].term >= log[i][1].term + 0");
-        assertFalse(proof.isProved("Formula"));
-        assertEquals("DEFINED", proof.failed("Formula").claim());
+        FormulaProof proof = prove("""
+                Beyond == \\A i \\in Server : log[i][1].term >= log[i][1].term + 0
+                Same == \\A i \\in Server : log[i][1] = log[i][1]
+                Chosen == \\E i \\in Server : i = CHOOSE j \\in Server : role[j] = Leader
+                Field == {m.success : m \\in messages} \\subseteq BOOLEAN
+                Arm == \\A i \\in Server : \\A x \\in (CASE role[i] = Leader -> {}) : FALSE
+                Late == \\A i \\in Server : log[i][1].term > 0 \\/ TRUE
+                Zero == \\A i \\in Server : 1 \\div currentTerm[i] \\in Int
+                Step == \\A i \\in Server : log'[i][1] = log'[i][1]
+                """);
+        for (String name : List.of("Beyond", "Same", "Chosen", "Field", "Arm", "Late", "Zero", "Step")) {
+            assertFalse(proof.isProved(name), name);
+        }
+        assertEquals("DEFINED", proof.failed("Beyond").claim());
+    }
+
+    @Test
+    void choicesWithOtherConditionsAreOtherValues() throws IOException, InterruptedException {
+        assertFalse(prove("""
+                (\\E j \\in Server : role[j] = Leader) =>
+                    (CHOOSE x \\in Server : role[x] = Leader) = (CHOOSE x \\in Server : \\A y \\in Server : role[y] = Leader)
+                """).isProved("Formula"));
+    }
+
+    @Test
+    void onlyAConfigurationHasVoters() throws IOException, InterruptedException {
+        FormulaProof proof = prove("""
+                EXTENDS RaftMembership
+                Values == Value \\subseteq SUBSET SUBSET Server
+                Entries == \\A i \\in Server : \\A k \\in DOMAIN log[i] : log[i][k].value = log[i][k].value \\cap SUBSET Server
+                Nested == <<NoOp>> = <<{}>> \\/ <<NoOp>> # <<{}>> => \\A voters \\in NoOp : voters \\subseteq Server
+                Voters == \\A i \\in Server : Config(log[i]) \\subseteq SUBSET Server
+                """);
+        assertEquals(
+                List.of("Voters"),
+                Stream.of("Values", "Entries", "Nested", "Voters")
+                        .filter(proof::isProved)
+                        .toList());
+    }
+
+    @Test
+    void namesDoNotUpsetTheSolver() throws IOException, InterruptedException {
+        FormulaProof proof = prove("""
+                Digit == \\A 2x \\in Server : commitIndex[2x] <= Len(log[2x])
+                Two == \\A i \\in Server : \\A n, k \\in DOMAIN log[i] :
+                           Len([x \\in 1..n |-> log[i][x]]) = n /\\ [x \\in 1..n |-> log[i][x]] = [x \\in 1..n |-> log[i][k]]
+                """);
+        assertTrue(proof.isProved("Digit"));
+        assertFalse(proof.isProved("Two"));
+    }
+
+    /** Each needs a lemma, a fact about steps, or the history. */
+    @ParameterizedTest
+    @ValueSource(strings = {"Raft", "RaftMembership"})
+    void bothSpecsHaveTheSameLemmas(String spec) throws IOException, InterruptedException {
+        FormulaProof proof = prove("EXTENDS " + spec + """
+
+                NoOps == \\A i \\in Server : Len(log[i]) > 0 => log[i][1].value = NoOp
+                Complete == \\A i, j \\in Server : role[i] = Leader /\\ currentTerm[j] <= currentTerm[i] =>
+                                commitIndex[j] <= Len(log[i]) /\\ \\A k \\in 1..commitIndex[j] : log[i][k] = log[j][k]
+                Applied == \\A i \\in Server : \\A k \\in 1..commitIndex[i] : log[i][k] = committed[k].entry
+                Terms == [][\\A i \\in Server : currentTerm'[i] >= currentTerm[i]]_vars
+                Elected == elected \\subseteq elected'
+                Half == \\A i \\in Server : commitIndex[i] \\div 2 <= Len(log[i])
+                Wrong == [][\\A i \\in Server : commitIndex'[i] >= commitIndex[i]]_vars
+                """);
+        for (String name : List.of("NoOps", "Complete", "Applied", "Terms", "Elected", "Half")) {
+            assertTrue(proof.isProved(name), name);
+        }
+        assertFalse(proof.isProved("Wrong"));
     }
 
     @Test
@@ -85,22 +164,18 @@ class FormulaProofTest {
 
     @Test
     void counterexampleShowsWhatTheInductionLacks() throws IOException, InterruptedException {
-        InductionFailure failure = prove("\\A i \\in Server : matchIndex[i][i] = 0")
-                .counterexample("Formula")
-                .counterexample();
+        InductionFailure failure = prove(COUNTED).counterexample("Formula").counterexample();
         assertNotNull(failure);
         String step = String.valueOf(failure.step());
-        assertTrue(step.matches("HandleAppendEntriesResponse.*from \\|-> (s\\d), to \\|-> \\1.*"), step);
-        assertEquals("matchIndex[i][i] = 0", failure.failure().text());
+        assertTrue(step.matches("HandleRequestVoteResponse.*voteGranted \\|-> FALSE.*"), step);
     }
 
-    @Test
-    void allSimpleFactsAreProved() throws IOException, InterruptedException {
-        for (boolean isOfMembers : List.of(false, true)) {
-            String text = Files.readString(SPEC.find("RaftFacts.tla"));
-            Formulas formulas = Formulas.parse(SPEC, text, "RaftFacts.tla", isOfMembers);
-            FormulaProof proof = FormulaProof.withoutSimpleFacts(formulas, formulas.names());
-            formulas.names().forEach(name -> assertTrue(proof.isProved(name), name));
+    @ParameterizedTest
+    @ValueSource(strings = {"RaftFactsInduction", "RaftMembershipFactsInduction"})
+    void allLemmasAreProved(String plan) throws IOException, InterruptedException {
+        List<Obligation> obligations = Proof.read(SPEC.root(), plan).obligations();
+        for (ProofVerdict verdict : Prover.onAllProcessors().prove(obligations, seen -> {})) {
+            assertTrue(verdict.isProved(), () -> verdict.obligation().toString());
         }
     }
 }

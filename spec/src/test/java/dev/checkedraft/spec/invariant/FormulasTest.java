@@ -27,7 +27,8 @@ class FormulasTest {
         Formulas formulas =
                 parse("LET Led == {i \\in Server : role[i] = Leader}\nIN \\A elected \\in Led : log[elected] # <<>>");
         assertEquals(List.of("Formula"), formulas.names());
-        assertEquals(Set.of("Server", "role", "log"), formulas.reads("Formula"));
+        assertEquals(
+                Set.of("Server", "role", "log"), formulas.formula("Formula").reads());
     }
 
     @Test
@@ -47,14 +48,14 @@ class FormulasTest {
                 \\* Last modified: THEOREM (* on a Monday
                 """);
         assertEquals(List.of("First", "Second", "Both"), formulas.names());
-        assertTrue(formulas.reads("Both").contains("messages"));
+        assertTrue(formulas.formula("Both").reads().contains("messages"));
         assertEquals(List.of("Asked", "Leads", "Busy"), formulas.helpers());
     }
 
     @Test
     void productReadsItsFactors() throws IOException {
         Formulas formulas = parse("Twice(i) == 2 * currentTerm[i]\nA == \\A i \\in Server : Twice(i) * 1 < 4");
-        assertEquals(Set.of("Server", "currentTerm"), formulas.reads("A"));
+        assertEquals(Set.of("Server", "currentTerm"), formulas.formula("A").reads());
     }
 
     @Test
@@ -101,16 +102,65 @@ class FormulasTest {
                 List.of("Formula"), Formulas.parse(SPEC, text, "formula", true).names());
     }
 
+    @Test
+    void extendsChoosesTheSpecWhichHasTheOtherNamesOfRaft() throws IOException {
+        Formulas formulas = parse("EXTENDS Integers, RaftMembership\nA == OneLeaderPerTerm /\\ Initial # {}");
+        assertEquals("RaftMembership", formulas.spec());
+        assertEquals(
+                Set.of("Initial", "Server", "currentTerm", "role"),
+                formulas.formula("A").reads());
+    }
+
+    @Test
+    void formulaMayBeAboutStepsAndHistory() throws IOException {
+        Formulas formulas = parse("""
+                Twice == \\A i \\in Server : 2 * commitIndex'[i] >= 0
+                Grows == [][Len(committed') >= Len(committed)]_<<log, committed>>
+                Known == \\A t \\in Led : t > -1
+                """);
+        assertEquals(9, formulas.formula("Twice").subscript().size());
+        assertEquals(
+                new Formula("Grows", Set.of("committed"), Set.of("log", "committed"), true), formulas.formula("Grows"));
+        assertEquals(new Formula("Known", Set.of("termLog"), Set.of(), false), formulas.formula("Known"));
+    }
+
+    @Test
+    void textMayBeginWithAnyKindOfDefinition() throws IOException {
+        assertEquals(
+                List.of("A"),
+                parse("All(P(_)) == \\A i \\in Server : P(i)\nA == All(LAMBDA i : i = i)")
+                        .names());
+        assertEquals(
+                List.of("A"), parse("a \\preceq b == a <= b\nA == 1 \\preceq 2").names());
+    }
+
+    @Test
+    void deepNestingIsRefusedInOneLine() {
+        String nested = "(".repeat(20_000) + "TRUE" + ")".repeat(20_000);
+        String message = assertThrows(IllegalArgumentException.class, () -> parse(nested))
+                .getMessage();
+        assertTrue(message.contains("nested too deeply"), message);
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             "A == TRUE\\nB == term[1] = 0"                     | mine.tla:2:6:  | bind it
             "\\A i \\in Server : role[i] ="                    | mine.tla:      | complete the formula
             "A i in Server : role[i] = Leader"                 | mine.tla:1:    | single quotes
             "\\A log \\in Server : TRUE"                       | mine.tla:1:4:  | another name
-            "\\A i \\in Server : currentTerm'[i] >= 0"         | mine.tla:1:    | without primes
-            "\\A i \\in Server : commitIndex'[i] * 1 = 0"      | mine.tla:1:    | without primes
-            "LET N(v) == v' IN 2 * N(log) = 0"                 | mine.tla:1:    | without primes
-            "[]TypeOK"                                         | mine.tla:1:    | without primes
+            "[]TypeOK"                                         | mine.tla:1:    | without []
+            "<>(messages # {})"                                | mine.tla:1:    | whole runs
+            "Init /\\ [][Next]_vars"                           | mine.tla:1:    | whole runs
+            "\\A i \\in Server : [][Restart(i)]_vars"          | mine.tla:1:    | quantifiers within
+            "S(v) == [][v' = v]_vars\\nA == S(log)"            | mine.tla:1:    | around its use
+            "\\nEXTENDS AnyRaft\\nA == TRUE"                   | mine.tla:2:    | AnyRaft cannot be checked
+            "EXTENDS Raft, Mine\\nA == TRUE"                   | mine.tla:1:    | Mine cannot be checked
+            "A == TRUE\\nEXTENDS RaftMembership"               | mine.tla:2:    | only definitions
+            "EXTENDS TLC\\nA == RandomElement(BOOLEAN)"        | mine.tla:2:    | not supported
+            "A == TRUE\\nB == A /\\ A \\/ A"                   | mine.tla:2:8:  | add parentheses
+            "\\A i \\in Server : role[i] != Leader"            | mine.tla:1:    | compare with = and #
+            "∀ i ∈ Server : term[i] ≥ 0"                       | mine.tla:1:16: | bind it
+            "Server ⊂ Server"                                  | mine.tla:1:    | U+2282
             "A == TRUE\\nASSUME FALSE"                         | mine.tla:      | only definitions
             "A == TRUE\\nTHEOREM FALSE"                        | mine.tla:2:    | only definitions
             "A == TRUE\\nLEMMA(FALSE)"                         | mine.tla:2:    | only definitions

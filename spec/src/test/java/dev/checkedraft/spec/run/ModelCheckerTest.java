@@ -84,7 +84,8 @@ class ModelCheckerTest {
     @Test
     void saysWhereASpecIsWrong() throws Exception {
         CheckResult result = new ModelChecker(Tiny.files(), OPTIONS).check(Tiny.model("semantic-error"));
-        assertEquals(new CheckOutcome.Failure("SemanticError.tla:5:14: Unknown operator: `y'."), result.outcome());
+        assertEquals(
+                new CheckOutcome.Failure("SemanticError.tla:5:14: Unknown operator: `y'.", true), result.outcome());
     }
 
     /** A model without end: TLC is ended, and with it its JVM and its files. */

@@ -3,22 +3,29 @@ package dev.checkedraft.invariant;
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.evaluation.Failure;
 import dev.checkedraft.spec.evaluation.State;
+import dev.checkedraft.spec.invariant.Formula;
 import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.invariant.Literal;
+import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceSink;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Evaluates formulas in the first state of one trace, and after each of its events, each until it fails. */
+/**
+ * Evaluates formulas on one trace, each until it fails: in the first state and after each event, or on the step of each event.
+ */
 public final class FormulaMonitor implements TraceSink {
     /** What is known of one formula so far. */
     public static final class Watch {
-        private final String name;
-        private final Set<String> reads;
+        private final Formula formula;
         private @Nullable Failure failure;
         private @Nullable String omitted;
         private long unchecked;
@@ -26,13 +33,14 @@ public final class FormulaMonitor implements TraceSink {
         /** Whether the formula was evaluated since the last change of what it reads. */
         private boolean isCurrent;
 
-        private Watch(String name, Set<String> reads) {
-            this.name = name;
-            this.reads = reads;
+        private boolean arePremisesMet;
+
+        private Watch(Formula formula) {
+            this.formula = formula;
         }
 
         public String name() {
-            return name;
+            return formula.name();
         }
 
         /** Why the formula did not hold; null if it has held wherever it was evaluated. */
@@ -40,60 +48,165 @@ public final class FormulaMonitor implements TraceSink {
             return failure;
         }
 
-        /** The number of states in which it could not be evaluated, because the trace omits what it reads. */
+        /** The number of states or steps in which it could not be evaluated, because the trace omits what it reads. */
         public long unchecked() {
             return unchecked;
         }
 
-        /** What the trace omits in the first of these states; null if there is none. */
+        /** What the trace omits in the first of these; null if there is none. */
         public @Nullable String omitted() {
             return omitted;
+        }
+
+        private void skip(String why) {
+            omitted = omitted == null ? why : omitted;
+            unchecked++;
         }
     }
 
     private final State state;
     private final ReportedState reported;
+    private final ReportedHistory history;
     private final List<Watch> watches;
+    private final Set<String> wanted = new HashSet<>();
+    private final boolean needsSteps;
 
-    /** @param names those of the formulas to evaluate */
-    public FormulaMonitor(Formulas formulas, Evaluator evaluator, List<String> names, TraceHeader header) {
-        watches = names.stream()
-                .map(name -> new Watch(name, formulas.reads(name)))
-                .toList();
-        Set<String> wanted = new HashSet<>();
-        watches.forEach(watch -> wanted.addAll(watch.reads));
-        state = evaluator.newState();
-        reported = new ReportedState(header, state, wanted, formulas.isOfMembers());
+    /** The values that formulas name, and that no entry has had so far. */
+    private final Set<String> values;
+
+    private final @Nullable Set<Place> met;
+
+    /**
+     * Starts in the trace's first state.
+     *
+     * @param names those of the formulas to evaluate
+     * @param met receives the premises that are met; null if nobody asks
+     * @throws IllegalArgumentException if a formula names a server that the trace does not have
+     */
+    FormulaMonitor(
+            Formulas formulas, Evaluator evaluator, List<String> names, TraceHeader header, @Nullable Set<Place> met) {
+        for (Literal literal : formulas.literals()) {
+            if (literal.isServer() && !header.servers().contains(literal.string())) {
+                throw new IllegalArgumentException(
+                        formulas.located(literal.place().toString())
+                                + ": there is no server \"" + literal.string() + "\", only "
+                                + String.join(", ", header.servers()));
+            }
+        }
+        this.met = met;
+        values = new TreeSet<>();
+        formulas.literals().stream().filter(one -> !one.isServer()).forEach(one -> values.add(one.string()));
+        watches = names.stream().map(name -> new Watch(formulas.formula(name))).toList();
         for (Watch watch : watches) {
-            evaluate(watch, state, reported);
+            wanted.addAll(watch.formula.reads());
+            wanted.addAll(watch.formula.subscript());
+        }
+        state = evaluator.newState();
+        history = new ReportedHistory(header, state, wanted);
+        wanted.addAll(history.sources());
+        needsSteps = !history.sources().isEmpty() || watches.stream().anyMatch(watch -> watch.formula.isOfSteps());
+        reported = new ReportedState(header, state, wanted, formulas.isOfMembers(), values::remove);
+        for (Watch watch : watches) {
+            if (!watch.formula.isOfSteps()) {
+                checkState(watch);
+            }
         }
     }
 
     @Override
     public void accept(TraceEvent event) {
-        Set<String> changed = reported.apply(event);
+        State before = needsSteps ? state.copy() : state;
+        Map<String, String> unknown = needsSteps ? unknown() : new HashMap<>();
+        Set<String> changed = new HashSet<>(reported.apply(event));
+        if (needsSteps) {
+            unknown().forEach(unknown::putIfAbsent);
+            changed.addAll(history.record(before, changed, unknown));
+            unknown().forEach(unknown::putIfAbsent);
+        }
         for (Watch watch : watches) {
-            watch.isCurrent &= Collections.disjoint(watch.reads, changed);
-            evaluate(watch, state, reported);
+            watch.isCurrent &= Collections.disjoint(watch.formula.reads(), changed);
+            if (watch.failure == null && watch.formula.isOfSteps()) {
+                checkStep(watch, before, unknown);
+            } else if (watch.failure == null) {
+                checkState(watch);
+            }
         }
     }
 
-    private static void evaluate(Watch watch, State state, ReportedState reported) {
-        if (watch.failure != null) {
+    /** For each variable or constant that is wanted and now unknown, the reason. */
+    private Map<String, String> unknown() {
+        Map<String, String> unknown = new HashMap<>();
+        for (String name : wanted) {
+            String why = whyUnknown(Set.of(name));
+            if (why != null) {
+                unknown.put(name, why);
+            }
+        }
+        return unknown;
+    }
+
+    private @Nullable String whyUnknown(Set<String> names) {
+        String why = reported.whyUnknown(names);
+        return why == null ? history.whyUnknown(names) : why;
+    }
+
+    private void checkState(Watch watch) {
+        String omitted = whyUnknown(watch.formula.reads());
+        if (omitted != null) {
+            watch.skip(omitted);
+        } else if (!watch.isCurrent) {
+            watch.failure = state.failure(watch.name());
+            watch.isCurrent = true;
+            notePremises(watch, state);
+        }
+    }
+
+    /**
+     * The subscript matters only where the action does not hold, so a trace need not report all of {@code vars}.
+     *
+     * @param unknown what is unknown before or after the step
+     */
+    private void checkStep(Watch watch, State before, Map<String, String> unknown) {
+        Set<String> subscript = watch.formula.subscript();
+        String omitted = first(watch.formula.reads(), unknown);
+        Failure failure = omitted == null ? before.failureOfAction(watch.name(), state) : null;
+        if (omitted == null && failure == null) {
+            notePremises(watch, before);
             return;
         }
-        String omitted = reported.whyUnknown(watch.reads);
-        if (omitted != null) {
-            watch.omitted = watch.omitted == null ? omitted : watch.omitted;
-            watch.unchecked++;
-        } else if (!watch.isCurrent) {
-            watch.failure = state.failure(watch.name);
-            watch.isCurrent = true;
+        boolean changes =
+                subscript.stream().anyMatch(name -> !unknown.containsKey(name) && !state.hasSame(name, before));
+        String doubt = changes ? null : first(subscript, unknown);
+        if (omitted != null && (changes || doubt != null)) {
+            watch.skip(omitted);
+        } else if (doubt != null) {
+            watch.skip(doubt);
+        } else if (changes) {
+            watch.failure = failure;
+        }
+    }
+
+    private static @Nullable String first(Set<String> names, Map<String, String> unknown) {
+        return names.stream()
+                .filter(unknown::containsKey)
+                .findFirst()
+                .map(unknown::get)
+                .orElse(null);
+    }
+
+    private void notePremises(Watch watch, State before) {
+        if (met != null && !watch.arePremisesMet) {
+            watch.arePremisesMet = before.premises(watch.name(), state, met);
         }
     }
 
     /** The formulas, in the order in which they were given. */
     public List<Watch> watches() {
         return watches;
+    }
+
+    /** The values that the formulas name, but that no entry has had where they could see it. */
+    public Set<String> absentValues() {
+        return Collections.unmodifiableSet(values);
     }
 }

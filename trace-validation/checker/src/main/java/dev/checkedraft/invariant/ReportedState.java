@@ -4,6 +4,7 @@ import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.spec.evaluation.State;
+import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.result.TlaValue;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.StateField;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -40,8 +42,6 @@ final class ReportedState {
     /** What the format implies only of a server that starts as a follower. */
     private static final List<String> OF_LEADERS = List.of("matchIndex", "votesGranted", "votesRefused");
 
-    private static final TlaValue NIL = new TlaValue.Atom("Nil");
-    private static final TlaValue NO_OP = new TlaValue.Atom("NoOp");
     private static final TlaValue NONE = new TlaValue.Set(Set.of());
 
     private final TraceHeader header;
@@ -58,25 +58,29 @@ final class ReportedState {
     private final Set<String> changed = new HashSet<>();
     private int messages;
 
-    ReportedState(TraceHeader header, State state, Set<String> wanted, boolean isOfMembers) {
+    /** Receives the value of each entry that is read. */
+    private final Consumer<String> seen;
+
+    ReportedState(TraceHeader header, State state, Set<String> wanted, boolean isOfMembers, Consumer<String> seen) {
+        this.seen = seen;
         this.header = header;
         this.state = state;
         this.wanted = new HashSet<>(wanted);
         if (!Collections.disjoint(wanted, OF_ENTRIES)) {
             this.wanted.add("log");
         }
-        TlaValue servers = set(header.servers().stream().map(TlaValue.Atom::new).toList());
+        TlaValue servers = set(header.servers().stream().map(Literal::server).toList());
         state.set("Server", servers);
         state.set("Value", NONE);
-        state.set("NoOp", NO_OP);
-        state.set("Nil", NIL);
+        state.set("NoOp", Literal.NO_OP);
+        state.set("Nil", Literal.NIL);
         if (isOfMembers) {
             Membership membership = header.membership();
             state.set("Initial", membership == null ? set(List.of(servers)) : configuration(membership.voters()));
             state.set("Configurations", NONE);
         }
         state.set("currentTerm", forAll(number(0L)));
-        state.set("votedFor", forAll(NIL));
+        state.set("votedFor", forAll(Literal.NIL));
         state.set("log", forAll(new TlaValue.Tuple(List.of())));
         state.set("role", forAll(new TlaValue.Str("Follower")));
         state.set("commitIndex", forAll(number(0L)));
@@ -151,7 +155,7 @@ final class ReportedState {
             return;
         }
         changed.add(field);
-        TlaValue at = new TlaValue.Atom(server);
+        TlaValue at = Literal.server(server);
         if (header.late().contains(field)) {
             forget(field, server, "the trace reports " + field + " late");
         } else if (field.equals("log")) {
@@ -176,7 +180,7 @@ final class ReportedState {
             return;
         }
         List<TlaValue> entries = change.entries().stream().map(this::entry).toList();
-        state.splice("log", new TlaValue.Atom(server), (int) change.from() - 1, entries);
+        state.splice("log", Literal.server(server), (int) change.from() - 1, entries);
         logLengths.put(server, change.from() - 1 + entries.size());
         remember("log", server);
     }
@@ -186,8 +190,8 @@ final class ReportedState {
         Map<String, TlaValue> own = matchIndex.computeIfAbsent(server, first -> new HashMap<>());
         indexes.forEach((peer, index) -> own.put(String.valueOf(peer), number(index)));
         Map<TlaValue, TlaValue> values = new LinkedHashMap<>();
-        header.servers().forEach(peer -> values.put(new TlaValue.Atom(peer), own.getOrDefault(peer, number(0L))));
-        state.set("matchIndex", new TlaValue.Atom(server), new TlaValue.Function(values));
+        header.servers().forEach(peer -> values.put(Literal.server(peer), own.getOrDefault(peer, number(0L))));
+        state.set("matchIndex", Literal.server(server), new TlaValue.Function(values));
         if (header.servers().stream().allMatch(peer -> peer.equals(server) || indexes.containsKey(peer))) {
             remember("matchIndex", server);
         } else if (!header.observes().contains("matchIndex")) {
@@ -287,13 +291,12 @@ final class ReportedState {
     /** Also adds its value to the constants. */
     private TlaValue entry(Entry entry) {
         Voters voters = entry.voters();
-        TlaValue value = NO_OP;
+        TlaValue value = Literal.value(entry.value());
+        seen.accept(entry.value());
         if (voters != null) {
             value = configuration(voters);
             grow("Configurations", value);
         } else if (!entry.isNoOp()) {
-            // A model value, since TLC cannot compare a string with a configuration.
-            value = new TlaValue.Atom(new TlaValue.Str(entry.value()).toString());
             grow("Value", value);
         }
         return new TlaValue.Struct(Map.of("term", number(entry.term()), "value", value));
@@ -314,9 +317,9 @@ final class ReportedState {
         if (value instanceof Boolean flag) {
             return new TlaValue.Bool(flag);
         } else if (value instanceof String server) {
-            return new TlaValue.Atom(server);
+            return Literal.server(server);
         } else if (value instanceof Optional<?> vote) {
-            return vote.isPresent() ? value(vote.get()) : NIL;
+            return vote.isPresent() ? value(vote.get()) : Literal.NIL;
         } else if (value instanceof List<?> servers) {
             return set(servers.stream().map(ReportedState::value).toList());
         }
@@ -336,7 +339,7 @@ final class ReportedState {
 
     private TlaValue forAll(TlaValue value) {
         Map<TlaValue, TlaValue> values = new LinkedHashMap<>();
-        header.servers().forEach(server -> values.put(new TlaValue.Atom(server), value));
+        header.servers().forEach(server -> values.put(Literal.server(server), value));
         return new TlaValue.Function(values);
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.invariant;
 
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
@@ -11,12 +12,15 @@ import dev.checkedraft.sim.search.RandomSchedules.Plan;
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.evaluation.Failure;
 import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.trace.TraceHeader;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -41,13 +45,24 @@ public final class RunSearch {
         }
     }
 
+    /** The most servers, the highest term and the longest log of some runs. */
+    public record Extent(int servers, long terms, int entries) {
+        public static final Extent NONE = new Extent(0, 0, 0);
+
+        public Extent max(Extent other) {
+            return new Extent(
+                    Math.max(servers, other.servers), Math.max(terms, other.terms), Math.max(entries, other.entries));
+        }
+    }
+
     /**
      * What a run has shown, by formula.
      *
      * @param failing shortened
      * @param omitted why a formula could not be evaluated in some state
+     * @param extent that of its last state
      */
-    public record Outcome(Map<String, FailingRun> failing, Map<String, String> omitted) {}
+    public record Outcome(Map<String, FailingRun> failing, Map<String, String> omitted, Extent extent) {}
 
     private final Formulas formulas;
     private final Evaluator evaluator;
@@ -57,49 +72,78 @@ public final class RunSearch {
         this.evaluator = formulas.evaluator();
     }
 
-    /** A monitor for a trace. */
-    public FormulaMonitor monitor(List<String> names, TraceHeader header) {
-        return new FormulaMonitor(formulas, evaluator, names, header);
+    /**
+     * A monitor for a trace.
+     *
+     * @param met receives the premises that are met; null if nobody asks
+     * @throws IllegalArgumentException if a formula names a server that the trace does not have
+     */
+    public FormulaMonitor monitor(List<String> names, TraceHeader header, @Nullable Set<Place> met) {
+        return new FormulaMonitor(formulas, evaluator, names, header, met);
     }
 
-    /** Makes the random run with this seed, of 1 to 7 servers. */
-    public Outcome randomRun(long seed, List<String> names) {
-        return randomRun(formulas.isOfMembers() ? Plan.ofMembers(seed, STEPS) : Plan.of(seed, STEPS), names);
+    /** Says of each premise in a formula that is not among these, with its place, that it was never met. */
+    public List<String> premisesBesides(String name, Set<Place> met) {
+        return evaluator.premisesBesides(name, met).stream()
+                .map(premise -> formulas.located(premise.place().toString()) + ": " + premise.neverMet())
+                .toList();
     }
 
-    Outcome randomRun(Plan plan, List<String> names) {
-        FormulaMonitor monitor = monitor(names, plan.setup());
-        Schedule schedule;
-        try (Simulation simulation = new Simulation(plan.setup(), monitor, StepChecker.NONE)) {
-            // Not plan.run(simulation), which would end the run in silence if the core or the monitor throws.
-            plan.run(simulation, UnaryOperator.identity());
-            schedule = simulation.outcome(null).schedule();
+    /** Makes the random run with all faults that has this seed: of 1 to 7 servers, or as many as the formulas name. */
+    public Outcome randomRun(long seed, List<String> names, @Nullable Set<Place> met) {
+        Plan plan = formulas.isOfMembers() ? Plan.ofMembers(seed, STEPS) : Plan.of(seed, STEPS);
+        Setup setup = plan.setup();
+        for (int node = setup.nodes() + 1; node <= NodeIds.MOST; node++) {
+            String name = NodeIds.name(node);
+            if (formulas.literals().stream()
+                    .anyMatch(one -> one.isServer() && one.string().equals(name))) {
+                setup = setup.with(node, setup.maxEntries());
+            }
         }
-        return outcome(monitor, schedule);
+        return randomRun(new Plan(setup, plan.profile(), plan.seed(), STEPS), names, met);
+    }
+
+    Outcome randomRun(Plan plan, List<String> names, @Nullable Set<Place> met) {
+        // Not plan.run(simulation), which would end the run in silence if the core or the monitor throws.
+        return outcome(plan.setup(), simulation -> plan.run(simulation, UnaryOperator.identity()), names, met);
+    }
+
+    /** Makes the {@link ElectionRun} with this seed. */
+    public Outcome electionRun(long seed, List<String> names, @Nullable Set<Place> met) {
+        Setup setup = ElectionRun.setup(seed, formulas.isOfMembers());
+        return outcome(setup, simulation -> new ElectionRun(simulation, seed).run(), names, met);
     }
 
     /** Runs a schedule to its end. */
-    Outcome wholeRun(Schedule schedule, List<String> names) {
-        FormulaMonitor monitor = monitor(names, schedule.setup());
-        try (Simulation simulation = new Simulation(schedule.setup(), monitor, StepChecker.NONE)) {
-            schedule.decisions().forEach(simulation::step);
-        }
-        return outcome(monitor, schedule);
+    Outcome wholeRun(Schedule schedule, List<String> names, Set<Place> met) {
+        return outcome(schedule.setup(), simulation -> schedule.decisions().forEach(simulation::step), names, met);
     }
 
-    private Outcome outcome(FormulaMonitor monitor, Schedule schedule) {
+    private Outcome outcome(Setup setup, Consumer<Simulation> run, List<String> names, @Nullable Set<Place> met) {
+        FormulaMonitor monitor = monitor(names, setup.traceHeader(Map.of()), met);
+        Schedule schedule;
+        Extent extent = Extent.NONE;
+        try (Simulation simulation = new Simulation(setup, monitor, StepChecker.NONE)) {
+            run.accept(simulation);
+            schedule = simulation.outcome(null).schedule();
+            for (int node = 1; node <= setup.nodes(); node++) {
+                extent = extent.max(new Extent(node, simulation.currentTerm(node), simulation.lastIndex(node)));
+            }
+        }
         Map<String, FailingRun> failing = new LinkedHashMap<>();
         Map<String, String> omitted = new LinkedHashMap<>();
         for (FormulaMonitor.Watch watch : monitor.watches()) {
-            FailingRun run = watch.failure() == null ? null : shortest(schedule, watch.name());
+            Failure failure = watch.failure();
             String why = watch.omitted();
-            if (run != null) {
-                failing.put(watch.name(), run);
+            if (failure != null) {
+                FailingRun shortest = shortest(schedule, watch.name());
+                failing.put(
+                        watch.name(), shortest == null ? new FailingRun(watch.name(), schedule, failure) : shortest);
             } else if (why != null) {
                 omitted.put(watch.name(), why);
             }
         }
-        return new Outcome(failing, omitted);
+        return new Outcome(failing, omitted, extent);
     }
 
     /** Runs a schedule; if the formula fails, returns the shortest schedule that is found to fail alike. Else null. */
@@ -120,7 +164,13 @@ public final class RunSearch {
 
     /** Runs a schedule until the formula fails; null if it does not. */
     private @Nullable FailingRun run(Schedule schedule, String name) {
-        FormulaMonitor monitor = monitor(List.of(name), schedule.setup());
+        TraceHeader header = schedule.setup().traceHeader(Map.of());
+        if (formulas.literals().stream()
+                .anyMatch(one -> one.isServer() && !header.servers().contains(one.string()))) {
+            // The shortening has removed a server that a formula names.
+            return null;
+        }
+        FormulaMonitor monitor = monitor(List.of(name), header, null);
         FormulaMonitor.Watch watch = monitor.watches().get(0);
         List<Decision> made = new ArrayList<>();
         try (Simulation simulation = new Simulation(schedule.setup(), monitor, StepChecker.NONE)) {
@@ -131,9 +181,5 @@ public final class RunSearch {
         }
         Failure failure = watch.failure();
         return failure == null ? null : new FailingRun(name, new Schedule(schedule.setup(), made), failure);
-    }
-
-    private FormulaMonitor monitor(List<String> names, Setup setup) {
-        return monitor(names, setup.traceHeader(Map.of()));
     }
 }

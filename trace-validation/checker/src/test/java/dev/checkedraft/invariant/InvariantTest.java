@@ -60,14 +60,26 @@ class InvariantTest {
     }
 
     @Example
+    void stringsAreServersAndValuesAndPremisesAreWatched() {
+        Invariant named = Invariant.of("""
+                Clean == \\A k \\in DOMAIN log["n1"] : log["n1"][k].value # "poison"
+                Late == \\A i \\in Server : currentTerm[i] > 1000 => FALSE
+                """);
+        named.mustHold(Schedule.parse("nodes 1\ntimeout n1\npropose n1 food\n"));
+        assertEquals(List.of("formula:2:27: currentTerm[i] > 1000 was never true"), named.premisesNeverMet());
+        assertThrows(
+                AssertionError.class, () -> named.mustHold(Schedule.parse("nodes 1\ntimeout n1\npropose n1 poison\n")));
+    }
+
+    @Example
     void randomRunSaysWhatItOmits() throws IOException {
         String text = "Sent == Cardinality(messages) >= 0\nServers == Server # {}";
         Formulas formulas = Formulas.parse(SpecFiles.extract(), text, "formula", false);
         Schedule many = Schedule.parse("nodes 9\n" + "timeout n1\n".repeat(630));
         Plan plan = new Plan(many.setup(), Plan.of(1, 0).profile(), 1, many.size(), many.decisions(), List.of());
-        RunSearch.Outcome outcome = new RunSearch(formulas).randomRun(plan, formulas.names());
+        RunSearch.Outcome outcome = new RunSearch(formulas).randomRun(plan, formulas.names(), null);
         assertEquals(Map.of("Sent", "the trace has more than 5000 different messages"), outcome.omitted());
-        String message = assertThrows(AssertionError.class, () -> Invariant.mustHold(outcome))
+        String message = assertThrows(AssertionError.class, () -> MATCH.mustHold(outcome))
                 .getMessage();
         assertTrue(message.startsWith("Sent cannot be checked"), message);
     }

@@ -1,5 +1,6 @@
 package dev.checkedraft.report.invariant;
 
+import dev.checkedraft.spec.evaluation.Failure;
 import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.Obligation;
 import java.util.ArrayList;
@@ -27,15 +28,16 @@ final class Advice {
     }
 
     /** For an expression that TLC cannot evaluate. */
-    static String forTlc(String error) {
-        if (error.contains("enumera") || error.contains("unbounded")) {
+    static String forTlc(Failure failure) {
+        String error = String.valueOf(failure.error());
+        if (failure.isOfInfiniteSet() || error.contains("unbounded")) {
             return "Quantify over a finite set, such as 0..currentTerm[i] or DOMAIN log[i].";
         } else if (error.contains("nonexistent field") || error.contains("Attempted to select")) {
             return "Test the type first, as in m.type = \"AppendEntries\" => m.leaderCommit >= 0; entries have term and value.";
         } else if (error.contains("domain")
                 || error.contains("out of bounds")
                 || error.contains("Attempted to access index")) {
-            return "Test the index first, as in k \\in DOMAIN log[i] => log[i][k].term > 0. Servers have no names here.";
+            return "Test the index first, as in k \\in DOMAIN log[i] => log[i][k].term > 0.";
         }
         return "Write a formula that is TRUE or FALSE in each state, and compares only values of one type.";
     }
@@ -59,7 +61,7 @@ final class Advice {
         List<String> lines = new ArrayList<>(
                 List.of("The solver finds no state in which all invariants hold and that breaks it, with"));
         finding.without().forEach(size -> lines.add("  " + size));
-        lines.add("So it is probably true, and the solver lacks a hint.");
+        lines.add("A larger state may break it, or the solver lacks a hint.");
         return lines;
     }
 }

@@ -2,12 +2,14 @@ package dev.checkedraft.report.invariant;
 
 import dev.checkedraft.invariant.ModelSchedule;
 import dev.checkedraft.invariant.RunSearch;
+import dev.checkedraft.invariant.RunSearch.Extent;
 import dev.checkedraft.invariant.RunSearch.FailingRun;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.spec.invariant.FormulaModel;
 import dev.checkedraft.spec.invariant.FormulaProof;
 import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.InductionFailure;
 import dev.checkedraft.spec.proof.Obligation;
@@ -15,16 +17,19 @@ import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.text.Plurals;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -33,12 +38,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class InvariantSearch {
     /** The runs before the proof. They refute most false formulas, on which the prover would spend longer. */
-    private static final int FIRST_RUNS = 100;
+    private static final int FIRST_RUNS = 200;
+
+    /** After the first runs, one in so many has all faults. The others go through more terms, and refute more. */
+    private static final int ONE_IN = 8;
 
     /** The processor time for random runs, unless their number is given. */
     private static final Duration FIRST_TIME = Duration.ofSeconds(3);
 
-    private static final Duration RUN_TIME = Duration.ofSeconds(22);
+    private static final Duration RUN_TIME = Duration.ofSeconds(27);
 
     private final Formulas formulas;
     private final @Nullable Integer runs;
@@ -47,7 +55,7 @@ public final class InvariantSearch {
     private final ProgressLine line = new ProgressLine();
     private final Map<String, Answer> answers = new HashMap<>();
 
-    /** The formulas that TLC cannot evaluate in some state. Those that quantify over Nat may yet be proved. */
+    /** The formulas that TLC cannot evaluate because of an infinite set, such as Nat. They may yet be proved. */
     private final Map<String, FailingRun> withoutValue = new HashMap<>();
 
     /** For each formula, where it was found to hold. */
@@ -56,7 +64,11 @@ public final class InvariantSearch {
     /** For each formula, the number of runs that omit what it reads in some state. */
     private final Map<String, Integer> incomplete = new HashMap<>();
 
+    /** The premises that the first runs have met. */
+    private final Set<Place> met = new HashSet<>();
+
     private int runsMade;
+    private Extent extent = Extent.NONE;
 
     /** Why nothing can be proved; null if the prover can be used. */
     private @Nullable String noProof;
@@ -64,8 +76,16 @@ public final class InvariantSearch {
     /**
      * @param runs the number of random runs; null for as many as there is time for
      * @param isEdited whether the specs may differ from those that are known to be proved
+     * @throws IllegalArgumentException if a formula names a server or a value
      */
     public InvariantSearch(Formulas formulas, @Nullable Integer runs, boolean isEdited) throws IOException {
+        if (!formulas.literals().isEmpty()) {
+            Literal literal = formulas.literals().get(0);
+            throw new IllegalArgumentException(formulas.located(literal.place().toString()) + ": the spec has no \""
+                    + literal.string() + "\": its " + (literal.isServer() ? "servers" : "values")
+                    + " have no names, except on a trace. Quantify over " + (literal.isServer() ? "Server" : "Value")
+                    + ", or write " + (literal.isServer() ? "Nil" : "NoOp") + " without quotation marks");
+        }
         this.formulas = formulas;
         this.runs = runs;
         this.isEdited = isEdited;
@@ -83,7 +103,7 @@ public final class InvariantSearch {
             // A counterexample to induction must not depend on formulas that are false.
             proof = FormulaProof.of(
                     formulas,
-                    formulas.names().stream().filter(name -> !isRefuted(name)).toList());
+                    formulas.names().stream().filter(name -> !isWrong(name)).toList());
         }
         for (String name : unanswered()) {
             line.show("%s: looking for a counterexample to induction", name);
@@ -106,9 +126,9 @@ public final class InvariantSearch {
                 .toList();
     }
 
-    private boolean isRefuted(String name) {
+    private boolean isWrong(String name) {
         Answer answer = answers.get(name);
-        return answer != null && answer.exit() == ExitCode.FAILED;
+        return answer != null && answer.exit() != ExitCode.OK;
     }
 
     private List<String> evaluable() {
@@ -127,13 +147,20 @@ public final class InvariantSearch {
                 && (given != null || processorTime() < end)
                 && !evaluable().isEmpty()) {
             line.show("%,d random runs", runsMade);
-            RunSearch.Outcome outcome = core.randomRun(++runsMade, evaluable());
+            boolean isFirst = ++runsMade <= FIRST_RUNS;
+            Set<Place> premises = isFirst ? met : null;
+            RunSearch.Outcome outcome = runsMade % (isFirst ? 2 : ONE_IN) == 1
+                    ? core.randomRun(runsMade, evaluable(), premises)
+                    : core.electionRun(runsMade, evaluable(), premises);
+            extent = extent.max(outcome.extent());
             outcome.omitted().keySet().forEach(name -> incomplete.put(name, incomplete.getOrDefault(name, 0) + 1));
             outcome.failing().forEach((name, failing) -> {
                 if (failing.failure().isFalse()) {
                     answers.put(name, refuted(failing));
-                } else {
+                } else if (failing.failure().isOfInfiniteSet()) {
                     withoutValue.put(name, failing);
+                } else {
+                    answers.put(name, withoutValue(failing));
                 }
             });
         }
@@ -145,7 +172,12 @@ public final class InvariantSearch {
         return time < 0 ? System.nanoTime() : time;
     }
 
-    private static Answer refuted(FailingRun run) {
+    /** The first line of an answer, which names the spec. */
+    private String verdict(String name, String words) {
+        return name + ": " + words + " (" + formulas.spec() + ".tla)";
+    }
+
+    private Answer refuted(FailingRun run) {
         int steps = run.schedule().size();
         String servers = Plurals.of(run.schedule().setup().nodes(), "servers");
         List<String> details = new ArrayList<>(run.lines());
@@ -155,7 +187,8 @@ public final class InvariantSearch {
         }
         String by =
                 steps == 0 ? "the initial state of " : "a run of the core, in " + Plurals.of(steps, "steps") + " with ";
-        return new Answer(ExitCode.FAILED, run.formula() + ": refuted by " + by + servers, details, run.schedule());
+        return new Answer(
+                ExitCode.FAILED, verdict(run.formula(), "refuted by " + by + servers), details, run.schedule());
     }
 
     private void checkModels() throws IOException, InterruptedException {
@@ -216,7 +249,7 @@ public final class InvariantSearch {
         }
         return new Answer(
                 ExitCode.FAILED,
-                name + ": refuted by TLC, in " + Plurals.of(run.steps().size() - 1, "steps") + " of the spec",
+                verdict(name, "refuted by TLC, in " + Plurals.of(run.steps().size() - 1, "steps") + " of the spec"),
                 run.format().lines().toList());
     }
 
@@ -243,15 +276,23 @@ public final class InvariantSearch {
                 List<String> uses = proof.uses(name);
                 String how = (proof.isInductive(name) ? "by induction, from " : "from ")
                         + (uses.isEmpty() ? "the definitions alone" : String.join(", ", uses));
-                answers.put(
-                        name,
-                        new Answer(
-                                ExitCode.OK,
-                                name + ": proved for any number of servers, terms and entries",
-                                List.of(how)));
+                List<String> details = new ArrayList<>(List.of(how));
+                details.addAll(premisesNeverMet(name));
+                String headline = verdict(name, "proved for any number of servers, terms and entries");
+                answers.put(name, new Answer(ExitCode.OK, headline, details));
             }
         }
         return proof;
+    }
+
+    private List<String> premisesNeverMet(String name) {
+        if (runsMade == 0 || withoutValue.containsKey(name)) {
+            return List.of();
+        }
+        String where = " in " + Plurals.of(Math.min(runsMade, FIRST_RUNS), "random runs");
+        return core.premisesBesides(name, met).stream()
+                .map(premise -> "but " + premise + where + ": check that it says what you mean")
+                .toList();
     }
 
     // -----------------------------------------------------------------------------------------------------------
@@ -267,26 +308,30 @@ public final class InvariantSearch {
         if (complete > 0) {
             details.add(String.format(
                     Locale.ROOT,
-                    "It holds after each step of %,d random runs of the core, with up to 7 servers.",
-                    complete));
+                    "It holds after each step of %,d random runs of the core, with up to %d servers, %d terms and %d entries.",
+                    complete,
+                    extent.servers(),
+                    extent.terms(),
+                    extent.entries()));
+            details.addAll(premisesNeverMet(name));
         }
         details.addAll(holds.getOrDefault(name, List.of()));
         String unsupported = proof == null ? null : proof.unsupported(name);
         if (unsupported != null) {
             details.add(0, Advice.forProver(unsupported));
-            return new Answer(ExitCode.USAGE, name + ": " + unsupported, details);
+            return new Answer(ExitCode.USAGE, verdict(name, unsupported), details);
         }
         details.addAll(proof == null ? List.of("No proof was tried: " + noProof) : whyUnproved(name, proof));
-        return new Answer(ExitCode.UNDECIDED, name + ": neither proved nor refuted", details);
+        return new Answer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
     }
 
     private Answer withoutValue(FailingRun run) {
         List<String> details = new ArrayList<>(run.lines());
-        details.add(Advice.forTlc(String.valueOf(run.failure().error())));
+        details.add(Advice.forTlc(run.failure()));
         String where = run.schedule().size() == 0 ? "in the initial state" : "after this run";
         return new Answer(
                 ExitCode.USAGE,
-                run.formula() + ": " + formulas.located(run.failure().place().toString()) + ": no value " + where,
+                verdict(run.formula(), formulas.located(run.failure().place().toString()) + ": no value " + where),
                 details);
     }
 

@@ -9,6 +9,7 @@ import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.TraceReport.Kind;
 import dev.checkedraft.spec.evaluation.Failure;
 import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
@@ -16,10 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 
 /** Checks a user's formulas on what a trace reports, and adds the result to the report on that trace. */
 public final class TraceFormulas {
@@ -139,7 +142,13 @@ public final class TraceFormulas {
     }
 
     private static List<Result> check(TraceReader reader, Loaded spec) {
-        FormulaMonitor monitor = spec.evaluator.monitor(spec.formulas.names(), reader.header());
+        Set<Place> met = new HashSet<>();
+        FormulaMonitor monitor;
+        try {
+            monitor = spec.evaluator.monitor(spec.formulas.names(), reader.header(), met);
+        } catch (IllegalArgumentException e) {
+            return List.of(new Result("all", ExitCode.USAGE, 0, List.of(ErrorText.message(e))));
+        }
         Map<String, Result> failed = new LinkedHashMap<>();
         noteFailures(monitor, spec.formulas, 1, "in the first state", failed);
         List<Result> results = new ArrayList<>();
@@ -158,7 +167,9 @@ public final class TraceFormulas {
             results.add(notChecked("the rest cannot be read: " + ErrorText.message(e)));
         }
         for (Watch watch : monitor.watches()) {
-            results.add(failed.getOrDefault(watch.name(), held(watch, states)));
+            List<String> remarks = new ArrayList<>(spec.evaluator.premisesBesides(watch.name(), met));
+            monitor.absentValues().forEach(value -> remarks.add("no entry had the value \"" + value + "\""));
+            results.add(failed.getOrDefault(watch.name(), held(watch, states, spec, remarks)));
         }
         for (String name : spec.formulas.helpers()) {
             results.add(new Result(name, ExitCode.OK, 0, List.of(name + " is not checked, since it is a helper")));
@@ -174,10 +185,10 @@ public final class TraceFormulas {
                 List<String> lines = new ArrayList<>();
                 lines.add(
                         failure.isFalse()
-                                ? watch.name() + " does not hold " + when + ", in line " + line
+                                ? watch.name() + " does not hold " + when + ", in line " + line + readAs(formulas)
                                 : watch.name() + " has no value " + when + ", at "
                                         + formulas.located(failure.place().toString()) + ": "
-                                        + Advice.forTlc(String.valueOf(failure.error())));
+                                        + Advice.forTlc(failure));
                 failure.lines().forEach(text -> lines.add("  " + text));
                 int exit = failure.isFalse() ? ExitCode.FAILED : ExitCode.USAGE;
                 failed.put(watch.name(), new Result(watch.name(), exit, line, lines));
@@ -185,16 +196,27 @@ public final class TraceFormulas {
         }
     }
 
-    private static Result held(Watch watch, long states) {
+    private static String readAs(Formulas formulas) {
+        return " (a formula of " + formulas.spec() + ".tla)";
+    }
+
+    private static Result held(Watch watch, long states, Loaded spec, List<String> remarks) {
+        boolean isOfSteps = spec.formulas.formula(watch.name()).isOfSteps();
         if (watch.unchecked() == 0) {
-            return new Result(watch.name(), ExitCode.OK, 0, List.of(watch.name() + " holds after every event"));
+            List<String> lines = new ArrayList<>(List.of(watch.name()
+                    + (isOfSteps ? " holds of every event" : " holds after every event")
+                    + readAs(spec.formulas)));
+            remarks.forEach(remark -> lines.add("  but " + remark));
+            return new Result(watch.name(), ExitCode.OK, 0, lines);
         }
         String text = String.format(
                 Locale.ROOT,
-                "%s was not checked in %,d of %,d states, and holds in the others: %s",
+                "%s was not checked in %,d of %,d %s, and holds in the others%s: %s",
                 watch.name(),
                 watch.unchecked(),
-                states,
+                isOfSteps ? states - 1 : states,
+                isOfSteps ? "steps" : "states",
+                readAs(spec.formulas),
                 watch.omitted());
         return new Result(watch.name(), ExitCode.UNDECIDED, 0, List.of(text));
     }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof.lean;
 
 import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.result.SourceText;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,37 +71,59 @@ public final class LeanProject {
         Files.writeString(folder.resolve("lean-toolchain"), Files.readString(packaged.resolve("lean-toolchain")));
     }
 
-    /** Says what to install; null if the pinned version of Lean runs. */
-    public @Nullable String missing() throws IOException, InterruptedException {
-        String version =
-                Files.readString(packaged.resolve("lean-toolchain")).strip().replaceFirst(".*:v", "");
-        String found;
+    /** The version of the Lean that runs; "" if none does. */
+    public String version() throws InterruptedException {
         try {
-            found = run("lean", "--short-version").output.strip();
+            String said = run("lean", "--short-version").output.strip();
+            return said.matches("\\d+\\.\\d+\\.\\d+\\S*") ? said : "";
         } catch (IOException e) {
-            found = "";
+            return "";
         }
-        return found.equals(version)
+    }
+
+    /** The version with which the proof was written. */
+    public String pinned() throws IOException {
+        return Files.readString(packaged.resolve("lean-toolchain")).strip().replaceFirst(".*:v", "");
+    }
+
+    /** Says what to install; null if the pinned version of Lean runs, or a later one. */
+    public @Nullable String missing() throws IOException, InterruptedException {
+        String found = version();
+        return isAtLeast(found, pinned())
                 ? null
-                : "expected Lean " + version + (found.matches("\\d\\S*") ? ", not " + found : "")
-                        + ": install it, as with \"micromamba create -p DIR -c conda-forge lean4=" + version
+                : "expected Lean " + pinned() + " or later" + (found.isEmpty() ? "" : ", not " + found)
+                        + ": install it, as with \"micromamba create -p DIR -c conda-forge lean4=" + pinned()
                         + "\", and set RAFT_LEAN to DIR";
+    }
+
+    /** Compares versions by their numbers. One with a suffix, such as "-rc1", comes before the release. */
+    public static boolean isAtLeast(String version, String least) {
+        int order = version.isEmpty() ? -1 : Arrays.compare(numbers(version), numbers(least));
+        return order > 0 || version.equals(least);
+    }
+
+    private static int[] numbers(String version) {
+        return Stream.of(version.split("\\D+", -1))
+                .limit(3)
+                .mapToInt(Integer::parseInt)
+                .toArray();
     }
 
     /**
      * Prints the specs in a folder, and takes the types and the proof from its {@code lean}, if it has one.
      *
-     * @return the places of the THEOREMs that are claimed
+     * @return for each THEOREM, the lines that say what is claimed
      * @throws IllegalArgumentException if the printer refuses the specs; the message says where and why
      */
-    public List<String> print(Path spec) throws IOException {
+    public List<List<String>> print(Path spec) throws IOException {
         Path own =
-                Files.isDirectory(spec.resolve("lean")) ? spec.resolve("lean").toAbsolutePath() : packaged;
+                Files.isDirectory(spec.resolve("lean")) ? spec.resolve("lean").toRealPath() : packaged;
         Types types = new Types(Files.readAllLines(own.resolve("types.txt")));
         Printer printer = new Printer(types);
         Printer.read(spec, ROOT).forEach(printer::demand);
         for (String module : List.of("Raft", "RaftProperties", "RaftMembership", ROOT)) {
-            if (printer.theorems().stream().noneMatch(place -> place.startsWith(module + ".tla:"))) {
+            if (printer.theorems().stream()
+                    .noneMatch(theorem -> theorem.place().module().equals(module))) {
                 throw new IOException(module + ".tla: expected a THEOREM that says what is to be proved");
             }
         }
@@ -113,7 +136,10 @@ public final class LeanProject {
             Files.deleteIfExists(folder.resolve(name));
             Files.createSymbolicLink(folder.resolve(name), own.resolve(name));
         }
-        return printer.theorems();
+        SourceText sources = new SourceText(List.of(spec));
+        return printer.theorems().stream()
+                .map(theorem -> theorem.lines(sources))
+                .toList();
     }
 
     /** Compiles what was printed, then the proof, and then has {@code Trusted/Check.lean} judge both. */

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -79,7 +80,7 @@ final class Printer {
     private final Map<String, Definition> printed = new HashMap<>();
     private final StringBuilder definitions = new StringBuilder();
     private final StringBuilder claim = new StringBuilder();
-    private final List<String> theorems = new ArrayList<>();
+    private final List<ClaimedTheorem> theorems = new ArrayList<>();
 
     Printer(Types types) {
         this.types = types;
@@ -142,11 +143,34 @@ final class Printer {
                 }
             }
         }
-        theorems.add(Nodes.place(theorem));
+        Collection<Definition> actions = Actions.of(spec);
+        theorems.add(new ClaimedTheorem(
+                Nodes.range(theorem),
+                Stream.of(module.getAssumptions())
+                        .map(one -> Nodes.range(one.getAssume()))
+                        .toList(),
+                actions.stream().map(Definition::name).toList()));
         String holds = "∀ [Constants] (β : Nat → State),\n%s →\n%s →\n%s".formatted(assumed, hypothesis, conclusion);
         String witness = "∃ (_ : Constants) (β : Nat → State),\n%s ∧\n%s ∧\n%s".formatted(assumed, hypothesis, COMMITS);
         claim(name + " holds", theorem, holds);
         claim(name + " has a witness", theorem, witness);
+        List<String> parts = new ArrayList<>(List.of(assumed, hypothesis));
+        actions.forEach(action -> parts.add(taken(action)));
+        claim(
+                name + " takes each action",
+                theorem,
+                "∃ (_ : Constants) (β : Nat → State),\n" + String.join(" ∧\n", parts));
+    }
+
+    /** That some step of a run is one of an action, and changes something. An action that no run can take is always safe. */
+    private String taken(Definition action) {
+        define(action);
+        String name = Name.DEFINITION.checked(action.name(), action.body());
+        String parameters = expressions().parameters(name, action.parameters());
+        StringBuilder use = new StringBuilder(name + " (β τ) (β (τ + 1))");
+        action.parameters().forEach(parameter -> use.append(' ').append(Scope.name(parameter)));
+        return "(∃ τ : Nat, β τ ≠ β (τ + 1) ∧ %s%s)"
+                .formatted(parameters.isEmpty() ? "" : "∃" + parameters + ", ", use);
     }
 
     private void claim(String name, SemanticNode node, String formula) {
@@ -234,8 +258,8 @@ final class Printer {
         return out.toString();
     }
 
-    /** The places of the THEOREMs in the claim. */
-    List<String> theorems() {
+    /** The THEOREMs in the claim. */
+    List<ClaimedTheorem> theorems() {
         return List.copyOf(theorems);
     }
 

@@ -1,13 +1,16 @@
 package dev.checkedraft.spec.proof.syntax;
 
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.result.SourceText;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpArgNode;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.StringNode;
@@ -72,7 +75,7 @@ public final class Nodes {
     public static @Nullable OpDefNode definition(SemanticNode node) {
         return node instanceof OpApplNode application
                         && application.getOperator() instanceof OpDefNode definition
-                        && definition.getKind() != ASTConstants.BuiltInKind
+                        && !isBuiltIn(definition)
                 ? definition
                 : null;
     }
@@ -81,6 +84,32 @@ public final class Nodes {
     public static @Nullable OpDefNode ownDefinition(SemanticNode node) {
         OpDefNode definition = definition(node);
         return definition == null || SpecTree.isStandard(definition) ? null : definition;
+    }
+
+    public static boolean isBuiltIn(OpDefNode definition) {
+        return definition.getKind() == ASTConstants.BuiltInKind;
+    }
+
+    /** The definition that a node applies, or passes as an argument; null if none, or a built-in or standard one. */
+    public static @Nullable OpDefNode mentioned(SemanticNode node) {
+        return node instanceof OpArgNode argument
+                        && argument.getOp() instanceof OpDefNode passed
+                        && !isBuiltIn(passed)
+                        && !SpecTree.isStandard(passed)
+                ? passed
+                : ownDefinition(node);
+    }
+
+    /** The names that a node binds without a set, among them that of a recursive function. */
+    public static List<FormalParamNode> unbounded(OpApplNode node) {
+        FormalParamNode[] names = node.getUnbdedQuantSymbols();
+        return names == null ? List.of() : List.of(names);
+    }
+
+    /** The sets to whose elements a node binds names. */
+    public static List<SemanticNode> bounds(OpApplNode node) {
+        SemanticNode[] sets = node.getBdedQuantBounds();
+        return sets == null ? List.of() : List.of(sets);
     }
 
     public static boolean isConjunction(SemanticNode node) {
@@ -113,6 +142,12 @@ public final class Nodes {
     /** The error that the translator does not support what is said, at this place in the spec. */
     public static UntranslatableException unknown(SemanticNode node, String what) {
         return new UntranslatableException(what).at(place(node));
+    }
+
+    /** Where a node begins and ends. */
+    public static SourceText.Place range(SemanticNode node) {
+        Location at = node.getLocation();
+        return new SourceText.Place(at.source(), at.beginLine(), at.beginColumn(), at.endLine(), at.endColumn());
     }
 
     /** The file and line of a node, such as {@code Raft.tla:67}. */

@@ -1,6 +1,8 @@
 package dev.checkedraft.spec.proof.syntax;
 
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.run.SyntaxErrorReader;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -60,7 +62,7 @@ public final class SpecTree {
     /**
      * Parses {@code module} in {@code folder}.
      *
-     * @throws IOException if the module is missing or invalid; the message contains SANY's output
+     * @throws IOException if the module is missing, or {@link Unreadable}
      */
     public static SpecTree read(Path folder, String module) throws IOException {
         return read(folder, folder.resolve(module + ".tla"));
@@ -99,7 +101,7 @@ public final class SpecTree {
                 ToolIO.out = out;
                 SANY.frontEndMain(spec, file.toString(), out);
             } catch (FrontEndException e) {
-                throw new IOException(file + ": " + said.toString(StandardCharsets.UTF_8), e);
+                throw new Unreadable(file, said.toString(StandardCharsets.UTF_8), e);
             } finally {
                 ToolIO.out = before;
             }
@@ -110,10 +112,26 @@ public final class SpecTree {
                     ? spec.parseErrors.isFailure() || spec.semanticErrors.isFailure()
                     : spec.getErrorLevel() != 0;
             if (root == null || hasErrors) {
-                throw new IOException(
-                        file + ": " + said.toString(StandardCharsets.UTF_8).strip());
+                throw new Unreadable(file, said.toString(StandardCharsets.UTF_8), null);
             }
             return new SpecTree(root, List.of(spec.getExternalModuleTable().getModuleNodes()), folder);
+        }
+    }
+
+    /** SANY's refusal of a module. The message has its first error, with the place. */
+    public static final class Unreadable extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        private final String output;
+
+        Unreadable(Path file, String output, @Nullable Throwable cause) {
+            super(SyntaxErrorReader.first(output).orElse(file + ": " + output.strip()), cause);
+            this.output = output;
+        }
+
+        /** All that SANY has said. */
+        public String output() {
+            return output;
         }
     }
 
@@ -336,9 +354,11 @@ public final class SpecTree {
     private List<String> file(Location at) {
         return lines.computeIfAbsent(at.source(), name -> {
             try {
-                return Files.readAllLines(folder.resolve(name + ".tla"));
+                Path file = folder.resolve(name + ".tla");
+                // A standard module is not in the folder.
+                return Files.exists(file) ? SourceText.lines(file) : List.of();
             } catch (IOException e) {
-                return List.of();
+                throw new UncheckedIOException(e);
             }
         });
     }

@@ -94,6 +94,14 @@ class LeanProofTest {
         assertTrue(run.output().contains("error: Proof/Witness.lean"), run.output());
     }
 
+    @Test
+    void aSpecInWhichAnActionIsNeverTakenIsNotProved() throws Exception {
+        String guard = "    /\\ Overlap(Config(log[i]), config)\n";
+        EditedSpec spec = EditedSpec.in(directory)
+                .replace("RaftMembership.tla", guard, guard + "    /\\ commitIndex[i] > Len(log[i])\n");
+        assertEquals(Result.UNPROVED, spec.project(project).check().result());
+    }
+
     /** A step back to the initial state keeps every invariant that needs no history. No repair of the proof may let it pass. */
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """

@@ -136,7 +136,9 @@ class PrinterTest {
     @Test
     void reportsASyntaxErrorInSanysWords() throws IOException {
         spec.append("Raft.tla", "Broken == (");
-        assertTrue(assertThrows(IOException.class, spec::print).getMessage().contains("Parse Error"));
+        assertTrue(assertThrows(IOException.class, spec::print)
+                .getMessage()
+                .matches("Raft.tla:\\d+:\\d+: .*Encountered.*"));
     }
 
     @Test
@@ -179,6 +181,25 @@ class PrinterTest {
             seen.addAll(kinds);
         }
         assertEquals(EnumSet.allOf(Name.class), seen);
+    }
+
+    @Test
+    void eachTheoremIsShownWithItsAssumptionsAndActions(@TempDir Path project) throws Exception {
+        spec.append("RaftProperties.tla", "ASSUME Cardinality(Server) = 2");
+        List<List<String>> theorems = new LeanProject(project).print(spec.root());
+        assertEquals(
+                3,
+                theorems.stream()
+                        .filter(lines -> lines.contains("  assumes: Cardinality(Server) = 2"))
+                        .count());
+        assertTrue(theorems.get(0).toString().contains("Raft!Propose, Raft!Restart"), theorems.toString());
+        assertTrue(spec.print().contains("RaftMembership!ChangeVoters (β τ) (β (τ + 1))"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4.33.0, true", "4.33.1, true", "4.100.0-rc1, true", "4.33.0-rc2, false", "4.9.9, false", "'', false"})
+    void laterVersionsOfLeanAreAccepted(String version, boolean isAccepted) {
+        assertEquals(isAccepted, LeanProject.isAtLeast(version, "4.33.0"));
     }
 
     /** Its witness could give the variable any values. */

@@ -1,0 +1,14 @@
+------------------------- MODULE RaftFactsInduction -------------------------
+(***************************************************************************)
+(* The lemmas of RaftFacts hold in Raft. `raft invariant` builds on them.  *)
+(***************************************************************************)
+EXTENDS RaftRefinement, RaftFacts
+
+FactsInit == ProofInit
+FactsNext == ProofNext
+
+THEOREM ProofSpec =>
+    [](/\ SentToOthers /\ SentInOwnTerm /\ NoMatchWithItself /\ CandidateCountsItself /\ LeaderEndsInItsTerm
+       /\ VoteIsOfReachedTerm /\ SuccessGoesToLeader /\ SuccessIsKept /\ TermLogsHaveNoOps /\ LogsHaveNoOps
+       /\ CommitIsKept /\ SentCommitIsKept /\ CommittedOnMajority /\ LackedIsUnacknowledged)
+=============================================================================

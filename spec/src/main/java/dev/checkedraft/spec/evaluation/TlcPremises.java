@@ -1,0 +1,124 @@
+package dev.checkedraft.spec.evaluation;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.result.SourceText.Place;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tlc2.tool.EvalControl;
+import tlc2.tool.IContextEnumerator;
+import tlc2.tool.TLCState;
+import tlc2.tool.coverage.CostModel;
+import tlc2.tool.impl.FastTool;
+import tlc2.util.Context;
+import tlc2.value.impl.BoolValue;
+
+/**
+ * Finds the {@link Premise}s of a formula, and those that a state meets. It looks through conjunctions, implications, {@code \A}
+ * and the definitions of the formula's own module.
+ */
+final class TlcPremises {
+    private final FastTool tool;
+    private final Set<Place> met;
+
+    TlcPremises(FastTool tool, Set<Place> met) {
+        this.tool = tool;
+        this.met = met;
+    }
+
+    /** The outermost premises that are not met. */
+    List<Premise> others(OpDefNode formula, SourceText sources) {
+        List<Premise> others = new ArrayList<>();
+        for (OpApplNode node : unmet(formula.getBody())) {
+            boolean isSet = !Nodes.operator(node).equals("=>");
+            List<SemanticNode> parts = isSet ? Nodes.bounds(node) : List.of(node.getArgs()[0]);
+            List<String> texts =
+                    parts.stream().map(part -> sources.line(Nodes.range(part))).toList();
+            others.add(new Premise(Nodes.range(parts.get(0)), String.join(" or ", texts), isSet));
+        }
+        return others;
+    }
+
+    private Set<OpApplNode> unmet(SemanticNode node) {
+        Set<OpApplNode> unmet = new LinkedHashSet<>();
+        if (hasPremise(node) && !met.contains(Nodes.range(node))) {
+            unmet.add((OpApplNode) node);
+        } else {
+            claims(node).forEach(part -> unmet.addAll(unmet(part)));
+        }
+        return unmet;
+    }
+
+    private static boolean hasPremise(SemanticNode node) {
+        return Nodes.operator(node).equals("=>") || Nodes.operator(node).equals("$BoundedForall");
+    }
+
+    /** The parts that a formula claims to be true, if its premise is met. */
+    private List<SemanticNode> claims(SemanticNode node) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null) {
+            boolean isOwn = definition.getLocation().source().equals(tool.getRootName());
+            return isOwn && !definition.getInRecursive() ? List.of(definition.getBody()) : List.of();
+        } else if (node instanceof LetInNode let) {
+            return List.of(let.getBody());
+        }
+        return switch (Nodes.operator(node)) {
+            case "$ConjList", "\\land" -> List.of(Nodes.arguments(node));
+            case "[]", "$SquareAct", "$BoundedForall" -> List.of(Nodes.arguments(node)[0]);
+            case "=>" -> List.of(Nodes.arguments(node)[1]);
+            default -> List.of();
+        };
+    }
+
+    /** Adds the premises that a state or step meets; returns whether none is left. */
+    boolean meet(OpDefNode formula, TLCState before, TLCState after) {
+        try {
+            meet(formula.getBody(), Context.Empty, before, after);
+        } catch (RuntimeException | StackOverflowError e) {
+            // The formula has no value here, which its evaluation reports.
+        }
+        return unmet(formula.getBody()).isEmpty();
+    }
+
+    private void meet(SemanticNode node, Context context, TLCState before, TLCState after) {
+        if (unmet(node).isEmpty()) {
+            return;
+        }
+        List<Context> contexts = contexts(node, context, before, after);
+        if (hasPremise(node) && !contexts.isEmpty()) {
+            met.add(Nodes.range(node));
+        }
+        for (Context inner : contexts) {
+            claims(node).forEach(part -> meet(part, inner, before, after));
+        }
+    }
+
+    /** The meanings of names with which a formula claims its parts. */
+    private List<Context> contexts(SemanticNode node, Context context, TLCState before, TLCState after) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        List<Context> contexts = new ArrayList<>();
+        if (definition != null) {
+            contexts.add(tool.getOpContext(definition, ((OpApplNode) node).getArgs(), context, false));
+        } else if (Nodes.operator(node).equals("$BoundedForall")) {
+            IContextEnumerator all = tool.contexts((OpApplNode) node, context, before, after, EvalControl.Clear);
+            for (Context one = all.nextElement(); one != null; one = all.nextElement()) {
+                contexts.add(one);
+            }
+        } else if (!hasPremise(node) || holds(Nodes.arguments(node)[0], context, before, after)) {
+            contexts.add(context);
+        }
+        return contexts;
+    }
+
+    private boolean holds(SemanticNode node, Context context, TLCState before, TLCState after) {
+        return tool.eval(node, context, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD)
+                        instanceof BoolValue truth
+                && truth.val;
+    }
+}

@@ -1,0 +1,94 @@
+package dev.checkedraft.spec.invariant;
+
+import dev.checkedraft.spec.proof.TemporalFormula;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.translation.ActionPath;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+
+/**
+ * One of a user's formulas. It is about each state, or about each step that changes certain variables.
+ *
+ * @param reads the variables and constants on which it depends, apart from its subscript
+ * @param subscript the variables v of {@code [][A]_v}; all for an action alone, and none for a formula about states
+ * @param isTemporal whether it is written with {@code []}
+ */
+public record Formula(String name, Set<String> reads, Set<String> subscript, boolean isTemporal) {
+    private static final String FORMS = "write what holds in each state, without []; or of each step, as [][A]_vars,"
+            + " with all quantifiers within A";
+
+    public boolean isOfSteps() {
+        return !subscript.isEmpty();
+    }
+
+    /** The formula as an invariant or as a property of runs, in a module with this instance of the user's. */
+    String claim(String instance) {
+        return isOfSteps() && !isTemporal
+                ? "[][" + instance + name + "]_<<" + String.join(", ", subscript) + ">>"
+                : instance + name;
+    }
+
+    /**
+     * The formula that a definition is.
+     *
+     * @param variables those of the spec
+     * @throws IllegalArgumentException if it is about more than a state or a step; the message has its place
+     */
+    static Formula of(OpDefNode definition, List<String> variables) {
+        String name = definition.getName().toString();
+        if (definition.getLevel() < LevelConstants.TemporalLevel) {
+            boolean isAction = definition.getLevel() == LevelConstants.ActionLevel;
+            return new Formula(
+                    name, reads(definition.getBody()), isAction ? new TreeSet<>(variables) : Set.of(), false);
+        }
+        Set<String> reads = new TreeSet<>();
+        Set<Set<String>> subscripts = new HashSet<>();
+        try {
+            TemporalFormula temporal = TemporalFormula.of(definition.getBody());
+            for (TemporalFormula.Part part : temporal.always()) {
+                if (!temporal.initial().isEmpty()
+                        || !Nodes.operator(part.node()).equals("$SquareAct")) {
+                    throw wrong(definition, "is about whole runs: " + FORMS);
+                }
+                SemanticNode[] sides = Nodes.arguments(part.node());
+                reads.addAll(reads(sides[0]));
+                subscripts.add(new TreeSet<>(ActionPath.variables(sides[1], part.env())));
+            }
+        } catch (UntranslatableException e) {
+            throw wrong(definition, "is about whole runs, or has a subscript that is no tuple of variables: " + FORMS);
+        }
+        if (subscripts.size() != 1 || subscripts.contains(Collections.<String>emptySet())) {
+            throw wrong(definition, "needs one subscript with variables: " + FORMS);
+        }
+        if (reads.contains("Value")) {
+            // With changing members, it stands for both within an operator of Raft.tla.
+            reads.addAll(reads(definition.getBody()).stream()
+                    .filter("Configurations"::equals)
+                    .toList());
+        }
+        return new Formula(name, reads, subscripts.iterator().next(), true);
+    }
+
+    private static Set<String> reads(SemanticNode node) {
+        Set<String> names = new TreeSet<>();
+        ((LevelNode) node)
+                .getAllParams().stream()
+                        .filter(OpDeclNode.class::isInstance)
+                        .forEach(name -> names.add(name.getName().toString()));
+        return names;
+    }
+
+    static IllegalArgumentException wrong(OpDefNode definition, String what) {
+        return new IllegalArgumentException(
+                Nodes.place(definition.getBody()) + ": " + definition.getName() + " " + what);
+    }
+}

@@ -1,0 +1,45 @@
+package dev.checkedraft.spec.invariant;
+
+import dev.checkedraft.spec.result.SourceText;
+import dev.checkedraft.spec.run.SyntaxErrorReader;
+
+/** Turns what SANY says about a user's text into one line, with what to write instead. */
+final class ParserAdvice {
+    private static final String FILE = Formulas.MODULE + ".tla";
+
+    private ParserAdvice() {}
+
+    /** @param spec the module whose names the text may use */
+    static String of(String output, FormulaText text, String spec) {
+        String error = SyntaxErrorReader.first(output)
+                .filter(first -> !first.startsWith("Could not"))
+                .orElse(FILE + ": this cannot be parsed: close all comments and strings");
+        return text.located(advised(error, spec)).replace(FILE, text.source());
+    }
+
+    private static String advised(String error, String spec) {
+        String plain = error.replaceAll(
+                        ",? ?(at |in )?(block )?line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
+                .replaceFirst("[\\s.]*$", "");
+        if (error.contains("Unknown operator") || error.contains("Could not find declaration")) {
+            return plain + ": bind it, as in \\A i \\in Server : ..., or define it. A formula can use the variables"
+                    + " (currentTerm, votedFor, log, role, commitIndex, votesGranted, votesRefused, matchIndex,"
+                    + " messages) and operators of " + spec + ".tla";
+        } else if (error.contains("already defined")
+                || error.contains("Multiply-defined")
+                || error.contains("duplicates")) {
+            return plain + ": choose another name";
+        } else if (error.contains("Precedence conflict")) {
+            String place = SourceText.Place.in(error).map(Object::toString).orElse(FILE);
+            return place + plain.substring(plain.indexOf(": ")) + ": add parentheses";
+        } else if (error.contains("\"====\"") || error.contains("<EOF>")) {
+            return FILE + ": the text ends too early: complete the formula, and close all brackets";
+        } else if (error.contains("Encountered") || error.contains("Lexical error")) {
+            return plain.replaceFirst("Was expecting .*?Encountered", "Encountered")
+                            .replaceFirst(" and token .*", "")
+                    + ": write TLA+, such as \\A i \\in Server : commitIndex[i] <= Len(log[i]); compare with = and #,"
+                    + " not == and !=; in a shell, within single quotes";
+        }
+        return plain;
+    }
+}

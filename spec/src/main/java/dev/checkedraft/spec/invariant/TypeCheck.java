@@ -1,0 +1,430 @@
+package dev.checkedraft.spec.invariant;
+
+import dev.checkedraft.spec.invariant.Type.Kind;
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import tla2sany.semantic.AtNode;
+import tla2sany.semantic.FormalParamNode;
+import tla2sany.semantic.LabelNode;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.NumeralNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.OpArgNode;
+import tla2sany.semantic.OpDeclNode;
+import tla2sany.semantic.OpDefNode;
+import tla2sany.semantic.SemanticNode;
+import tla2sany.semantic.StringNode;
+import tla2sany.semantic.Subst;
+import tla2sany.semantic.SubstInNode;
+import tla2sany.semantic.SymbolNode;
+
+/**
+ * Infers the types in a user's formulas, and refuses one that compares what can never be equal. TLC finds a server unequal to
+ * any string or number, so such a formula would hold, or fail, for no reason that its author has in mind.
+ *
+ * <p>The types of the variables, with their strings and fields, are inferred from the spec's own actions. A definition is
+ * followed at each use, so it may serve several types.
+ */
+final class TypeCheck {
+    /** In a scope, the key for what {@code @} stands for. The other keys are the numbers of SANY's nodes. */
+    private static final int AT = -1;
+
+    /** So many expressions take about a second. Definitions that each use the one before twice could take for ever. */
+    private static final int MOST_EXPRESSIONS = 3_000_000;
+
+    /** The use of a string or of Nil, at or within the user's expression {@code place}. */
+    private record Use(SemanticNode place, String string, Type type) {}
+
+    /** An operator that is an argument, with the names that it can see. */
+    private record Passed(SymbolNode operator, Map<Integer, Object> scope) {}
+
+    /** The types of the parameters and the result of a recursive operator, while its body is followed. */
+    private record Recursion(List<Object> parameters, Type result) {}
+
+    private final SpecTree tree;
+    private final FormulaText text;
+
+    /** The operators of the spec that give the variables their values. */
+    private final List<String> actions;
+
+    private final Map<String, Type> declared = new HashMap<>();
+    private final Map<Integer, Recursion> recursions = new HashMap<>();
+
+    /** The strings of the user's text, each with one type for all its uses. */
+    private final Map<Integer, Use> ownStrings = new LinkedHashMap<>();
+
+    private final List<Use> otherStrings = new ArrayList<>();
+    private final List<Use> nils = new ArrayList<>();
+
+    /** Whether some IF or CASE gives Nil in place of a value, which may be of any type. */
+    private boolean isNilADefault;
+
+    /** The innermost expression of the user's that is being followed. */
+    private SemanticNode place;
+
+    /** The spec is taken as it is: what does not fit there is no fault of a formula. */
+    private boolean isInSpec = true;
+
+    private int expressions;
+
+    TypeCheck(SpecTree tree, FormulaText text, List<String> actions) {
+        this.tree = tree;
+        this.text = text;
+        this.actions = actions;
+        this.place = tree.definition(actions.get(0));
+        Type value = Type.of(tree.constants().contains("Configurations") ? Kind.VALUE_OR_CONFIGURATION : Kind.VALUE);
+        declared.put("Server", Type.set(Type.of(Kind.SERVER)));
+        List.of("NoOp", "Initial").forEach(name -> declared.put(name, value));
+        List.of("Value", "Configurations").forEach(name -> declared.put(name, Type.set(value)));
+    }
+
+    /** Checks formulas, after the spec's actions; returns the strings in them that stand for servers and values. */
+    List<Literal> check(List<OpDefNode> formulas) {
+        actions.forEach(name -> type(tree.definition(name).getBody(), Map.of()));
+        declared.values().forEach(Type::close);
+        otherStrings.clear();
+        isInSpec = false;
+        isNilADefault = false;
+        formulas.forEach(formula -> expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN)));
+        for (Use nil : nils) {
+            if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
+                throw wrong(nil.place, "Nil stands only for no vote, but " + nil.type + " is expected here");
+            }
+        }
+        otherStrings.forEach(use -> checkString(use, false));
+        List<Literal> literals = new ArrayList<>();
+        for (Use use : ownStrings.values()) {
+            checkString(use, true);
+            if (use.type.kind() != Kind.STRING) {
+                literals.add(new Literal(Nodes.range(use.place), use.string, use.type.kind() == Kind.SERVER));
+            }
+        }
+        return literals;
+    }
+
+    private void checkString(Use use, boolean isOwn) {
+        boolean isString = use.type.kind() == Kind.STRING;
+        if (isString ? use.type.isClosed() && !use.type.names().contains(use.string) : !isOwn) {
+            throw wrong(use.place, "the spec has no \"" + use.string + "\" here, but " + use.type);
+        } else if (isString && use.string.chars().anyMatch(c -> c < ' ' || c > '~')) {
+            throw wrong(
+                    use.place, "only the name of a server or a value may have characters that are not printable ASCII");
+        }
+    }
+
+    private static IllegalArgumentException wrong(SemanticNode node, String what) {
+        return new IllegalArgumentException(Nodes.range(node) + ": " + what);
+    }
+
+    /** Refuses the formula, at the innermost expression of the user's. */
+    private Type refuse(String what) {
+        if (!isInSpec) {
+            throw wrong(place, what);
+        }
+        return Type.unknown();
+    }
+
+    private static boolean isOwn(SemanticNode node) {
+        return node.getLocation().source().equals(Formulas.MODULE)
+                && node.getLocation().beginLine() > 1;
+    }
+
+    private Type expect(SemanticNode node, Map<Integer, Object> scope, Type expected) {
+        return fit(node, type(node, scope), expected);
+    }
+
+    private Type fit(SemanticNode node, Type type, Type expected) {
+        if (!type.unify(expected) && !isInSpec) {
+            SemanticNode at = isOwn(node) ? node : place;
+            throw wrong(
+                    at,
+                    (isOwn(node) ? "" : "within " + tree.text(at) + ", ") + tree.text(node) + " is " + type + ", but "
+                            + expected + " is expected here");
+        }
+        return expected;
+    }
+
+    private Type element(SemanticNode set, Map<Integer, Object> scope) {
+        Type element = Type.unknown();
+        expect(set, scope, Type.set(element));
+        return element;
+    }
+
+    // --------------------------------------------------------------------------------------------------- expressions
+
+    private Type type(SemanticNode node, Map<Integer, Object> scope) {
+        SemanticNode outer = place;
+        place = isOwn(node) ? node : place;
+        if (++expressions > MOST_EXPRESSIONS) {
+            throw wrong(place, "with all definitions put in, the formulas are too large: use fewer nested definitions");
+        }
+        Type type = plain(node, scope);
+        place = outer;
+        return type;
+    }
+
+    private Type plain(SemanticNode node, Map<Integer, Object> scope) {
+        if (node instanceof NumeralNode) {
+            return Type.of(Kind.NUMBER);
+        } else if (node instanceof StringNode string) {
+            return string(string);
+        } else if (node instanceof AtNode && scope.get(AT) instanceof Type old) {
+            return old;
+        } else if (node instanceof LetInNode let) {
+            return type(let.getBody(), scope);
+        } else if (node instanceof LabelNode label) {
+            return type(label.getBody(), scope);
+        } else if (node instanceof SubstInNode instance) {
+            Map<Integer, Object> inner = new HashMap<>(scope);
+            for (Subst substitution : instance.getSubsts()) {
+                inner.put(substitution.getOp().getUid(), argument(substitution.getExpr(), scope));
+            }
+            return type(instance.getBody(), inner);
+        } else if (node instanceof OpApplNode application) {
+            return application(application, scope);
+        }
+        return refuse(tree.text(node) + " is not supported: docs/INVARIANTS.md says what a formula may say");
+    }
+
+    private Type string(StringNode node) {
+        if (isOwn(node)) {
+            String string = text.string(node);
+            return ownStrings.computeIfAbsent(
+                            node.getUid(), first -> new Use(node, string, Type.string(Set.of(string))))
+                    .type;
+        }
+        String string = node.getRep().toString();
+        otherStrings.add(new Use(place, string, Type.string(Set.of(string))));
+        return otherStrings.get(otherStrings.size() - 1).type;
+    }
+
+    /** A {@link Type}, or an operator that is {@link Passed}. */
+    private Object argument(SemanticNode node, Map<Integer, Object> scope) {
+        return node instanceof OpArgNode operator ? new Passed(operator.getOp(), scope) : type(node, scope);
+    }
+
+    private Type application(OpApplNode node, Map<Integer, Object> scope) {
+        SymbolNode operator = node.getOperator();
+        if (Nodes.operator(node).equals("Nil") && operator instanceof OpDeclNode) {
+            nils.add(new Use(place, "Nil", isInSpec ? Type.of(Kind.SERVER) : Type.unknown()));
+            return nils.get(nils.size() - 1).type;
+        } else if (scope.get(operator.getUid()) instanceof Type bound) {
+            return bound;
+        } else if (operator instanceof OpDeclNode) {
+            return declared.computeIfAbsent(Nodes.operator(node), name -> Type.unknown());
+        } else if (operator instanceof OpDefNode && Nodes.ownDefinition(node) == null) {
+            return builtIn(node, scope);
+        }
+        return call(
+                new Passed(operator, scope),
+                Stream.of(node.getArgs()).map(arg -> argument(arg, scope)).toList());
+    }
+
+    private Type call(Passed operator, List<Object> arguments) {
+        if (operator.scope.get(operator.operator.getUid()) instanceof Passed passed) {
+            return call(passed, arguments);
+        }
+        if (!(operator.operator instanceof OpDefNode definition)
+                || Nodes.isBuiltIn(definition)
+                || SpecTree.isStandard(definition)) {
+            return refuse("write " + operator.operator.getName() + " as an argument with LAMBDA");
+        }
+        Recursion running = recursions.get(definition.getUid());
+        if (running != null) {
+            for (int k = 0; k < arguments.size(); k++) {
+                if (arguments.get(k) instanceof Type type && running.parameters.get(k) instanceof Type first) {
+                    fit(place, type, first);
+                }
+            }
+            return running.result;
+        }
+        Map<Integer, Object> inner = new HashMap<>(operator.scope);
+        for (int k = 0; k < arguments.size(); k++) {
+            inner.put(definition.getParams()[k].getUid(), arguments.get(k));
+        }
+        Type result = Type.unknown();
+        if (definition.getInRecursive()) {
+            recursions.put(definition.getUid(), new Recursion(arguments, result));
+        }
+        expect(definition.getBody(), inner, result);
+        recursions.remove(definition.getUid());
+        return result;
+    }
+
+    // ------------------------------------------------------------------------------------------------------ built-ins
+
+    private Type builtIn(OpApplNode node, Map<Integer, Object> scope) {
+        SemanticNode[] args = node.getArgs();
+        Signature signature = Signature.of(Nodes.operator(node), args.length);
+        if (signature != null) {
+            for (int k = 0; k < args.length; k++) {
+                expect(args[k], scope, signature.parameters().get(k));
+            }
+            return signature.result();
+        }
+        return switch (Nodes.operator(node)) {
+            case "$IfThenElse" -> {
+                expect(args[0], scope, Type.of(Kind.BOOLEAN));
+                yield branch(args[2], scope, branch(args[1], scope, Type.unknown()));
+            }
+            case "$Case" -> cases(args, scope);
+            case "$Tuple" ->
+                Type.tuple(Stream.of(args).map(arg -> type(arg, scope)).toList());
+            case "$CartesianProd" ->
+                Type.set(Type.tuple(
+                        Stream.of(args).map(arg -> element(arg, scope)).toList()));
+            case "$RcdConstructor" -> record(node, field -> type(field, scope));
+            case "$SetOfRcds" -> Type.set(record(node, field -> element(field, scope)));
+            case "$RcdSelect" -> field(args[0], type(args[0], scope), args[1]);
+            case "$FcnApply" -> applied(args[0], type(args[0], scope), args[1], scope);
+            case "$Except" -> except(args, scope);
+            case "DOMAIN" -> domain(args[0], type(args[0], scope));
+            case "SelectSeq" -> selected(args, scope);
+            default -> binding(node, scope);
+        };
+    }
+
+    private Type branch(SemanticNode node, Map<Integer, Object> scope, Type expected) {
+        isNilADefault |= isOwn(node) && Nodes.operator(node).equals("Nil");
+        return expect(node, scope, expected);
+    }
+
+    private Type cases(SemanticNode[] arms, Map<Integer, Object> scope) {
+        Type result = Type.unknown();
+        for (SemanticNode pair : arms) {
+            SemanticNode[] arm = Nodes.arguments(pair);
+            if (!Nodes.isOther(arm[0])) {
+                expect(arm[0], scope, Type.of(Kind.BOOLEAN));
+            }
+            branch(arm[1], scope, result);
+        }
+        return result;
+    }
+
+    private Type selected(SemanticNode[] args, Map<Integer, Object> scope) {
+        Type element = Type.unknown();
+        Type sequence = expect(args[0], scope, Type.sequence(element));
+        if (argument(args[1], scope) instanceof Passed test) {
+            fit(args[1], call(test, List.of(element)), Type.of(Kind.BOOLEAN));
+        }
+        return sequence;
+    }
+
+    // ------------------------------------------------------------------------------------------ functions and records
+
+    private static Type record(SemanticNode node, Function<SemanticNode, Type> types) {
+        Map<String, Type> fields = new HashMap<>();
+        Nodes.fields(node).forEach((name, field) -> fields.put(name, types.apply(field)));
+        return Type.record(fields);
+    }
+
+    private Type field(SemanticNode node, Type record, SemanticNode name) {
+        if (!(name instanceof StringNode string)) {
+            return refuse("write the name of a field, as in m.term");
+        }
+        Type field =
+                fit(node, record, Type.record(Map.of())).field(string.getRep().toString());
+        return field != null
+                ? field
+                : refuse(tree.text(node) + " has no field " + string.getRep() + ": it is " + record);
+    }
+
+    private Type applied(SemanticNode node, Type function, SemanticNode argument, Map<Integer, Object> scope) {
+        if (function.kind() == Kind.RECORD || (function.kind() == Kind.UNKNOWN && argument instanceof StringNode)) {
+            return field(node, function, argument);
+        } else if (function.kind() == Kind.TUPLE
+                && argument instanceof NumeralNode number
+                && number.val() >= 1
+                && number.val() <= function.parts().size()) {
+            return function.parts().get(number.val() - 1);
+        }
+        Type from = Type.unknown();
+        Type to = Type.unknown();
+        fit(node, function, Type.of(Kind.FUNCTION, from, to));
+        expect(argument, scope, from);
+        return to;
+    }
+
+    private Type domain(SemanticNode node, Type function) {
+        if (function.kind() == Kind.RECORD) {
+            return Type.set(Type.string(function.names()).close());
+        } else if (function.kind() == Kind.TUPLE) {
+            return Type.set(Type.of(Kind.NUMBER));
+        }
+        Type from = Type.unknown();
+        fit(node, function, Type.of(Kind.FUNCTION, from, Type.unknown()));
+        return Type.set(from);
+    }
+
+    private Type except(SemanticNode[] args, Map<Integer, Object> scope) {
+        Type function = type(args[0], scope);
+        for (int k = 1; k < args.length; k++) {
+            SemanticNode[] change = Nodes.arguments(args[k]);
+            Type old = function;
+            for (SemanticNode step : Nodes.arguments(change[0])) {
+                old = applied(args[0], old, step, scope);
+            }
+            Map<Integer, Object> inner = new HashMap<>(scope);
+            inner.put(AT, old);
+            expect(change[1], inner, old);
+        }
+        return function;
+    }
+
+    // -------------------------------------------------------------------------------------------------------- binding
+
+    private Type binding(OpApplNode node, Map<Integer, Object> scope) {
+        Map<Integer, Object> inner = new HashMap<>(scope);
+        List<Type> bound = bind(node, scope, inner);
+        Type all = bound.size() == 1 ? bound.get(0) : Type.tuple(bound);
+        return switch (Nodes.operator(node)) {
+            case "$BoundedForall", "$BoundedExists", "$UnboundedForall", "$UnboundedExists" ->
+                expect(node.getArgs()[0], inner, Type.of(Kind.BOOLEAN));
+            case "$BoundedChoose", "$UnboundedChoose", "$SubsetOf" -> {
+                expect(node.getArgs()[0], inner, Type.of(Kind.BOOLEAN));
+                yield Nodes.operator(node).equals("$SubsetOf") ? Type.set(all) : all;
+            }
+            case "$SetOfAll" -> Type.set(type(node.getArgs()[0], inner));
+            case "$FcnConstructor", "$NonRecursiveFcnSpec", "$RecursiveFcnSpec" -> {
+                Type result = Type.unknown();
+                Type function = Type.of(Kind.FUNCTION, all, result);
+                Nodes.unbounded(node).forEach(itself -> inner.put(itself.getUid(), function));
+                expect(node.getArgs()[0], inner, result);
+                yield function;
+            }
+            default ->
+                refuse(Nodes.notation(Nodes.operator(node))
+                        + " is not supported: docs/INVARIANTS.md says what a formula may say");
+        };
+    }
+
+    /** Adds the names that a node binds to {@code inner}; returns the type of each name, or tuple of names. */
+    private List<Type> bind(OpApplNode node, Map<Integer, Object> scope, Map<Integer, Object> inner) {
+        List<Type> bound = new ArrayList<>();
+        for (int group = 0; group < Nodes.bounds(node).size(); group++) {
+            SemanticNode set = node.getBdedQuantBounds()[group];
+            Type element = element(set, scope);
+            List<Type> parts = new ArrayList<>();
+            for (FormalParamNode name : node.getBdedQuantSymbolLists()[group]) {
+                parts.add(node.isBdedQuantATuple()[group] ? Type.unknown() : element);
+                inner.put(name.getUid(), parts.get(parts.size() - 1));
+            }
+            bound.addAll(node.isBdedQuantATuple()[group] ? List.of(fit(set, element, Type.tuple(parts))) : parts);
+        }
+        if (bound.isEmpty()) {
+            for (FormalParamNode name : Nodes.unbounded(node)) {
+                bound.add(Type.unknown());
+                inner.put(name.getUid(), bound.get(bound.size() - 1));
+            }
+        }
+        return bound;
+    }
+}

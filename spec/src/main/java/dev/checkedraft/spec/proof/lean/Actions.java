@@ -1,0 +1,52 @@
+package dev.checkedraft.spec.proof.lean;
+
+import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
+
+import dev.checkedraft.spec.proof.lean.Symbols.Definition;
+import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.OpApplNode;
+import tla2sany.semantic.SemanticNode;
+
+/** Finds the actions of a spec: the definitions among which its next-state relation chooses. */
+final class Actions {
+    private static final Set<String> CHOICES = Set.of("$DisjList", "\\lor", "$BoundedExists", "$Case");
+
+    private final Map<String, Definition> found = new TreeMap<>();
+
+    private Actions() {}
+
+    /** The actions, in the order of their names. */
+    static Collection<Definition> of(SemanticNode spec) {
+        Actions actions = new Actions();
+        actions.collect(spec, Instance.NONE, false);
+        return actions.found.values();
+    }
+
+    /** @param isChosen whether the node is within a choice */
+    private void collect(SemanticNode node, Instance instance, boolean isChosen) {
+        if (!(node instanceof LevelNode formula) || formula.getLevel() < LevelConstants.ActionLevel) {
+            return;
+        }
+        Definition definition = Symbols.definition(node, instance);
+        if (node instanceof LetInNode let) {
+            collect(let.getBody(), instance, isChosen);
+        } else if (definition == null) {
+            for (SemanticNode part : arguments(node)) {
+                collect(part, instance, isChosen || CHOICES.contains(Symbols.builtIn(node)));
+            }
+        } else if (isChosen
+                && !CHOICES.contains(Symbols.builtIn(definition.body()))
+                && !Symbols.isOfLet((OpApplNode) node)) {
+            found.put(definition.name(), definition);
+        } else {
+            collect(definition.body(), definition.instance(), isChosen);
+        }
+    }
+}

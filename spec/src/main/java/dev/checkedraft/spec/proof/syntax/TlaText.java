@@ -1,0 +1,215 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A text in TLA+ as people write it, in the form that SANY reads: with ASCII for mathematical symbols, and with spaces for
+ * tabs. Comments and strings stay as they are, and each word stays in its line.
+ *
+ * <p>ASCII needs more room, and the meaning of a list of {@code /\} or {@code \/} depends on columns. So a column is widened in
+ * all lines alike.
+ */
+public final class TlaText {
+    /** Pairs of a symbol and its ASCII form. A form that could join the next character ends in a space. */
+    private static final Map<Character, String> SYMBOLS = symbols(
+            "∀\\A ",
+            "∃\\E ",
+            "∈\\in ",
+            "∉\\notin ",
+            "∧/\\",
+            "∨\\/",
+            "¬~",
+            "⇒=>",
+            "⟹=>",
+            "⇔<=>",
+            "⟺<=>",
+            "≡<=>",
+            "≠#",
+            "≤<=",
+            "⩽<=",
+            "≥>=",
+            "⩾>=",
+            "⊆\\subseteq ",
+            "∪\\cup ",
+            "∩\\cap ",
+            "∖\\ ",
+            "∅{}",
+            "×\\X ",
+            "÷\\div ",
+            "−-",
+            "∘\\o ",
+            "◦\\o ",
+            "⟨<<",
+            "⟩>>",
+            "〈<<",
+            "〉>>",
+            "↦|->",
+            "→->",
+            "←<-",
+            "≜==",
+            "′'",
+            "’'",
+            "‥..",
+            "□[]",
+            "◻[]",
+            "◇<>",
+            "◊<>",
+            "ℕNat ",
+            "ℤInt ");
+
+    private static final int TAB = 8;
+
+    private final String text;
+
+    /** For each line of the text, the column in which each character was written, counted from 0. */
+    private final List<List<Integer>> columns = new ArrayList<>();
+
+    public TlaText(String written) {
+        String even = withPlainSpaces(written.replace("\r\n", "\n").replace('\r', '\n'));
+        String[] lines = even.split("\n", -1);
+        String[] codes = code(even).split("\n", -1);
+        int[] starts = starts(codes);
+        List<String> widened = new ArrayList<>();
+        for (int k = 0; k < lines.length; k++) {
+            List<Integer> origins = new ArrayList<>();
+            widened.add(widened(lines[k], codes[k], starts, origins));
+            columns.add(origins);
+        }
+        text = String.join("\n", widened);
+    }
+
+    public String text() {
+        return text;
+    }
+
+    /** The column in which a character of {@link #text} was written. Lines and columns start at 1. */
+    public int writtenColumn(int line, int column) {
+        boolean isInText = line >= 1
+                && line <= columns.size()
+                && column >= 1
+                && column <= columns.get(line - 1).size();
+        return isInText ? columns.get(line - 1).get(column - 1) + 1 : column;
+    }
+
+    private static Map<Character, String> symbols(String... pairs) {
+        Map<Character, String> symbols = new HashMap<>();
+        for (String pair : pairs) {
+            symbols.put(pair.charAt(0), pair.substring(1));
+        }
+        return symbols;
+    }
+
+    /** Outside of strings and comments, it has no tabs, no invisible characters and no spaces but the plain one. */
+    private static String withPlainSpaces(String text) {
+        String code = code(text);
+        StringBuilder plain = new StringBuilder();
+        int lineStart = 0;
+        for (int at = 0; at < text.length(); at++) {
+            char c = text.charAt(at);
+            boolean isCode = code.charAt(at) == c;
+            if (isCode && c == '\t') {
+                plain.append(" ".repeat(TAB - (plain.length() - lineStart) % TAB));
+            } else if (isCode && Character.isSpaceChar(c)) {
+                plain.append(' ');
+            } else if (!isCode || Character.getType(c) != Character.FORMAT) {
+                plain.append(c);
+            }
+            lineStart = c == '\n' ? plain.length() : lineStart;
+        }
+        return plain.toString();
+    }
+
+    /** For each column, where it starts once those before it are as wide as their widest symbols. */
+    private static int[] starts(String[] codes) {
+        int[] widths =
+                new int[Arrays.stream(codes).mapToInt(String::length).max().orElse(0)];
+        Arrays.fill(widths, 1);
+        for (String code : codes) {
+            for (int at = 0; at < code.length(); at++) {
+                widths[at] = Math.max(
+                        widths[at], SYMBOLS.getOrDefault(code.charAt(at), " ").length());
+            }
+        }
+        int[] starts = new int[widths.length];
+        for (int at = 1; at < starts.length; at++) {
+            starts[at] = starts[at - 1] + widths[at - 1];
+        }
+        return starts;
+    }
+
+    /** Only the columns of bullets, and of the first word of a line, have a meaning. */
+    private static String widened(String line, String code, int[] starts, List<Integer> origins) {
+        StringBuilder out = new StringBuilder();
+        int first = code.length() - code.stripLeading().length();
+        for (int at = 0; at < line.length(); at++) {
+            String form = SYMBOLS.getOrDefault(code.charAt(at), line.substring(at, at + 1));
+            if (at == first || isBullet(form, 0) || isBullet(code, at)) {
+                out.append(" ".repeat(starts[at] - out.length()));
+            }
+            out.append(form);
+            while (origins.size() < out.length()) {
+                origins.add(at);
+            }
+        }
+        return out.toString();
+    }
+
+    private static boolean isBullet(String code, int at) {
+        return code.startsWith("/\\", at) || code.startsWith("\\/", at);
+    }
+
+    /** A text with spaces for its comments, which may be nested, and for what is in its strings. */
+    public static String code(String text) {
+        StringBuilder code = new StringBuilder(text);
+        int at = 0;
+        while (at < text.length()) {
+            if (text.charAt(at) == '"') {
+                int end = endOfString(text, at + 1);
+                blank(code, at + 1, end);
+                at = end + 1;
+            } else if (text.startsWith("(*", at) || text.startsWith("\\*", at)) {
+                int end = endOfComment(text, at);
+                blank(code, at, end);
+                at = end;
+            } else {
+                at += text.startsWith("/\\", at) ? 2 : 1;
+            }
+        }
+        return code.toString();
+    }
+
+    private static int endOfString(String text, int from) {
+        int at = from;
+        while (at < text.length() && text.charAt(at) != '"' && text.charAt(at) != '\n') {
+            at += text.charAt(at) == '\\' ? 2 : 1;
+        }
+        return Math.min(at, text.length());
+    }
+
+    private static int endOfComment(String text, int from) {
+        if (text.charAt(from) == '\\') {
+            int end = text.indexOf('\n', from);
+            return end < 0 ? text.length() : end;
+        }
+        int at = from + 2;
+        int depth = 1;
+        while (depth > 0 && at < text.length()) {
+            int change = text.startsWith("(*", at) ? 1 : text.startsWith("*)", at) ? -1 : 0;
+            depth += change;
+            at += change == 0 ? 1 : 2;
+        }
+        return at;
+    }
+
+    private static void blank(StringBuilder text, int from, int to) {
+        for (int at = from; at < to; at++) {
+            if (text.charAt(at) != '\n') {
+                text.setCharAt(at, ' ');
+            }
+        }
+    }
+}

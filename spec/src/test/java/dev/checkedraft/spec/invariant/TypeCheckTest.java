@@ -1,0 +1,74 @@
+package dev.checkedraft.spec.invariant;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class TypeCheckTest {
+    private static Formulas parse(String text) throws IOException {
+        return Formulas.parse(SpecFiles.in(Path.of("")), text, "mine.tla", false);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '~', textBlock = """
+            \\A m \\in messages : m.type = "AppendEntriesRequest" => FALSE         ; no "AppendEntriesRequest" here
+            \\A i \\in Server : role[i] \\notin {Candidate, "leader"}              ; no "leader" here
+            LET Of(t) == {m \\in messages : m.type = t} IN Of(Leader) = {}         ; no "Leader" here
+            \\A m \\in messages : "sucess" \\in DOMAIN m => FALSE                  ; no "sucess" here
+            \\A m \\in messages : m.mterm > 0                                      ; no field mterm
+            \\A i \\in Server : i = 1 => role[i] # Leader                          ; is a number, but a server
+            \\A i \\in Server : votedFor[i] # NoOp                                 ; but a server is expected
+            \\A i \\in Server : role[i] # Nil                                      ; only for no vote
+            \\A i \\in Server : <<i, 1>> \\notin elected                           ; is expected here
+            \\A i \\in Server : LastTerm(i) = 0                                    ; within LastTerm(i)
+            \\A m \\in messages : \\A f \\in DOMAIN m : m[f] # "n1"                ; the name of a field
+            Value \\subseteq SUBSET SUBSET Server                                  ; a set of values of entries
+            \\A i \\in Server : role[i] # "Leader(check-sat)\\n"                   ; no "Leader(check-sat)
+            Cardinality(Server)                                                    ; TRUE or FALSE is expected
+            """)
+    void refusesWhatCanNeverBeEqual(String text, String reason) {
+        String message =
+                assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
+        assertTrue(message.startsWith("mine.tla:1:") && message.contains(reason), message);
+    }
+
+    @Test
+    void findsTheNamesOfServersAndValuesWhereverTheyAre() throws IOException {
+        Formulas formulas = parse("""
+                Witness == "w"
+                Has(S, x) == x \\in S
+                RECURSIVE Count(_, _)
+                Count(entries, v) == IF entries = <<>> THEN 0
+                                     ELSE Count(Tail(entries), v) + (IF Head(entries).value = v THEN 1 ELSE 0)
+                At(i, k) == IF k \\in DOMAIN log[i] THEN log[i][k] ELSE Nil
+                A == /\\ ~Has(votesGranted["größe"], Witness) /\\ Has({"mine"}, "own") /\\ Has({1}, -1)
+                     /\\ \\A i \\in Server : Count(log[i], "x") = 0 /\\ At(i, 1) # Nil
+                     /\\ \\A i \\in Server : SelectSeq(log[i], LAMBDA e : e = [term |-> 1, value |-> "y\\""]) = <<>>
+                """);
+        assertEquals(
+                List.of("server größe", "server w", "value x", "value y\""),
+                formulas.literals().stream()
+                        .map(one -> (one.isServer() ? "server " : "value ") + one.string())
+                        .sorted()
+                        .toList());
+    }
+
+    @Test
+    void configurationIsAValueAndASetOfVoters() throws IOException {
+        Formulas formulas = parse("""
+                EXTENDS RaftMembership
+                A == \\A i \\in Server : Config(log[i]) # {{"a"}} /\\ \\A k \\in DOMAIN log[i] : log[i][k].value # "v"
+                """);
+        assertEquals(
+                List.of(true, false),
+                formulas.literals().stream().map(Literal::isServer).toList());
+    }
+}

@@ -1,0 +1,52 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class TlaTextTest {
+    @Test
+    void symbolsBecomeAsciiOutsideOfStringsAndComments() {
+        assertEquals(
+                "\\A i\\in S : f[i] <= 1 \\/ \"∀\" # {} \\* ∀",
+                new TlaText("\uFEFF∀i∈S\u00A0: f[i] ≤ 1 ∨ \"∀\" ≠ ∅ \\* ∀")
+                        .text()
+                        .replaceAll(" +", " "));
+    }
+
+    @Test
+    void bulletsKeepTheirOrderOfColumns() {
+        List<String> lines = new TlaText("""
+                A ≜ ∀ i ∈ S : ∧ ∨ a
+                                ∨ b
+                              /\\ c
+                             ⇒ d
+                """).text().lines().toList();
+        assertEquals(lines.get(0).indexOf("/\\"), lines.get(2).indexOf("/\\"));
+        assertEquals(lines.get(0).indexOf("\\/"), lines.get(1).indexOf("\\/"));
+        assertTrue(lines.get(3).indexOf("=>") < lines.get(2).indexOf("/\\"), lines.toString());
+    }
+
+    @Test
+    void placeIsToldAsItWasWritten() {
+        TlaText text = new TlaText("∀ i ∈ S : oops");
+        assertEquals(11, text.writtenColumn(1, text.text().indexOf("oops") + 1));
+    }
+
+    @Test
+    void anyTextKeepsItsLinesAndIsPlainAfterOnePass() {
+        List<String> pieces =
+                List.of("∀", "∧", "/\\", "∈", " ", "\t", "\n", "x", "\"", "(*", "*)", "\\*", "x\u200B", "⟨");
+        for (long seed = 0; seed < 2_000; seed++) {
+            Random random = new Random(seed);
+            StringBuilder written = new StringBuilder();
+            random.ints(20, 0, pieces.size()).forEach(k -> written.append(pieces.get(k)));
+            String plain = new TlaText(written.toString()).text();
+            assertEquals(written.toString().split("\n", -1).length, plain.split("\n", -1).length, "seed " + seed);
+            assertEquals(plain, new TlaText(plain).text(), "seed " + seed);
+        }
+    }
+}

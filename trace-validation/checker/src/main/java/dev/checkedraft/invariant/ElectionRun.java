@@ -1,0 +1,171 @@
+package dev.checkedraft.invariant;
+
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.schedule.Cluster;
+import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.MessageRef;
+import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * A random run in which leaders follow each other quickly, and each reaches only some servers with a part of its log. Most false
+ * invariants that look true need such a run, like that of the paper's Figure 8. It has no ticks and no idle messages, so it gets
+ * through many terms in few steps.
+ */
+final class ElectionRun {
+    private static final int MOST_ELECTIONS = 8;
+
+    private final Cluster cluster;
+    private final Rng rng;
+    private final int nodes;
+
+    /** The number of nodes that take turns as candidates. Few overwrite each other's entries more often. */
+    private final int rivals;
+
+    /** The probability that an election passes the leaders by, so that they go on leading. */
+    private final double sparesLeaders;
+
+    /** The probability that a leader reaches a certain follower. */
+    private final double reach;
+
+    ElectionRun(Cluster cluster, long seed) {
+        this.cluster = cluster;
+        this.rng = new Rng(~seed);
+        this.nodes = cluster.setup().nodes();
+        this.rivals = rng.oneOf(2, 2, 3, nodes);
+        this.sparesLeaders = rng.oneOf(0.0, 0.7, 1.0);
+        this.reach = rng.oneOf(0.3, 0.5, 0.7);
+    }
+
+    /** A cluster of 3 to 9 servers; with changing members, some of them vote at first. */
+    static Setup setup(long seed, boolean isOfMembers) {
+        Rng rng = new Rng(seed);
+        int nodes = rng.oneOf(3, 3, 3, 3, 3, 4, 5, 5, 5, 5, 7, NodeIds.MOST);
+        Setup setup = Setup.of(nodes, seed);
+        return isOfMembers ? setup.voting(1 + rng.below(nodes)) : setup;
+    }
+
+    void run() {
+        int candidate = 1;
+        for (int elections = 4 + rng.below(MOST_ELECTIONS - 3); elections > 0; elections--) {
+            if (cluster.leads(candidate)) {
+                restart(candidate);
+            }
+            elect(candidate);
+            lead(candidate);
+            candidate = 1 + (candidate + rng.below(rng.chance(0.9) ? rivals - 1 : rivals)) % rivals;
+            if (rng.chance(0.2)) {
+                lead(1 + rng.below(nodes));
+            }
+            if (rng.chance(0.2)) {
+                deliverOld();
+            }
+            if (rng.chance(0.1)) {
+                restart(1 + rng.below(nodes));
+            }
+        }
+    }
+
+    private void restart(int node) {
+        cluster.step(new Decision.Crash(node));
+        cluster.step(new Decision.Restart(node));
+    }
+
+    /** Asks one server after another until the candidate leads; mostly in a term that none has reached. */
+    private void elect(int candidate) {
+        List<Integer> voters = others(candidate);
+        if (rng.chance(sparesLeaders)) {
+            voters.sort(Comparator.comparing(cluster::leads));
+        }
+        long latest = voters.stream().mapToLong(cluster::currentTerm).max().orElse(0);
+        long timeouts = rng.chance(0.85) ? Math.max(1, latest + 1 - cluster.currentTerm(candidate)) : 1;
+        for (long k = 0; k < timeouts; k++) {
+            cluster.step(new Decision.Timeout(candidate));
+        }
+        for (int voter : voters) {
+            if (!cluster.leads(candidate) && rng.chance(0.95)) {
+                deliverLast(candidate, voter, MessageKind.REQUEST_VOTE);
+                deliverLast(voter, candidate, MessageKind.REQUEST_VOTE_RESPONSE);
+            }
+        }
+    }
+
+    /** Has a node, as long as it leads, append and replicate a few times. */
+    private void lead(int leader) {
+        boolean changesVoters = cluster.setup().voters() > 0;
+        for (int round = rng.below(changesVoters ? 4 : 3); round > 0 && cluster.leads(leader); round--) {
+            if (changesVoters && rng.chance(0.6)) {
+                changeVoters(leader);
+            } else if (rng.chance(0.3)) {
+                cluster.step(new Decision.Propose(leader, "v" + (1 + rng.below(2))));
+            }
+            for (int follower : others(leader)) {
+                if (cluster.leads(leader) && rng.chance(reach)) {
+                    replicate(leader, follower);
+                }
+            }
+        }
+    }
+
+    /** Sends a slice, which mostly starts where every log matches. */
+    private void replicate(int leader, int follower) {
+        int last = cluster.lastIndex(leader);
+        int to = rng.oneOf(last, last, last - 1, rng.below(last + 1));
+        int after = rng.chance(0.85) ? 0 : rng.below(to + 1);
+        int commit = (int) cluster.commitIndex(leader);
+        cluster.step(new Decision.Send(
+                leader, follower, after, to - after, rng.chance(0.8) ? commit : rng.below(commit + 1)));
+        deliverLast(leader, follower, MessageKind.APPEND_ENTRIES);
+        if (rng.chance(0.85)) {
+            deliverLast(follower, leader, MessageKind.APPEND_ENTRIES_RESPONSE);
+        }
+    }
+
+    /** Adds or removes one or two voters, or ends joint consensus. */
+    private void changeVoters(int leader) {
+        List<List<String>> sets = cluster.voters(leader);
+        Set<Integer> voters = new TreeSet<>();
+        sets.get(rng.below(sets.size())).forEach(voter -> voters.add(NodeIds.number(voter)));
+        for (int changes = sets.size() > 1 ? 0 : rng.oneOf(1, 1, 2); changes > 0; changes--) {
+            int node = 1 + rng.below(nodes);
+            if (!voters.remove(node)) {
+                voters.add(node);
+            }
+        }
+        if (!voters.isEmpty()) {
+            cluster.step(new Decision.ChangeVoters(leader, List.copyOf(voters)));
+        }
+    }
+
+    /** Delivers one of the last messages on some link, whether or not it has arrived before. */
+    private void deliverOld() {
+        int from = 1 + rng.below(nodes);
+        int to = others(from).get(0);
+        MessageKind kind = MessageKind.values()[rng.below(MessageKind.values().length)];
+        cluster.step(new Decision.Deliver(new MessageRef(from, to, kind, -1 - rng.below(3))));
+    }
+
+    private void deliverLast(int from, int to, MessageKind kind) {
+        var packet = cluster.links().find(new MessageRef(from, to, kind, -1));
+        if (packet != null) {
+            cluster.step(new Decision.Deliver(packet.ref()));
+        }
+    }
+
+    /** The other nodes, shuffled. */
+    private List<Integer> others(int node) {
+        List<Integer> others = new ArrayList<>();
+        for (int other = 1; other <= nodes; other++) {
+            if (other != node) {
+                others.add(rng.below(others.size() + 1), other);
+            }
+        }
+        return others;
+    }
+}

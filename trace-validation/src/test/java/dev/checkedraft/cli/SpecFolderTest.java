@@ -1,0 +1,74 @@
+package dev.checkedraft.cli;
+
+import static dev.checkedraft.cli.CommandRun.raft;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.Cleanup;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The folder of {@code --spec}, as editors and the archive leave it. */
+@Tag("long") // each test starts TLC or the prover
+class SpecFolderTest {
+    private static void assertExit(int exit, String text, CommandRun run) {
+        assertEquals(exit, run.exit(), run.out() + run.err());
+        assertTrue((run.out() + run.err()).contains(text), run.out() + run.err());
+    }
+
+    private static CommandRun proveSome(Path spec) {
+        return raft("prove", "--spec=" + spec, "--module=Raft", "--conjunct=OneBallot", "--action=Restart");
+    }
+
+    @Test
+    void modulesMayHaveAnyEncodingAndSymbols() throws IOException {
+        Path spec = EditedSpecs.with(
+                "\\A i, j \\in Server : role[i] = Leader /\\ role", "∀ i, j ∈ Server : role[i] = Leader ∧ role");
+        Path raft = spec.resolve("Raft.tla");
+        byte[] written = Files.readString(raft).getBytes(StandardCharsets.UTF_16);
+        Files.write(raft, written);
+        Path induction = spec.resolve("RaftInduction.tla");
+        Files.writeString(
+                induction,
+                Files.readString(induction).replace("\\* Votes.", "\\* Prüfung."),
+                StandardCharsets.ISO_8859_1);
+        assertExit(0, "obligations proved", proveSome(spec));
+        assertArrayEquals(written, Files.readAllBytes(raft));
+    }
+
+    @Test
+    void configurationMayHaveAByteOrderMark() throws IOException {
+        Path spec = SpecFiles.extract().root();
+        Path config = spec.resolve("models/MCReachability.cfg");
+        Files.writeString(config, "\uFEFF" + Files.readString(config).replaceAll("(?m)^\\\\\\*.*\n", ""));
+        assertExit(0, "as expected", raft("check", "--spec=" + spec, "--workers=1", "witness-split-vote"));
+    }
+
+    @Test
+    void whatCannotBeReadIsNoFailedCheck() throws IOException {
+        Path unparsed = EditedSpecs.with("Max(a, b) ==", "Max(a, b ==");
+        assertExit(2, "Raft.tla:", raft("check", "--spec=" + unparsed));
+        CommandRun proof = proveSome(unparsed);
+        assertExit(2, "raft: Raft.tla:", proof);
+        assertTrue(proof.err().length() < 200, proof.err());
+        Path spec = SpecFiles.extract().root();
+        EditedSpecs.edit(spec.resolve("models/small.cfg"), "NoOp = NoOp", "");
+        assertExit(2, "NoOp", raft("check", "--spec=" + spec));
+    }
+
+    @Test
+    void modulesAloneGetTheBuiltInPlans() throws IOException {
+        Path spec = SpecFiles.extract().root();
+        for (String folder : List.of("models", "mutants", "proof", "lean")) {
+            Cleanup.delete(spec.resolve(folder));
+        }
+        assertExit(0, "built-in models and plans", proveSome(spec));
+    }
+}
