@@ -125,6 +125,7 @@
               <!-- These take many seconds for each mutant, or read the unchanged classes. -->
               <excludedTestClasses>
                 <param>*.ServerPropertyTest</param>
+                <param>*.OperationsPropertyTest</param>
                 <param>*.PlantedServerBugsTest</param>
                 <param>*.GuardedCallsTest</param>
               </excludedTestClasses>
