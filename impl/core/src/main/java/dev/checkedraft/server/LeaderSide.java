@@ -91,10 +91,10 @@ final class LeaderSide {
     }
 
     void offerSnapshot(long index, String name) {
-        sender.answered();
         if (leadership != null) {
             leadership.offerSnapshot(index, name, tick);
         }
+        sender.answered();
     }
 
     void reportSnapshot(Packet packet) {

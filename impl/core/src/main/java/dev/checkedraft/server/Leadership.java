@@ -153,7 +153,7 @@ final class Leadership {
             if (follower.needsSnapshot()
                     && followers.isWanted(follower)
                     && !follower.responsiveness().isSilent(tick)) {
-                sender.send(follower, index, name, tick);
+                sender.offer(follower, index, name, tick);
             }
         }
     }

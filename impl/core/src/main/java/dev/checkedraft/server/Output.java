@@ -105,7 +105,10 @@ public final class Output {
         return restore;
     }
 
-    /** The index that the state machine has reached right after the {@link #restore}; 0 if there is none. */
+    /**
+     * The index that the state machine has reached right after the {@link #restore}; 0 if there is none. If the snapshot
+     * answers a {@link #wantsSnapshot}, this may lie after the index that its maker gave, with no command in between.
+     */
     public long restoreIndex() {
         return restoreIndex;
     }

@@ -2,10 +2,8 @@ package dev.checkedraft.server;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -33,10 +31,8 @@ final class SnapshotSender {
     /** The packets whose snapshots the caller may still be reading. */
     private final List<Packet> unreported = new ArrayList<>();
 
-    /** The followers that wait for the snapshot which the caller was last asked for, and the tick of that. */
-    private final Set<String> waiting = new HashSet<>();
-
-    private long askedAt = 0;
+    /** For each follower for which the caller owes a snapshot, the tick in which it was asked. */
+    private final Map<String, Long> askedAt = new HashMap<>();
 
     SnapshotSender(Settings settings, Core core, Outbox outbox, Snapshots snapshots) {
         this.settings = settings;
@@ -56,26 +52,42 @@ final class SnapshotSender {
         }
     }
 
-    /** Followers that need a snapshot at about the same time share one. A later one does not wait for an ignored request. */
+    /** Followers that need a snapshot in the same tick share one request. */
     private void askFor(Follower follower, long tick) {
-        boolean isOpen = !waiting.isEmpty();
-        long patience = (waiting.add(follower.name()) ? 1 : PATIENCE) * settings.maxElectionTimeout();
-        if (!isOpen || tick - askedAt >= patience) {
-            outbox.askForSnapshot();
-            askedAt = tick;
+        Long asked = askedAt.get(follower.name());
+        if (asked == null || tick - asked >= PATIENCE * settings.maxElectionTimeout()) {
+            if (!askedAt.containsValue(tick)) {
+                outbox.askForSnapshot();
+            }
+            askedAt.put(follower.name(), tick);
             follower.awaitSnapshot(outbox.appliedIndex());
+        }
+    }
+
+    /**
+     * Sends a snapshot that the caller has just made, if it would help. One that was asked for may have the index of its last
+     * command, while the follower needs the server's own entries after that, such as a barrier.
+     */
+    void offer(Follower follower, long index, String name, long tick) {
+        long least = follower.leastSnapshot();
+        if (index >= least) {
+            send(follower, index, name, tick);
+        } else if (askedAt.containsKey(follower.name())
+                && least <= outbox.appliedIndex()
+                && snapshots.lastCommandUpTo(least) <= index) {
+            send(follower, least, name, tick);
         }
     }
 
     /** The caller has made a snapshot, so it may be asked for the next. */
     void answered() {
-        waiting.clear();
+        askedAt.clear();
     }
 
-    /** Sends this snapshot if it would help, unless another is under way or has just been reported. */
-    void send(Follower follower, long index, String name, long tick) {
+    /** Sends nothing if another snapshot is under way, or has just been reported. */
+    private void send(Follower follower, long index, String name, long tick) {
         String peer = follower.name();
-        if (index < follower.leastSnapshot() || isPaused(peer, tick)) {
+        if (isPaused(peer, tick)) {
             return;
         }
         Packet packet = core.sendSnapshot(peer, index, name);

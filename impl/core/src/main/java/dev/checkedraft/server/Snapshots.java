@@ -73,7 +73,8 @@ final class Snapshots {
         }
     }
 
-    private long lastCommandUpTo(long index) {
+    /** An index such that no entry after it, up to this one, is a command. */
+    long lastCommandUpTo(long index) {
         for (long at = index; at > newest.index(); at--) {
             if (core.isCommandAt(at)) {
                 return at;

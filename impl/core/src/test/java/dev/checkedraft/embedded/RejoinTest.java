@@ -281,11 +281,27 @@ class RejoinTest {
         Lab lab = lab("abcde");
         lab.host("a").answersWantedSnapshots = false;
         loseDisk(lab, "e");
-        lab.run(100);
-        assertEquals(1, lab.host("a").snapshotsWanted);
+        lab.runUntil(() -> lab.host("a").snapshotsWanted == 1);
         lab.host("a").answersWantedSnapshots = true;
         loseDisk(lab, "d");
         assertTrue(lab.runUntil(() -> !rejoins(lab, "d") && !rejoins(lab, "e")) < 10);
+    }
+
+    /** A state machine on disk knows only that index, and the barrier of an idle cluster is no command. */
+    @Test
+    void snapshotWithIndexOfLastCommandIncludesBarrier() {
+        Lab lab = lab("abc");
+        Host a = lab.host("a");
+        a.answersWantedSnapshots = false;
+        long lastCommand = lab.await("a", lab.propose("a", "x")).index();
+        loseDisk(lab, "c");
+        lab.runUntil(() -> a.snapshotsWanted == 1);
+        a.server.offerSnapshot(lastCommand - 1, a.store(Host.Machine.EMPTY));
+        lab.runUntil(() -> a.snapshotsWanted == 2);
+        assertEquals(0, lab.snapshotsSent());
+        a.server.offerSnapshot(lastCommand, a.store(a.machine));
+        lab.settle();
+        assertEquals(a.machine, lab.host("c").machine);
     }
 
     @Test

@@ -172,6 +172,40 @@ class SendingEarlyTest {
         assertEquals(0, lab.count("AppendResponse"));
     }
 
+    /** A sole voter is elected without a packet, and so before it has restored its snapshot. */
+    @Test
+    void soleVoterLeadsBeforeItsFirstSave() {
+        Lab lab = lab("a");
+        lab.await("a", lab.propose("a", "x"));
+        lab.host("a").compact();
+        lab.settle();
+        lab.restart("a");
+        lab.host("a").isDiskHanging = true;
+        lab.add("b");
+        lab.elect("a");
+        long change = lab.server("a").changeVoters(names("ab"));
+        lab.run(3);
+        lab.host("a").isDiskHanging = false;
+        lab.host("a").turn();
+        assertDone(lab.await("a", change));
+    }
+
+    @Test
+    void oldRequestForVoteHoldsUpNoLeader() {
+        Lab lab = lab("abc");
+        Packet old = lab.sent.stream()
+                .filter(packet -> kind(packet).equals("Vote") && packet.to().equals("b"))
+                .findFirst()
+                .orElseThrow();
+        lab.await("a", lab.server("a").transferLeadership("b"));
+        lab.host("b").isDiskHanging = true;
+        lab.propose("b", "x");
+        lab.server("b").receive(old);
+        long read = lab.server("b").readIndex();
+        lab.settle();
+        assertDone(lab.answer("b", read));
+    }
+
     @Test
     void newTermIsFence() {
         Lab lab = lab("abc");
