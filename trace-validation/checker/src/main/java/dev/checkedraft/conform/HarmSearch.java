@@ -97,7 +97,7 @@ final class HarmSearch {
      * Returns the run that ends in the worst finding, if that is worse than a grade; otherwise null.
      *
      * @param enough the search ends at a finding of this grade
-     * @param budget in the units of {@link TestCluster#cost}
+     * @param budget in the units of {@link TestCluster#cost}, for the runs other than situations
      */
     @Nullable
     RunResult search(Grade toBeat, Grade enough, long budget) throws InterruptedException {
@@ -105,7 +105,9 @@ final class HarmSearch {
         worst = toBeat;
         RunResult best = null;
         while (cluster.cost() < end && !worst.isAtLeast(enough)) {
+            long before = cluster.cost();
             RunResult situation = (runs + situations) % SITUATION_EVERY == SITUATION_EVERY - 1 ? situation() : null;
+            end += cluster.cost() - before; // situations are for rare bugs, and must not take the runs that others need
             RunResult result = situation == null ? nextRun() : situation;
             Failure failure = result.failure();
             Grade grade = failure == null ? null : failure.grade();
@@ -145,7 +147,9 @@ final class HarmSearch {
             return null;
         }
         situations++;
-        return kept(cluster.executeWithoutSteps(drawn.setup(), drawn.story()), 0);
+        RunResult result = cluster.executeWithoutSteps(drawn.setup(), drawn.story());
+        Failure failure = result.failure();
+        return failure != null && failure.isAtLeast(Grade.UNSAFE) ? kept(result, 0) : result;
     }
 
     private RunResult nextRun() throws InterruptedException {
