@@ -110,6 +110,9 @@ final class FuzzCommand implements Callable<Integer> {
                 runs.get(),
                 (System.nanoTime() - start) / 1e9,
                 events.get());
+        if (!saved.isEmpty() && failed.get() == null) {
+            doubts.add("not run: " + saved.size() + " of the saved schedules; give more --minutes");
+        }
         doubts.stream().sorted().forEach(System.out::println);
         CheckedRun run = failed.get();
         Failure failure = run == null ? null : run.failure();

@@ -188,6 +188,14 @@ class ReleasedFormatsTest {
     }
 
     @Test
+    void corpusThatIsNotRunIsUndecided() throws IOException {
+        Files.writeString(dir.resolve("one.schedule"), "nodes 1\ntimeout n1\n");
+        CommandRun run = raft("fuzz", "--minutes=1e-15", "--corpus=" + dir);
+        assertEquals(3, run.exit(), run::toString);
+        assertTrue(run.out().contains("not run: 1 of the saved schedules"), run.out());
+    }
+
+    @Test
     @Tag("real-time") // the time of the command may end before it has run the corpus
     void corpusWithAnotherRunIsUndecided() throws IOException {
         Files.copy(FIRST_VERSION.resolve("f811af07/features.schedule"), dir.resolve("saved.schedule"));
