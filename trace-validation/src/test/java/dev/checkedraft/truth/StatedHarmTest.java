@@ -1,11 +1,13 @@
 package dev.checkedraft.truth;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cli.CommandRun;
 import dev.checkedraft.explain.Finding;
 import dev.checkedraft.explain.Judge;
+import dev.checkedraft.explain.TraceAssertions;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.LiveValidation;
@@ -44,6 +46,7 @@ class StatedHarmTest {
         value-differs-from-the-initial-log | 1 | LogRule
         commit-of-an-initial-entry         | 3 | but b has committed index 1 of term 2
         leader-beside-the-initial-leader   | 1 | LeaderRule
+        leader-beside-the-initial-leader-and-a-read | 1 | LeaderRule
         sender-beside-the-initial-leader   | 1 | LeaderRule
         no-op-and-value                    | 3 | witnesses
         two-senders-of-heartbeats          | 3 | b both follows and sends
@@ -160,6 +163,13 @@ class StatedHarmTest {
 
         run = CommandRun.raft("validate", "--known", "StartElection: currentTerm", trace);
         assertEquals(2, run.exit(), run::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"leader-beside-the-initial-leader-and-a-read", "read-of-uncommitted-entries"})
+    void doubtfulReadLetsNoSignOfHarmPassAnAssertion(String name) {
+        Path trace = Path.of("src", "test", "resources", "stated", name + ".ndjson");
+        assertThrows(AssertionError.class, () -> TraceAssertions.assertConforms(trace));
     }
 
     @Test

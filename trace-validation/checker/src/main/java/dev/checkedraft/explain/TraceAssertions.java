@@ -3,6 +3,7 @@ package dev.checkedraft.explain;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
@@ -28,7 +29,8 @@ public final class TraceAssertions {
 
     /**
      * Asserts that each event in a file is a step of Raft.tla, and that nothing unsafe is found. The trace may omit so
-     * much that safety cannot be checked after each event: {@link Evidence#safe} says how often it was.
+     * much that safety cannot be checked after each event: {@link Evidence#safe} says how often it was. A read passes, too, if
+     * the trace omits what would show it to be stale.
      *
      * @throws IOException if the file cannot be read or is malformed
      */
@@ -72,6 +74,7 @@ public final class TraceAssertions {
     private static boolean mayOnlyLackChecks(Judgement judgement) {
         return judgement.verdict() instanceof Verdict.Undecided open
                 && open.evidence().events() > 0
+                && !ReadSafety.showsSignOfStaleRead(open.limit())
                 && judgement.rules() == null;
     }
 

@@ -29,10 +29,14 @@ final class SafetyChecks {
 
     private @Nullable Violation violation;
 
-    /** The first answer to a read that may be stale. */
+    /** The first answer to a read that shows a sign of being stale, or else the first that may be. */
     private @Nullable Doubt doubtfulRead;
 
-    private record Doubt(TraceLocation where, String why) {}
+    private record Doubt(TraceLocation where, String why) {
+        boolean showsSign() {
+            return ReadSafety.showsSignOfStaleRead(why);
+        }
+    }
 
     private record Violation(String property, String what) {}
 
@@ -114,14 +118,21 @@ final class SafetyChecks {
             return wrong.what();
         } else if (wrong != null) {
             violation = new Violation(ReadSafety.property(values.event.action()), wrong.what());
-        } else if (doubtfulRead == null && checks != null && checks.mayBeStale(values, vars(states))) {
-            doubtfulRead = new Doubt(where, checks.doubt(values.event));
+        } else if (checks != null && checks.mayBeStale(values, vars(states))) {
+            doubt(new Doubt(where, checks.doubt(values.event)));
         }
         evidence.count(values);
         evidence.safeRead(
                 values.event.action(),
                 wrong == null && steps != null && checks != null && checks.isDecided(values.event));
         return null;
+    }
+
+    private void doubt(Doubt read) {
+        Doubt first = doubtfulRead;
+        if (first == null || (read.showsSign() && !first.showsSign())) {
+            doubtfulRead = read;
+        }
     }
 
     /** The verdict if every event is a step, and no check has failed. */

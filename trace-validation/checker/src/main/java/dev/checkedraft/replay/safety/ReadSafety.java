@@ -34,6 +34,8 @@ import tlc2.value.impl.Value;
  * shows its voters.
  */
 public final class ReadSafety {
+    private static final String LACKS_COMMITTED = " lacks entries up to its \"index\" that were committed when the read"
+            + " arrived. Omit \"index\" if the server answers without waiting for it";
 
     /** In the words for an answer that lacks confirmations. */
     public static final String NO_QUORUM = ", which is not a quorum";
@@ -351,10 +353,13 @@ public final class ReadSafety {
     public String doubt(TraceEvent answer) {
         return "this answer to a read may be stale: "
                 + (isOfOtherEntries
-                        ? "the log of " + answer.node()
-                                + " lacks entries up to its \"index\" that were committed when the"
-                                + " read arrived. Omit \"index\" if the server answers without waiting for it"
+                        ? "the log of " + answer.node() + LACKS_COMMITTED
                         : "report the commitIndex in each event, and the answer's \"index\" if that field is late");
+    }
+
+    /** Whether a {@link #doubt} rests on a sign of a stale answer, and not only on what the trace omits. */
+    public static boolean showsSignOfStaleRead(String doubt) {
+        return doubt.contains(LACKS_COMMITTED);
     }
 
     private boolean leadsLastTerm(TLCState state, Value node) {
