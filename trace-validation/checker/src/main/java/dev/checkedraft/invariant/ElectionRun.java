@@ -147,7 +147,7 @@ final class ElectionRun {
     private void deliverOld() {
         int from = 1 + rng.below(nodes);
         int to = others(from).get(0);
-        MessageKind kind = MessageKind.values()[rng.below(MessageKind.values().length)];
+        MessageKind kind = rng.oneOf(MessageKind.values());
         cluster.step(new Decision.Deliver(new MessageRef(from, to, kind, -1 - rng.below(3))));
     }
 
