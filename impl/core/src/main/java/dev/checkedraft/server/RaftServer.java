@@ -133,7 +133,7 @@ public final class RaftServer {
      * Handles a packet that has a {@link Packet#snapshot}, once a whole copy of that snapshot is durable on this server.
      * A later Output restores the copy if it is needed, and reports it when it is unused. Throws like {@link #receive}.
      *
-     * @param name this server's name for the copy; one that it has not given to any other snapshot
+     * @param name this server's name for the copy; one that no earlier call has given
      */
     public void receiveSnapshot(Packet packet, String name) {
         if (!(packet.body instanceof Body.Install install)) {
@@ -179,7 +179,8 @@ public final class RaftServer {
      * @param index the {@link Output#appliedIndex} or {@link Command#index} up to which the snapshot has applied the
      *     log, exactly
      * @param name any name by which the caller finds the snapshot, such as that of a file. The snapshot must be durable
-     *     already, and the name one that this server has not given to any other
+     *     already, and the name one that no earlier call has given, even for the same snapshot: an Output that was
+     *     taken may list that one as unused
      */
     public void compact(long index, String name) {
         addSnapshot(index, name);
