@@ -59,8 +59,9 @@ public class OperationsPropertyTest {
 
     @Example
     void loneWriteTakesOneSyncAndOneRoundTrip() {
-        assertEquals(10_500, timeOfWrite(Caller.OPENS_RECORDS), 10);
-        assertEquals(20_500, timeOfWrite(Caller.STARTS), 10);
+        // In tenths of a millisecond, since the bytes take a few microseconds, too.
+        assertEquals(105, timeOfWrite(Caller.OPENS_RECORDS) / 100);
+        assertEquals(205, timeOfWrite(Caller.STARTS) / 100);
     }
 
     @Example
