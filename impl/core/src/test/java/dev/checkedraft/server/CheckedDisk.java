@@ -1,0 +1,95 @@
+package dev.checkedraft.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.core.HardState;
+import dev.checkedraft.core.LogChange;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The server's durable state. It adds up the Saves by itself, checks each, and checks what a restart would make of them. */
+final class CheckedDisk {
+    HardState hardState = HardState.INITIAL;
+    long promise = 0;
+    FullLog log = History.EMPTY;
+    StoredSnapshot snapshot = new StoredSnapshot(0, null);
+    /** The index of each snapshot that has not been deleted, by its name. */
+    final Map<String, Long> snapshots = new HashMap<>();
+
+    private final History history;
+    private final List<byte[]> records = new ArrayList<>();
+    private Save last;
+
+    CheckedDisk(History history) {
+        this.history = history;
+    }
+
+    long term() {
+        return hardState.currentTerm();
+    }
+
+    /** Makes a record durable, and deletes all that this frees. */
+    void write(byte[] record, boolean replacesEarlier) {
+        Save save = Save.decode(record);
+        last = save;
+        records.removeIf(earlier -> replacesEarlier || Save.decode(earlier).lastIndex() < save.firstIndex());
+        records.add(record);
+
+        HardState next = save.hardState;
+        boolean mayChange =
+                next.currentTerm() > term() || (next.currentTerm() == term() && hardState.votedFor() == null);
+        assertTrue(mayChange || next.equals(hardState), "a Save takes back a term or a vote");
+        hardState = next;
+        promise = save.promise;
+        snapshot = save.base == null ? snapshot : save.base.snapshot();
+        writeLog(save.log);
+        checkSnapshot();
+        checkWhole(Save.sum(records()));
+    }
+
+    private void writeLog(LogChange change) {
+        FullLog before = log;
+        long kept = change.from() - 1;
+        log = (kept <= snapshot.index() ? history.committed : before).upTo(kept).plus(change.entries());
+        history.saved(log);
+        long match = log.matchIndex(before);
+        assertTrue(match == before.size() || match < log.size(), "a Save removes entries without a conflict");
+        assertTrue(match >= before.matchIndex(history.committed), "a Save removes a committed entry");
+        assertTrue(committedIndex() >= snapshot.index(), "its snapshot is not of the committed log");
+    }
+
+    /** The index up to which the log on this disk is committed. */
+    long committedIndex() {
+        return log.matchIndex(history.committed);
+    }
+
+    void checkSnapshot() {
+        if (snapshot.name() != null) {
+            assertEquals(snapshot.index(), snapshots.get(snapshot.name()), "the snapshot that a restart needs");
+        }
+    }
+
+    private void checkWhole(Save whole) {
+        Prefix prefix = whole.base().prefix();
+        assertEquals(
+                List.of(hardState, promise, snapshot, log.prefixAt(prefix.index())),
+                List.of(whole.hardState, whole.promise, whole.base().snapshot(), prefix),
+                "the header that a restart gets");
+        assertEquals(log.between(prefix.index(), log.size()), whole.log.entries(), "the log that a restart gets");
+    }
+
+    List<byte[]> records() {
+        return List.copyOf(records);
+    }
+
+    /** The whole state, as a caller with a table reads it. */
+    Save table() {
+        List<LogEntry> rows = Save.sum(records()).entries().stream()
+                .map(row -> LogEntry.of(row.index(), row.term(), row.isCommand(), row.bytes()))
+                .toList();
+        return Save.of(last.header(), rows);
+    }
+}
