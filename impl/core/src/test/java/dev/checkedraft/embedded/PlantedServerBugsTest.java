@@ -13,8 +13,11 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -28,8 +31,19 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("planted") // compiles and runs a server for each bug
 class PlantedServerBugsTest {
+    record Edit(String file, String find, String replacement) {}
+
     /** @param test a class and its method without parameters; empty for the random runs */
-    record Bug(String name, String file, String find, String replacement, String test) {
+    record Bug(String name, List<Edit> edits, String test) {
+        static Bug of(List<String> lines) {
+            List<Edit> edits = new ArrayList<>();
+            int next = 1;
+            for (; next + 2 < lines.size(); next += 3) {
+                edits.add(new Edit(lines.get(next), lines.get(next + 1), lines.get(next + 2)));
+            }
+            return new Bug(lines.get(0), edits, next < lines.size() ? lines.get(next) : "");
+        }
+
         @Override
         public String toString() {
             return name;
@@ -42,8 +56,7 @@ class PlantedServerBugsTest {
                 .skip(1)
                 .map(block ->
                         block.lines().map(line -> line.replace("\\n", "\n")).toList())
-                .map(lines -> new Bug(
-                        lines.get(0), lines.get(1), lines.get(2), lines.get(3), lines.size() > 4 ? lines.get(4) : ""));
+                .map(Bug::of);
     }
 
     @ParameterizedTest
@@ -67,23 +80,28 @@ class PlantedServerBugsTest {
             return;
         }
         String[] names = bug.test().split("\\.", -1);
-        Class<?> type = loader.loadClass(Lab.class.getPackageName() + "." + names[0]);
+        String className = names.length == 2 ? "embedded." + names[0] : names[0] + "." + names[1];
+        Class<?> type = loader.loadClass("dev.checkedraft." + className);
         Constructor<?> constructor = type.getDeclaredConstructor();
-        Method method = type.getDeclaredMethod(names[1]);
+        Method method = type.getDeclaredMethod(names[names.length - 1]);
         AccessibleObject.setAccessible(new AccessibleObject[] {constructor, method}, true);
         method.invoke(constructor.newInstance());
     }
 
     private static void compile(Bug bug, Path folder) throws IOException {
-        Path original = Path.of("src/main/java/dev/checkedraft", bug.file());
-        String source = Files.readString(original);
-        int at = source.indexOf(bug.find());
-        assertEquals(List.of(true, at), List.of(at >= 0, source.lastIndexOf(bug.find())), "the text must occur once");
-        Path changed = Files.writeString(
-                folder.resolve(original.getFileName()), source.replace(bug.find(), bug.replacement()));
-        String[] arguments = {
-            "-proc:none", "-cp", System.getProperty("java.class.path"), "-d", "" + folder, "" + changed
-        };
+        Set<String> files = new TreeSet<>();
+        for (Edit edit : bug.edits()) {
+            Path original = Path.of("src/main/java/dev/checkedraft", edit.file());
+            Path changed = folder.resolve(original.getFileName());
+            String source = Files.readString(files.add("" + changed) ? original : changed);
+            int at = source.indexOf(edit.find());
+            assertEquals(
+                    List.of(true, at), List.of(at >= 0, source.lastIndexOf(edit.find())), "the text must occur once");
+            Files.writeString(changed, source.replace(edit.find(), edit.replacement()));
+        }
+        Stream<String> options =
+                Stream.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", "" + folder);
+        String[] arguments = Stream.concat(options, files.stream()).toArray(String[]::new);
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
     }
 
