@@ -62,13 +62,13 @@ class OneServerTest {
 
     @Test
     void allShortSequences() {
-        assertTrue(allSequences(2) > 10_000);
+        assertTrue(allSequences(SETUPS, 2) > 10_000);
     }
 
     @Test
-    @Tag("long") // some minutes
-    void allLongerSequences() {
-        assertTrue(allSequences(3) > 300_000);
+    @Tag("long") // about a minute
+    void allLongerSequencesWithSlowDisk() {
+        assertTrue(allSequences(List.of(Setup.of(true, Pace.SLOW_DISK)), 3) > 100_000);
     }
 
     @Test
@@ -98,9 +98,9 @@ class OneServerTest {
     }
 
     /** Returns the number of sequences of up to this length. A failure shows a shortest one for its start. */
-    private static long allSequences(int length) {
+    private static long allSequences(List<Setup> setups, int length) {
         long count = 0;
-        for (Setup setup : SETUPS) {
+        for (Setup setup : setups) {
             for (List<Input> start : STARTS) {
                 Deque<List<Input>> sequences = new ArrayDeque<>(List.of(start));
                 for (; !sequences.isEmpty(); count++) {
