@@ -195,13 +195,20 @@ final class CheckedCaller {
         output.unusedSnapshots()
                 .forEach(name -> assertNotNull(disk.snapshots.remove(name), "it frees a snapshot twice"));
         disk.checkSnapshot();
-        for (Packet packet : copying) {
-            long index = ((Body.Install) packet.body).prefix().index();
-            assertEquals(index, disk.snapshots.get(packet.snapshot()), "the snapshot that is being copied");
-        }
+        copying.forEach(packet -> checkCopy((Body.Install) packet.body));
         if (saving == null) {
             checkAllIsSaved(server.status());
         }
+    }
+
+    /** A snapshot may be sent for a later index than its own, if no command lies between. */
+    private void checkCopy(Body.Install install) {
+        Long index = disk.snapshots.get(install.name());
+        assertNotNull(index, "it frees a snapshot that is being copied");
+        assertEquals(
+                history.committed.upTo(install.prefix().index()).commands(),
+                history.committed.upTo(index).commands(),
+                "the snapshot that is being copied");
     }
 
     /** Handles Outputs until no Save is open. */

@@ -53,15 +53,15 @@ final class Peers {
             return;
         }
         RequestVote m = request.message();
-        FullLog log = history.leaderLogs.get(m.lastLogTerm()).upTo(m.lastLogIndex());
+        Body.LastEntry last = new Body.LastEntry(m.lastLogIndex(), m.lastLogTerm());
         boolean grants = m.term() >= history.leaderTerm
                 && !history.otherLeaders.containsKey(m.term())
-                && log.startsWith(history.committed);
+                && history.leaderLogs.get(last.term()).upTo(last.index()).startsWith(history.committed);
         if (grants) {
             history.voteGranted(m.term(), peer);
         }
         caller.deliver(new Body.VoteResponse(
-                new RequestVoteResponse(m.term(), peer, SERVER, grants), request.isNamed() ? log.last() : null));
+                new RequestVoteResponse(m.term(), peer, SERVER, grants), request.isNamed() ? last : null));
     }
 
     /** @param isUpToDate whether its log is ahead of any other; else it is empty */
