@@ -133,7 +133,7 @@ public final class RandomCluster {
                 .seed(random.nextLong())
                 .heartbeatInterval(1 + random.nextInt(3))
                 .electionTimeout(shortest, 2 * shortest)
-                .tailBytes(100 * random.nextInt(3))
+                .tailBytes(100L * random.nextInt(3))
                 .requestTimeout(REQUEST_TIMEOUT);
         if (hasSmallLimits) {
             builder.maxPacketBytes(50)
