@@ -9,10 +9,12 @@ import static dev.checkedraft.server.Answer.Outcome.REFUSED;
 import static dev.checkedraft.server.Answer.Outcome.UNKNOWN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.server.Answer.Reason;
 import dev.checkedraft.server.Packet;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -204,6 +206,42 @@ class SendingEarlyTest {
         long read = lab.server("b").readIndex();
         lab.settle();
         assertDone(lab.answer("b", read));
+    }
+
+    @Test
+    void leaderWithoutVoteAppendsNoCommand() {
+        Lab lab = lab("abc");
+        lab.passes = packet -> lab.server("a").status().voters().contains("a");
+        lab.server("a").changeVoters(names("bc"));
+        lab.settle();
+        assertAnswer(REFUSED, Reason.TRANSFERRING, lab.await("a", lab.propose("a", "x")));
+    }
+
+    @Test
+    void nothingBeyondDiskIsCompacted() {
+        Lab lab = lab("a");
+        lab.host("a").isDiskHanging = true;
+        lab.propose("a", "x");
+        lab.settle();
+        assertThrows(IllegalArgumentException.class, () -> lab.server("a").compact(2));
+    }
+
+    /** b has restarted, and does not know yet that the index of the copy is committed. */
+    @Test
+    void leaderSendsNoSnapshotBeyondItsCommitIndex() {
+        Lab lab = lab("abc");
+        lab.isolate("c");
+        lab.propose("a", "x");
+        lab.run(25, "ab");
+        lab.host("a").compact();
+        lab.passes = packet -> packet.snapshot() == null;
+        lab.run(3);
+        lab.host("a").crash();
+        lab.restart("bc");
+        lab.passes = packet -> !kind(packet).equals("AppendResponse");
+        lab.elect("b");
+        lab.release(packet -> packet.snapshot() != null);
+        assertEquals(List.of(1L, 0L), List.of(lab.count("HasSnapshot"), lab.count("UseSnapshot")));
     }
 
     @Test
