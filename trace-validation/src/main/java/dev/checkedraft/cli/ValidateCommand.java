@@ -392,7 +392,8 @@ final class ValidateCommand implements Callable<Integer> {
     /** Prints verdicts to standard output, and the reasons why traces cannot be read to standard error. */
     private void print(TraceReport report, String text) {
         if (report.kind() == TraceReport.Kind.UNREADABLE) {
-            System.err.println(PrintableText.lines(report.line()));
+            // A formula without a value must not hide what the others have found.
+            System.err.println(PrintableText.lines(report.fields().containsKey("invariants") ? text : report.line()));
         }
         if (format == Format.JSON) {
             System.out.println(report.json());

@@ -98,6 +98,15 @@ class ValidateInvariantTest {
     }
 
     @Test
+    void formulaWithoutValueHidesNoOther() throws IOException {
+        validate(
+                ALONE,
+                "A == \\A i \\in Server : role[i] = Follower\nB == log[\"Nil\"][1].term = 1",
+                2,
+                "A does not hold");
+    }
+
+    @Test
     void stringsAreTheNamesAndValuesOfTheTrace() throws IOException {
         CommandRun run = validate(ALONE, """
                 Leads == \\A i \\in Server : i = "Nil" => role[i] # Leader

@@ -40,6 +40,8 @@ final class TypeCheck {
     /** So many expressions take about a second. Definitions that each use the one before twice could take for ever. */
     private static final int MOST_EXPRESSIONS = 3_000_000;
 
+    private static final Set<String> PRIMING = Set.of("'", "UNCHANGED", "$SquareAct", "$AngleAct");
+
     /** The use of a string or of Nil, at or within the user's expression {@code place}. */
     private record Use(SemanticNode place, String string, Type type) {}
 
@@ -64,7 +66,7 @@ final class TypeCheck {
     private final List<Use> otherStrings = new ArrayList<>();
     private final List<Use> nils = new ArrayList<>();
 
-    /** Whether some IF or CASE gives Nil in place of a value, which may be of any type. */
+    /** Whether some IF or CASE of this formula gives Nil in place of a value, which may be of any type. */
     private boolean isNilADefault;
 
     /** The innermost expression of the user's that is being followed. */
@@ -74,6 +76,11 @@ final class TypeCheck {
     private boolean isInSpec = true;
 
     private int expressions;
+
+    /** How often an {@code @}, and an operator that looks at the next state, have been followed. */
+    private int ats;
+
+    private int primes;
 
     TypeCheck(SpecTree tree, FormulaText text, List<String> actions) {
         this.tree = tree;
@@ -92,13 +99,7 @@ final class TypeCheck {
         declared.values().forEach(Type::close);
         otherStrings.clear();
         isInSpec = false;
-        isNilADefault = false;
-        formulas.forEach(formula -> expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN)));
-        for (Use nil : nils) {
-            if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
-                throw wrong(nil.place, "Nil stands only for no vote, but " + nil.type + " is expected here");
-            }
-        }
+        formulas.forEach(this::checkFormula);
         otherStrings.forEach(use -> checkString(use, false));
         List<Literal> literals = new ArrayList<>();
         for (Use use : ownStrings.values()) {
@@ -108,6 +109,17 @@ final class TypeCheck {
             }
         }
         return literals;
+    }
+
+    private void checkFormula(OpDefNode formula) {
+        isNilADefault = false;
+        nils.clear();
+        expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN));
+        for (Use nil : nils) {
+            if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
+                throw wrong(nil.place, "Nil stands only for no vote, but " + nil.type + " is expected here");
+            }
+        }
     }
 
     private void checkString(Use use, boolean isOwn) {
@@ -177,6 +189,7 @@ final class TypeCheck {
         } else if (node instanceof StringNode string) {
             return string(string);
         } else if (node instanceof AtNode && scope.get(AT) instanceof Type old) {
+            ats++;
             return old;
         } else if (node instanceof LetInNode let) {
             return type(let.getBody(), scope);
@@ -263,6 +276,7 @@ final class TypeCheck {
 
     private Type builtIn(OpApplNode node, Map<Integer, Object> scope) {
         SemanticNode[] args = node.getArgs();
+        primes += PRIMING.contains(Nodes.operator(node)) ? 1 : 0;
         Signature signature = Signature.of(Nodes.operator(node), args.length);
         if (signature != null) {
             for (int k = 0; k < args.length; k++) {
@@ -374,7 +388,13 @@ final class TypeCheck {
             }
             Map<Integer, Object> inner = new HashMap<>(scope);
             inner.put(AT, old);
+            int atsBefore = ats;
+            int primesBefore = primes;
             expect(change[1], inner, old);
+            // TLC drops a prime on @, even through a parameter.
+            if (ats > atsBefore && primes > primesBefore && isOwn(change[1])) {
+                throw wrong(change[1], "@ may not stand beside a prime: write out what it stands for");
+            }
         }
         return function;
     }

@@ -155,6 +155,13 @@ class FormulaProofTest {
     }
 
     @Test
+    void sequenceOfNumbersIsUnsupported() throws IOException, InterruptedException {
+        FormulaProof proof =
+                prove("Terms == \\A i \\in Server : Len([k \\in 1..Len(log[i]) |-> log[i][k].term]) = Len(log[i])");
+        assertTrue(String.valueOf(proof.unsupported("Terms")).contains("a sequence"), proof.unsupported("Terms"));
+    }
+
+    @Test
     void unsupportedFormulaHasItsLineAndLeavesTheOthers() throws IOException, InterruptedException {
         FormulaProof proof = prove("Fine == TypeOK\nCounted == Cardinality(messages) >= 0");
         assertTrue(proof.isProved("Fine"));

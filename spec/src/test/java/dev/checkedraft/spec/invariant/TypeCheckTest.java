@@ -11,6 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TypeCheckTest {
     private static Formulas parse(String text) throws IOException {
@@ -38,6 +39,28 @@ class TypeCheckTest {
         String message =
                 assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
         assertTrue(message.startsWith("mine.tla:1:") && message.contains(reason), message);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"@' - @", "After(@)", "With(After, @)", "IF UNCHANGED @ THEN 0 ELSE 1"})
+    void refusesAPrimeOnAt(String value) {
+        String text = "After(x) == x'\nWith(Op(_), x) == Op(x)\n"
+                + "F == [][With(After, 1) = 1 /\\ \\A i \\in Server : [commitIndex EXCEPT ![i] = " + value
+                + "][i] >= 0]_vars";
+        String message =
+                assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
+        assertTrue(message.contains("write out what it stands for"), message);
+    }
+
+    @Test
+    void nilAsADefaultServesOnlyItsOwnFormula() {
+        String text = """
+                A == \\A i \\in Server : (IF log[i] = <<>> THEN Nil ELSE log[i][1]) # Nil
+                B == \\A i \\in Server : role[i] # Nil
+                """;
+        String message =
+                assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
+        assertTrue(message.startsWith("mine.tla:2:"), message);
     }
 
     @Test

@@ -248,6 +248,9 @@ public final class Query {
             if (meanings > 1) {
                 throw new UntranslatableException("two meanings of the name " + name);
             }
+            if (meanings == 0 && theory.isOfSequences(name)) {
+                throw new UntranslatableException("a sequence with other elements than those of the spec's variables");
+            }
             if (meanings == 0 && !isBuiltIn(name) && !theory.servers.contains(name)) {
                 throw new IllegalStateException("not declared: " + name);
             }

@@ -32,6 +32,8 @@ public final class Theory {
 
     final Map<String, Declaration> declarations = new LinkedHashMap<>();
     private final List<Term> axioms = new ArrayList<>();
+    /** The functions on sequences. Each is declared once for each sort of elements, as in {@code len.Entry}. */
+    private final List<String> ofSequences = new ArrayList<>();
     /** The servers, if their number is fixed; otherwise empty. */
     final List<String> servers = new ArrayList<>();
 
@@ -77,6 +79,7 @@ public final class Theory {
         List<SExpression> commands = SExpression.read(text);
         List<String> ofSequences = functions(
                 commands.stream().filter(command -> mentions(command, "Seq")).toList());
+        theory.ofSequences.addAll(ofSequences);
         for (SExpression command : commands) {
             if (mentions(command, "Seq") || ofSequences.stream().anyMatch(name -> mentions(command, name))) {
                 for (String element : elements) {
@@ -91,6 +94,11 @@ public final class Theory {
             }
         }
         return theory;
+    }
+
+    /** Whether this is the name of a function on sequences, with any sort of elements. */
+    boolean isOfSequences(String name) {
+        return ofSequences.stream().anyMatch(function -> name.startsWith(function + "."));
     }
 
     /** The functions that these commands declare. */

@@ -61,8 +61,9 @@ public record Environment(
         return new Environment(this, symbol, meaning, moment, at);
     }
 
+    /** An {@code @} is known only in the state of its EXCEPT, so a primed one is refused. */
     public Environment at(Moment other) {
-        return other == moment ? this : new Environment(outer, name, value, other, at);
+        return other == moment ? this : new Environment(outer, name, value, other, null);
     }
 
     public Environment withAt(Translation old) {
