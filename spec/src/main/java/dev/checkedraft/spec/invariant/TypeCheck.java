@@ -15,6 +15,7 @@ import tla2sany.semantic.AtNode;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LabelNode;
 import tla2sany.semantic.LetInNode;
+import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.NumeralNode;
 import tla2sany.semantic.OpApplNode;
 import tla2sany.semantic.OpArgNode;
@@ -82,6 +83,9 @@ final class TypeCheck {
 
     private int primes;
 
+    /** Whether this formula has looked at the next state so far, other than within {@code ENABLED}. */
+    private boolean isOfSteps;
+
     TypeCheck(SpecTree tree, FormulaText text, List<String> actions) {
         this.tree = tree;
         this.text = text;
@@ -114,7 +118,15 @@ final class TypeCheck {
     private void checkFormula(OpDefNode formula) {
         isNilADefault = false;
         nils.clear();
+        isOfSteps = false;
         expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN));
+        // SANY gives all operators of a RECURSIVE line the highest level among them.
+        if (formula.getLevel() == LevelConstants.ActionLevel && !isOfSteps) {
+            throw wrong(
+                    formula.getBody(),
+                    "this is about states, but uses an operator that is declared together with one about steps:"
+                            + " put a RECURSIVE line of its own before each");
+        }
         for (Use nil : nils) {
             if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
                 throw wrong(nil.place, "Nil stands only for no vote, but " + nil.type + " is expected here");
@@ -276,11 +288,18 @@ final class TypeCheck {
 
     private Type builtIn(OpApplNode node, Map<Integer, Object> scope) {
         SemanticNode[] args = node.getArgs();
-        primes += PRIMING.contains(Nodes.operator(node)) ? 1 : 0;
+        boolean wasOfSteps = isOfSteps;
+        if (PRIMING.contains(Nodes.operator(node))) {
+            primes++;
+            isOfSteps = true;
+        }
         Signature signature = Signature.of(Nodes.operator(node), args.length);
         if (signature != null) {
             for (int k = 0; k < args.length; k++) {
                 expect(args[k], scope, signature.parameters().get(k));
+            }
+            if (Nodes.operator(node).equals("ENABLED")) {
+                isOfSteps = wasOfSteps;
             }
             return signature.result();
         }

@@ -154,6 +154,22 @@ class FormulaProofTest {
         assertFalse(proof.isProved("Wrong"));
     }
 
+    /** Each is false, or has no value, in every state. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "LET W(v) == IF v = Nil THEN 1 ELSE 0 IN"
+                        + " W(CHOOSE x \\in Server : \\A y \\in Server \\cup {Nil} : W(x) >= W(y)) = 7",
+                "DOMAIN [x \\in Server, y \\in 1..0 |-> 0] # {}",
+                "\\A i \\in Server : \\A p \\in {<<Nil, << >> >>, <<i, log[i]>>} : p[1] # Nil",
+                "\\A p \\in {<<Nil, {}>>} \\cup {<<j, votesGranted[j]>> : j \\in Server} : p[1] \\in Server",
+                "\\A m \\in {[type |-> \"RequestVoteResponse\", term |-> 1, from |-> Nil, to |-> Nil,"
+                        + " voteGranted |-> TRUE]} : m.from # Nil"
+            })
+    void losesNoElementOfASet(String formula) throws IOException, InterruptedException {
+        assertFalse(prove("False == " + formula).isProved("False"));
+    }
+
     @Test
     void sequenceOfNumbersIsUnsupported() throws IOException, InterruptedException {
         FormulaProof proof =

@@ -53,6 +53,21 @@ class TypeCheckTest {
     }
 
     @Test
+    void formulaAboutStatesIsNotTakenForOneAboutSteps() throws IOException {
+        String text = """
+                RECURSIVE Small(_), Grows(_)
+                Small(S) == \\A i \\in S : commitIndex[i] < 2 /\\ Small(S \\ {i})
+                Grows(S) == \\A i \\in S : currentTerm'[i] >= currentTerm[i] /\\ Grows(S \\ {i})
+                OfStates == Small(Server)
+                OfSteps == Grows(Server)
+                """;
+        String message =
+                assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
+        assertTrue(message.startsWith("mine.tla:4:") && message.contains("RECURSIVE"), message);
+        parse(text.replace(", Grows(_)", "").replace("Grows(S) ==", "RECURSIVE Grows(_)\nGrows(S) =="));
+    }
+
+    @Test
     void nilAsADefaultServesOnlyItsOwnFormula() {
         String text = """
                 A == \\A i \\in Server : (IF log[i] = <<>> THEN Nil ELSE log[i][1]) # Nil

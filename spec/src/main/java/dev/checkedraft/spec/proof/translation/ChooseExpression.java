@@ -103,7 +103,12 @@ final class ChooseExpression {
         Variable y = translator.symbols.variable("y", kind);
         Environment both = env.with(node.getBdedQuantSymbolLists()[0][0], new Scalar(x, kind))
                 .with(all.getBdedQuantSymbolLists()[0][0], new Scalar(y, kind));
-        Term other = translator.set(all.getBdedQuantBounds()[0], both).has(new Scalar(y, kind));
+        Translation.Set others = translator.set(all.getBdedQuantBounds()[0], both);
+        // Among servers, Server \cup {Nil} looks like Server.
+        if (!kind.equals(others.element())) {
+            return false;
+        }
+        Term other = others.has(new Scalar(y, kind));
         Term left = translator.integer(comparison.getArgs()[0], both);
         Term right = translator.integer(comparison.getArgs()[1], both);
         return other.equals(set.has(new Scalar(y, kind)))

@@ -142,15 +142,16 @@ public final class Definedness {
 
     private Term total(OpDefNode definition, SemanticNode[] args, Environment env) {
         List<Variable> parameters = new ArrayList<>();
+        List<Kind> kinds = new ArrayList<>();
         Environment inner = env;
         for (SymbolNode parameter : definition.getParams()) {
             Kind kind = translator.values.kind(translator.eval(args[parameters.size()], env));
+            kinds.add(kind);
             Variable variable = translator.symbols.variable(parameter.getName().toString(), kind);
             parameters.add(variable);
             inner = inner.with(parameter, new Scalar(variable, kind));
         }
-        List<String> sorts = parameters.stream().map(Variable::sort).toList();
-        if (seen.add(List.of(definition.getUid(), String.valueOf(env.substitutions()), sorts, env.moment()))) {
+        if (seen.add(List.of(definition.getUid(), String.valueOf(env.substitutions()), kinds, env.moment()))) {
             Term condition = Term.forall(parameters, ofWhole(definition.getBody(), inner));
             ofTotal.merge(definition.getName().toString(), condition, (a, b) -> Term.and(a, b));
         }

@@ -354,11 +354,15 @@ final class SetTranslator {
 
     /** The environment in which the only bound identifier has this value. */
     static Environment with(OpApplNode node, Translation value, Environment env) {
+        return env.with(onlyIdentifier(node), value);
+    }
+
+    private static FormalParamNode onlyIdentifier(OpApplNode node) {
         FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
         if (groups.length != 1 || groups[0].length != 1 || node.isBdedQuantATuple()[0]) {
             throw Nodes.unknown(node, "more than one bound identifier in " + Nodes.notation(Nodes.operator(node)));
         }
-        return env.with(groups[0][0], value);
+        return groups[0][0];
     }
 
     /** Translates {@code {e : x \in S}}. */
@@ -378,7 +382,8 @@ final class SetTranslator {
     }
 
     private Translation function(OpApplNode node, Environment env) {
+        FormalParamNode argument = onlyIdentifier(node);
         Translation.Set set = set(node.getBdedQuantBounds()[0], env);
-        return new Mapping(set, value -> translator.eval(node.getArgs()[0], with(node, value, env)));
+        return new Mapping(set, value -> translator.eval(node.getArgs()[0], env.with(argument, value)));
     }
 }

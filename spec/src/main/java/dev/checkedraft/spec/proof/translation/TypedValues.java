@@ -462,7 +462,7 @@ public final class TypedValues {
         return Term.ite(condition, value, symbols.open(value.sort(), free));
     }
 
-    /** The type of a value; {@link Kinds#UNKNOWN} if it cannot be determined. */
+    /** The type of a value; {@link Kinds#UNKNOWN} if it cannot be determined, which gives way to any other type. */
     Kind kind(Translation value) {
         if (value instanceof Scalar scalar) {
             return scalar.kind();
@@ -472,7 +472,7 @@ public final class TypedValues {
             for (Translation part : tuple.parts()) {
                 Kind kind = kind(part);
                 if (kind.equals(Kinds.UNKNOWN)) {
-                    return kind;
+                    throw new UntranslatableException("a tuple with a part of no known type, such as {} or << >>,");
                 }
                 parts.add(kind);
             }
