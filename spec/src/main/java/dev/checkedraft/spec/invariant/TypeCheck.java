@@ -41,6 +41,8 @@ final class TypeCheck {
     /** So many expressions take about a second. Definitions that each use the one before twice could take for ever. */
     private static final int MOST_EXPRESSIONS = 3_000_000;
 
+    private static final String OWN_LINES = "put a RECURSIVE line of its own before each recursive operator";
+
     private static final Set<String> PRIMING = Set.of("'", "UNCHANGED", "$SquareAct", "$AngleAct");
 
     /** The use of a string or of Nil, at or within the user's expression {@code place}. */
@@ -83,8 +85,8 @@ final class TypeCheck {
 
     private int primes;
 
-    /** Whether this formula has looked at the next state so far, other than within {@code ENABLED}. */
-    private boolean isOfSteps;
+    /** Whether this formula has an {@code ENABLED}, within which a prime says nothing about the next state. */
+    private boolean hasEnabled;
 
     TypeCheck(SpecTree tree, FormulaText text, List<String> actions) {
         this.tree = tree;
@@ -118,14 +120,17 @@ final class TypeCheck {
     private void checkFormula(OpDefNode formula) {
         isNilADefault = false;
         nils.clear();
-        isOfSteps = false;
+        hasEnabled = false;
+        int primesBefore = primes;
         expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN));
         // SANY gives all operators of a RECURSIVE line the highest level among them.
-        if (formula.getLevel() == LevelConstants.ActionLevel && !isOfSteps) {
+        if (formula.getLevel() == LevelConstants.ActionLevel && hasEnabled) {
+            throw wrong(formula.getBody(), "if this is about steps, write it as [][...]_vars; if not, " + OWN_LINES);
+        } else if (formula.getLevel() == LevelConstants.ActionLevel && primes == primesBefore) {
             throw wrong(
                     formula.getBody(),
-                    "this is about states, but uses an operator that is declared together with one about steps:"
-                            + " put a RECURSIVE line of its own before each");
+                    "this is about states, but uses an operator that is declared together with one about steps: "
+                            + OWN_LINES);
         }
         for (Use nil : nils) {
             if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
@@ -288,18 +293,12 @@ final class TypeCheck {
 
     private Type builtIn(OpApplNode node, Map<Integer, Object> scope) {
         SemanticNode[] args = node.getArgs();
-        boolean wasOfSteps = isOfSteps;
-        if (PRIMING.contains(Nodes.operator(node))) {
-            primes++;
-            isOfSteps = true;
-        }
+        primes += PRIMING.contains(Nodes.operator(node)) ? 1 : 0;
+        hasEnabled |= Nodes.operator(node).equals("ENABLED");
         Signature signature = Signature.of(Nodes.operator(node), args.length);
         if (signature != null) {
             for (int k = 0; k < args.length; k++) {
                 expect(args[k], scope, signature.parameters().get(k));
-            }
-            if (Nodes.operator(node).equals("ENABLED")) {
-                isOfSteps = wasOfSteps;
             }
             return signature.result();
         }
@@ -403,6 +402,9 @@ final class TypeCheck {
             SemanticNode[] change = Nodes.arguments(args[k]);
             Type old = function;
             for (SemanticNode step : Nodes.arguments(change[0])) {
+                if (step instanceof StringNode && !tree.text(step).startsWith("\"") && old.kind() == Kind.FUNCTION) {
+                    refuse("only a record has fields: write ![\"" + tree.text(step) + "\"]");
+                }
                 old = applied(args[0], old, step, scope);
             }
             Map<Integer, Object> inner = new HashMap<>(scope);

@@ -170,6 +170,20 @@ class FormulaProofTest {
         assertFalse(prove("False == " + formula).isProved("False"));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(\\A r \\in [lastLogIndex : BOOLEAN] \\cup [other : BOOLEAN] : TRUE)"
+                        + " /\\ \\A m \\in messages : m.type = \"RequestVote\" => m.lastLogIndex <= 1",
+                "\\A r \\in [term : BOOLEAN] \\cup [other : {1}] : FALSE",
+                "\\A r \\in [Entry : BOOLEAN] : r.Entry"
+            })
+    void ownRecordsLeaveThoseOfTheSpec(String formula) throws IOException, InterruptedException {
+        FormulaProof proof = prove("False == " + formula + "\nTrue == " + ANSWERED);
+        assertFalse(proof.isProved("False"));
+        assertTrue(proof.isProved("True"));
+    }
+
     @Test
     void sequenceOfNumbersIsUnsupported() throws IOException, InterruptedException {
         FormulaProof proof =

@@ -33,6 +33,7 @@ class TypeCheckTest {
             \\A m \\in messages : \\A f \\in DOMAIN m : m[f] # "n1"                ; the name of a field
             Value \\subseteq SUBSET SUBSET Server                                  ; a set of values of entries
             \\A i \\in Server : role[i] # "Leader(check-sat)\\n"                   ; no "Leader(check-sat)
+            [commitIndex EXCEPT !.n2 = 0] = commitIndex                            ; write !["n2"]
             Cardinality(Server)                                                    ; TRUE or FALSE is expected
             """)
     void refusesWhatCanNeverBeEqual(String text, String reason) {
@@ -64,6 +65,9 @@ class TypeCheckTest {
         String message =
                 assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
         assertTrue(message.startsWith("mine.tla:4:") && message.contains("RECURSIVE"), message);
+        String withPrime =
+                text.replace("Small(Server)", "LET Can(A) == ENABLED A IN Can(log' = log) /\\ Small(Server)");
+        assertThrows(IllegalArgumentException.class, () -> parse(withPrime));
         parse(text.replace(", Grows(_)", "").replace("Grows(S) ==", "RECURSIVE Grows(_)\nGrows(S) =="));
     }
 

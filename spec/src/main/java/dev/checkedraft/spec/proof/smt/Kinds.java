@@ -39,6 +39,9 @@ public final class Kinds {
 
     private final Map<Set<String>, Kind.Rec> records = new LinkedHashMap<>();
 
+    /** The fields of all unions of record types. These share one sort, so a field can have only one type. */
+    private final Map<String, Kind> unionFields = new TreeMap<>();
+
     public Kinds(Map<Set<String>, String> names) {
         this.names = names;
     }
@@ -54,9 +57,20 @@ public final class Kinds {
         return kind;
     }
 
+    /** Notes the fields of a union, and refuses one that an earlier union has with another type. */
+    public void addUnion(Kind.Rec union) {
+        union.fields().forEach((name, kind) -> {
+            if (!unionFields.getOrDefault(name, kind).equals(kind)) {
+                throw new UntranslatableException("records whose field " + name + " has two types");
+            }
+        });
+        unionFields.putAll(union.fields());
+    }
+
     private String name(Set<String> fields) {
         String name = names.getOrDefault(fields, String.join("+", fields));
-        return RESERVED.contains(name) ? "+" + name : name;
+        boolean isTaken = RESERVED.contains(name) || (!names.containsKey(fields) && names.containsValue(name));
+        return isTaken ? "+" + name : name;
     }
 
     /** The function that says whether a value of a union type has exactly these fields. */

@@ -122,7 +122,12 @@ public final class Symbols {
     }
 
     public void declare(String name, List<String> arguments, String sort) {
-        declarations.putIfAbsent(name, new Declaration(name, List.copyOf(arguments), sort));
+        Declaration declaration = new Declaration(name, List.copyOf(arguments), sort);
+        Declaration earlier = declarations.putIfAbsent(name, declaration);
+        // The solver would not always object: it reads a truth value as 0 or 1.
+        if (earlier != null && !earlier.equals(declaration)) {
+            throw new UntranslatableException(name + " with two types");
+        }
     }
 
     /** Applies a function, which it declares for the sorts of these arguments. */

@@ -56,6 +56,9 @@ public final class TranslatedSpec {
                 throw new UntranslatableException("none of " + typing + " says what " + variable + " is");
             }
             variables.put(variable, kind);
+            if (kind instanceof Kind.SetOf set && set.element() instanceof Kind.Rec record && record.isUnion()) {
+                kinds.addUnion(record);
+            }
         }
     }
 

@@ -309,6 +309,7 @@ public final class TypedValues {
             Kind field = kind.fields().get(name);
             if (field != null) {
                 if (kind.isUnion()) {
+                    kinds.addUnion(kind);
                     symbols.declare(kind.name() + "." + name, List.of(kind.name()), field.sort());
                 }
                 return new Scalar(Term.apply(kind.name() + "." + name, field.sort(), scalar.term()), field);
