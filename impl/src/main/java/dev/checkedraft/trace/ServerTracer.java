@@ -12,9 +12,9 @@ import java.util.Set;
  * undoes. Use it on the server's thread.
  */
 public final class ServerTracer {
-    private final ServerEvents events;
+    private final HeldEvents events;
 
-    private ServerTracer(ServerEvents events) {
+    private ServerTracer(HeldEvents events) {
         this.events = events;
     }
 
@@ -37,7 +37,7 @@ public final class ServerTracer {
 
     /** Traces the server that this builder starts next. Attach a new tracer before each start. */
     public static ServerTracer attach(ServerBuilder builder, TraceHeader header, TraceSink sink) {
-        ServerEvents events = new ServerEvents(header.servers(), sink);
+        HeldEvents events = new HeldEvents(header.servers(), sink);
         builder.observer(events);
         return new ServerTracer(events);
     }

@@ -92,8 +92,7 @@ final class Responses {
         if (whole != null && isAcknowledgementDue()) {
             acknowledged = Math.min(whole.matchIndex(), gate.savedIndex());
             boolean isWhole = acknowledged == whole.matchIndex();
-            AppendEntriesResponse m = isWhole ? whole : core.lowered(whole, acknowledged);
-            outbox.send(new Body.AppendResponse(m, acknowledgedAttempt));
+            core.acknowledge(whole, acknowledged, acknowledgedAttempt);
             acknowledgement = isWhole ? null : whole;
             isSignOfLifeDue = false;
         }

@@ -6,15 +6,20 @@ import dev.checkedraft.embedded.Fault;
 import dev.checkedraft.embedded.RandomCluster;
 import dev.checkedraft.embedded.ServerPropertyTest;
 import dev.checkedraft.explain.TraceAssertions;
+import dev.checkedraft.server.Output;
+import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.ServerBuilder;
 import dev.checkedraft.trace.ServerTracer;
 import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TurnTracer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -36,6 +41,16 @@ class ServerTracesTest {
         tracesConform(seed, faults);
     }
 
+    @Property(tries = 10, shrinking = ShrinkingMode.OFF)
+    void tracesOfTurnsConform(@ForAll long seed, @ForAll @Size(min = 4, max = 12) List<Fault> faults) {
+        Turns trace = new Turns();
+        faults = faults.stream()
+                .filter(fault -> fault != Fault.LOSE_DISK && fault != Fault.STAND_UNHEARD)
+                .toList();
+        new RandomCluster(seed, ServerPropertyTest.CLOCK_ERROR, trace).run(faults);
+        TraceAssertions.assertConformsStrictly(trace.header, trace.events);
+    }
+
     @Example
     void traceWithoutVotesDiverges() {
         Trace trace = run(2, List.of(Fault.CHANGE_VOTERS, Fault.RESTART_ALL));
@@ -47,6 +62,42 @@ class ServerTracesTest {
         Trace trace = new Trace();
         new RandomCluster(seed, ServerPropertyTest.CLOCK_ERROR, trace).run(faults);
         return trace;
+    }
+
+    private static final class Turns implements RandomCluster.Tracing {
+        final List<TraceEvent> events = new ArrayList<>();
+        final Map<String, List<TraceEvent>> held = new HashMap<>();
+        final Map<String, TurnTracer> tracers = new HashMap<>();
+        TraceHeader header;
+
+        @Override
+        public boolean savesFirst() {
+            return true;
+        }
+
+        @Override
+        public void begin(List<String> servers, List<String> firstVoters) {
+            header = ServerTracer.header(servers, firstVoters);
+        }
+
+        @Override
+        public void starts(String id, ServerBuilder builder) {
+            List<TraceEvent> turn = new ArrayList<>();
+            boolean isFirst = held.put(id, turn) == null;
+            Function<byte[], String> text = bytes -> "«" + new String(bytes, StandardCharsets.UTF_8) + "»";
+            tracers.put(id, TurnTracer.attach(builder, header.servers(), isFirst, text, turn::add));
+        }
+
+        @Override
+        public void saved(String id) {
+            events.addAll(held.get(id));
+            held.get(id).clear();
+        }
+
+        @Override
+        public List<Packet> packets(String id, Output output) {
+            return tracers.get(id).packets(output);
+        }
     }
 
     private static final class Trace implements RandomCluster.Tracing {

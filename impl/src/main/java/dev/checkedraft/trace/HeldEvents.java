@@ -1,0 +1,53 @@
+package dev.checkedraft.trace;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+
+/** Holds the events of a started server until their Output is saved. See {@link ServerTracer#saved}. */
+final class HeldEvents extends ServerEvents {
+    /** A longer command might not fit into a line. */
+    private static final int LONGEST_WHOLE_COMMAND = 80_000;
+
+    private final TraceSink sink;
+
+    /** The events of the Outputs that are not saved yet, and those since the last Output. */
+    private final Deque<List<TraceEvent>> unsaved = new ArrayDeque<>();
+
+    private List<TraceEvent> events = new ArrayList<>();
+
+    HeldEvents(List<String> servers, TraceSink sink) {
+        super(servers, CommandText.upTo(LONGEST_WHOLE_COMMAND));
+        this.sink = sink;
+    }
+
+    @Override
+    public boolean allowsOpen() {
+        return false;
+    }
+
+    @Override
+    void write(TraceEvent event) {
+        if (event.action() != TraceAction.LEASE_READ) {
+            events.add(event);
+        } else if (events.isEmpty() && unsaved.stream().allMatch(List::isEmpty)) {
+            // A read by lease takes effect when it arrives, and written later it could look stale. So it is written at
+            // once, or left out.
+            sink.accept(event);
+        }
+    }
+
+    @Override
+    public void outputTaken() {
+        unsaved.addLast(events);
+        events = new ArrayList<>();
+    }
+
+    void saved() {
+        if (unsaved.isEmpty()) {
+            throw new IllegalStateException("no Output is waiting: call saved once after each takeOutput");
+        }
+        unsaved.removeFirst().forEach(sink::accept);
+    }
+}

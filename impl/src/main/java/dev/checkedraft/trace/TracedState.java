@@ -1,0 +1,50 @@
+package dev.checkedraft.trace;
+
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.RaftNode;
+import dev.checkedraft.core.RaftState;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The state of a server's core, as a trace reports it. A trace also names servers that the core has not heard of. */
+record TracedState(RaftNode node) implements RaftState {
+    @Override
+    public long currentTerm() {
+        return node.currentTerm();
+    }
+
+    @Override
+    public @Nullable String votedFor() {
+        return node.votedFor();
+    }
+
+    @Override
+    public String role() {
+        return node.role();
+    }
+
+    @Override
+    public long commitIndex() {
+        return node.commitIndex();
+    }
+
+    @Override
+    public List<Entry> log() {
+        return node.log();
+    }
+
+    @Override
+    public List<String> votesGranted() {
+        return node.votesGranted();
+    }
+
+    @Override
+    public List<String> votesRefused() {
+        return node.votesRefused();
+    }
+
+    @Override
+    public long matchIndex(String peer) {
+        return node.config().servers().contains(peer) ? node.matchIndex(peer) : 0;
+    }
+}
