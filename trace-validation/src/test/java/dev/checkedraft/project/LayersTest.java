@@ -62,7 +62,14 @@ class LayersTest {
     private static List<Source> sources() throws IOException {
         List<Source> sources = new ArrayList<>();
         for (String module : List.of(
-                "spec", "impl/core", "impl", "trace-validation/checker", "trace-validation", "testkit", "cluster")) {
+                "spec",
+                "impl/core",
+                "impl",
+                "trace-validation/validator",
+                "trace-validation/tester",
+                "trace-validation",
+                "testkit",
+                "cluster")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java", "dev"))) {
                 for (Path file : files.filter(path -> path.toString().endsWith(".java"))
                         .sorted()

@@ -94,7 +94,8 @@ class TruthTest {
     void tracesOfTheProjectPassOrFailAlikeInEveryWayIn() throws IOException {
         Path page = Files.createTempFile("truth", ".html");
         int count = 0;
-        for (String folder : List.of("src/test/resources", "checker/src/test/resources", "rafts")) {
+        for (String folder :
+                List.of("src/test/resources", "validator/src/test/resources", "tester/src/test/resources", "rafts")) {
             try (Stream<Path> files = Files.walk(Path.of(folder))) {
                 for (Path file : files.filter(TruthTest::isTrace).sorted().toList()) {
                     WaysIn.assertAlike(file, page);
