@@ -9,12 +9,12 @@ package dev.checkedraft.server;
  * @param promisesEnd the time after which the leader relies on no promise of the lost disk
  */
 record Admission(String start, long barrier, long promisesEnd) {
-    static Admission begin(String start, Core core) {
+    static Admission begin(String start, GuardedNode core) {
         long promisesEnd = core.endOfPromises();
         return new Admission(start, core.lastIndex() + 1, promisesEnd);
     }
 
-    boolean isGranted(Core core) {
+    boolean isGranted(GuardedNode core) {
         return barrier <= core.commitIndex() && core.hasPassed(promisesEnd);
     }
 }

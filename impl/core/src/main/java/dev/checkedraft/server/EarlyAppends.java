@@ -17,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 final class EarlyAppends {
     private final Settings settings;
-    private final Core core;
+    private final GuardedNode core;
 
     /** By their {@code prevLogIndex}. All are of this attempt, in the last term in which one was accepted. */
     private final NavigableMap<Long, Body.Append> waiting = new TreeMap<>();
@@ -31,7 +31,7 @@ final class EarlyAppends {
 
     private boolean linkReorders = false;
 
-    EarlyAppends(Settings settings, Core core) {
+    EarlyAppends(Settings settings, GuardedNode core) {
         this.settings = settings;
         this.core = core;
     }

@@ -117,7 +117,7 @@ final class Journal {
 
     /** Returns all that has changed since the last Save; null if nothing has, or if that one is not durable yet. */
     @Nullable
-    Save take(Core core) {
+    Save take(GuardedNode core) {
         if (!hasOutput()) {
             return null;
         }

@@ -11,13 +11,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * The reads that wait at a leader. Those that arrive before an Output share a round, which begins after they have all
- * arrived. Only {@link Core} answers them as done.
+ * arrived. Only {@link GuardedNode} answers them as done.
  */
 final class Reads {
     private record Batch(Guard.Round round, List<Long> requests, long deadline) {}
 
     private final Settings settings;
-    private final Core core;
+    private final GuardedNode core;
     private final Outbox outbox;
     private final Deque<Batch> rounds = new ArrayDeque<>();
 
@@ -27,7 +27,7 @@ final class Reads {
     private long freshDeadline = 0;
     private long count = 0;
 
-    Reads(Settings settings, Core core, Outbox outbox) {
+    Reads(Settings settings, GuardedNode core, Outbox outbox) {
         this.settings = settings;
         this.core = core;
         this.outbox = outbox;

@@ -9,7 +9,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * acknowledgement says no more than the disk has.
  */
 final class Responses {
-    private final Core core;
+    private final GuardedNode core;
     private final Gate gate;
     private final Outbox outbox;
 
@@ -28,7 +28,7 @@ final class Responses {
     private Body.@Nullable AppendResponse refusal = null;
     private Guard.@Nullable ConfirmResponse confirmation = null;
 
-    Responses(Core core, Gate gate, Outbox outbox) {
+    Responses(GuardedNode core, Gate gate, Outbox outbox) {
         this.core = core;
         this.gate = gate;
         this.outbox = outbox;

@@ -3,7 +3,7 @@ package dev.checkedraft.server;
 /** When a leader has last heard from one follower, how fast that catches up, and whether it could vote now. */
 final class Responsiveness {
     private final Settings settings;
-    private final Core core;
+    private final GuardedNode core;
 
     /** The tick of the last response to an Append; before the first, that at which the leader began to send. */
     private long heardAt;
@@ -25,7 +25,7 @@ final class Responsiveness {
     private long roundBegan;
     private boolean wasRoundQuick = false;
 
-    Responsiveness(Settings settings, Core core, long tick) {
+    Responsiveness(Settings settings, GuardedNode core, long tick) {
         this.settings = settings;
         this.core = core;
         heardAt = tick;
