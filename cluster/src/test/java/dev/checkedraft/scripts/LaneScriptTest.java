@@ -74,7 +74,7 @@ class LaneScriptTest {
                 PROVER + "translation/Translator.java | prover",
                 "spec/src/main/resources/" + PROOF + "smt/axioms.smt2 | prover",
                 "spec/src/test/java/" + PROOF + "ProofTest.java | prover",
-                PROVER + "code/Machine.java | code",
+                PROVER + "code/SymbolicMachine.java | code",
                 "spec/src/test/resources/" + PROOF + "code/edited-cores.json | code",
                 "spec/proof/RaftCode.json | code",
                 "spec/AnyRaft.tla | models,reductions,mutants",

@@ -45,7 +45,7 @@ public final class Emitter {
 
     private final ReportedLog log = new ReportedLog();
 
-    private final ReportedState last;
+    private final EmittedState last;
     private long lastStored = 0;
 
     /** The last AppendEntries handled, for {@link #observed}; null if there was none. */
@@ -83,8 +83,8 @@ public final class Emitter {
         this.sink = sink;
         tracesStored = header.observes().contains(TraceEvent.STORED);
         Map<String, Object> initial = header.initial().getOrDefault(node, Map.of());
-        last = new ReportedState(node, header, initial);
-        Object initialLog = initial.get(ReportedState.LOG);
+        last = new EmittedState(node, header, initial);
+        Object initialLog = initial.get(EmittedState.LOG);
         if (initialLog instanceof LogChange whole) {
             log.append(whole.entries());
         } else if (initialLog != null) {
@@ -132,14 +132,14 @@ public final class Emitter {
 
     /** Reports that this term and vote (null if none) are on disk. */
     public void persisted(long term, @Nullable String vote) {
-        persisted.put(ReportedState.TERM, term);
-        persisted.put(ReportedState.VOTE, Optional.ofNullable(vote));
+        persisted.put(EmittedState.TERM, term);
+        persisted.put(EmittedState.VOTE, Optional.ofNullable(vote));
     }
 
     /** Reports that this term, vote (null if none) and commit index are on disk. */
     public void persisted(long term, @Nullable String vote, long commitIndex) {
         persisted(term, vote);
-        persisted.put(ReportedState.COMMIT, commitIndex);
+        persisted.put(EmittedState.COMMIT, commitIndex);
     }
 
     /** Begins a step for an input that is not a message: a timer, a proposal or an internal task. */
@@ -169,7 +169,7 @@ public final class Emitter {
      * the header lists under {@code observes} but that is missing here is unknown after this step.
      */
     public void state(StateFields fields) {
-        reported = ReportedState.normalize(fields);
+        reported = EmittedState.normalize(fields);
     }
 
     /** Ends the step. The action is derived from the input and the changes. */
@@ -220,7 +220,7 @@ public final class Emitter {
         if (unhandled != null && unhandled.kind() == TraceMessage.APPEND_ENTRIES) {
             lastAppend = unhandled;
         }
-        StateSnapshot snapshot = new StateSnapshot(node, last, log, ReportedState.normalize(fields));
+        StateSnapshot snapshot = new StateSnapshot(node, last, log, EmittedState.normalize(fields));
         List<TraceEvent> events = new ArrayList<>();
         List<PendingMessage> toSend = new ArrayList<>(
                 pending.stream().filter(sent -> sent.message.isResponse()).toList());
@@ -307,8 +307,8 @@ public final class Emitter {
      */
     public void crash() {
         Map<String, Object> after = new LinkedHashMap<>(last.fields());
-        after.keySet().retainAll(Set.of(ReportedState.TERM, ReportedState.VOTE));
-        after.putIfAbsent(ReportedState.TERM, 0L);
+        after.keySet().retainAll(Set.of(EmittedState.TERM, EmittedState.VOTE));
+        after.putIfAbsent(EmittedState.TERM, 0L);
         after.putAll(persisted);
         MessageFields handled = input;
         boolean stored = log.hasUntracedOnDisk();
@@ -328,10 +328,10 @@ public final class Emitter {
 
     /** Derives the action of a step that a crash has interrupted; null if there is nothing to trace. */
     private @Nullable TraceAction interruptedAction(Map<String, Object> durable, boolean hasStoredEntries) {
-        long term = ReportedState.term(durable);
-        Object vote = durable.get(ReportedState.VOTE);
+        long term = EmittedState.term(durable);
+        Object vote = durable.get(EmittedState.VOTE);
         boolean voted = term != last.term() || !Objects.equals(vote, last.vote());
-        boolean committed = durable.get(ReportedState.COMMIT) instanceof Long commit && commit != last.commit();
+        boolean committed = durable.get(EmittedState.COMMIT) instanceof Long commit && commit != last.commit();
         if (input != null) {
             return hasStoredEntries || voted || committed ? handlerOf(input.kind()) : null;
         } else if (hasStoredEntries && last.role().equals("Leader")) {
@@ -348,7 +348,7 @@ public final class Emitter {
     /** Reports that the server has restarted with this state, and with the log that was on disk. */
     public void restarted(StateFields fields) {
         crash();
-        write(List.of(event(new Step(TraceAction.RESTART, null, ReportedState.normalize(fields), log.length()), null)));
+        write(List.of(event(new Step(TraceAction.RESTART, null, EmittedState.normalize(fields), log.length()), null)));
     }
 
     // ------------------------------------------------------------------------------------------------------ events
@@ -368,9 +368,9 @@ public final class Emitter {
             MessageFields response = sentBy(TraceAction.HANDLE_APPEND_ENTRIES);
             return response != null && response.term() == last.term() ? TraceAction.HANDLE_APPEND_ENTRIES : null;
         }
-        boolean sameTerm = ReportedState.term(after) == last.term();
+        boolean sameTerm = EmittedState.term(after) == last.term();
         String was = last.role();
-        String is = ReportedState.role(after);
+        String is = EmittedState.role(after);
         if (!sameTerm) {
             // An untraced message, such as a pre-vote, may have brought the newer term. Some RequestVote carries it
             // too.
@@ -381,7 +381,7 @@ public final class Emitter {
                     : is.equals("Leader") ? TraceAction.LEAD : TraceAction.IGNORE;
         } else if (is.equals("Leader") && !log.isTraced()) {
             return TraceAction.PROPOSE;
-        } else if (ReportedState.commit(after) != last.commit()) {
+        } else if (EmittedState.commit(after) != last.commit()) {
             return TraceAction.ADVANCE_COMMIT_INDEX;
         }
         // If no action explains the change, write an Ignore with the new state, and leave the verdict to the validator.
@@ -422,7 +422,7 @@ public final class Emitter {
         return message.kind() == TraceMessage.REQUEST_VOTE
                 && message.term() <= askedTerm
                 && after != null
-                && message.term() < ReportedState.term(after);
+                && message.term() < EmittedState.term(after);
     }
 
     /** The events of an action: one, or one for each entry proposed, the last of which has the state. */
@@ -434,7 +434,7 @@ public final class Emitter {
         List<TraceEvent> events = new ArrayList<>();
         for (int index = log.tracedLength() + 1; index < step.logEnd; index++) {
             Object change = log.takeChange(index);
-            Map<String, Object> state = change == null ? Map.of() : Map.of(ReportedState.LOG, change);
+            Map<String, Object> state = change == null ? Map.of() : Map.of(EmittedState.LOG, change);
             events.add(proposal(log.at(index), state, Set.of()));
         }
         TraceEvent whole = event(step, null);
@@ -453,7 +453,7 @@ public final class Emitter {
         Map<String, Object> state = last.changes(step.after);
         Object change = log.takeChange(step.logEnd);
         if (change != null) {
-            state.put(ReportedState.LOG, change);
+            state.put(EmittedState.LOG, change);
         }
         if (hasStoredChanged()) {
             lastStored = log.stored();

@@ -108,15 +108,15 @@ public final class MessageFields {
 
     /** Whether a server in this state may send this message; always false for a response. */
     boolean maySendIn(Map<String, Object> state) {
-        String role = ReportedState.role(state);
+        String role = EmittedState.role(state);
         boolean isSender = isFromLeader() ? role.equals("Leader") : !isResponse() && !role.equals("Follower");
-        return isSender && ReportedState.term(state) == term();
+        return isSender && EmittedState.term(state) == term();
     }
 
     /** Whether a server could send this message before a step, but not after it. */
     boolean belongsBefore(Map<String, Object> before, Map<String, Object> after) {
         return isResponse()
-                ? ReportedState.term(before) == term() && ReportedState.term(after) != term()
+                ? EmittedState.term(before) == term() && EmittedState.term(after) != term()
                 : maySendIn(before) && !maySendIn(after);
     }
 

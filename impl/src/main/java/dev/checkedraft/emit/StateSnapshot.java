@@ -22,7 +22,7 @@ final class StateSnapshot {
     private final String node;
 
     /** The state after the last event; each step brings it closer to the observed one. */
-    private final ReportedState traced;
+    private final EmittedState traced;
 
     private final ReportedLog log;
 
@@ -41,17 +41,17 @@ final class StateSnapshot {
         return new Step(action, message, observed.entrySet().containsAll(after.entrySet()) ? observed : after, logEnd);
     }
 
-    StateSnapshot(String node, ReportedState traced, ReportedLog log, Map<String, Object> observed) {
+    StateSnapshot(String node, EmittedState traced, ReportedLog log, Map<String, Object> observed) {
         this.node = node;
         this.traced = traced;
         this.log = log;
         this.observed = new LinkedHashMap<>(observed);
-        matches = ReportedState.matches(observed);
-        if (!ReportedState.role(observed).equals(LEADER)) {
-            this.observed.computeIfPresent(ReportedState.MATCH, (field, indexes) -> Map.of());
+        matches = EmittedState.matches(observed);
+        if (!EmittedState.role(observed).equals(LEADER)) {
+            this.observed.computeIfPresent(EmittedState.MATCH, (field, indexes) -> Map.of());
         }
-        term = ReportedState.term(observed);
-        startedElection = term > traced.term() && Optional.of(node).equals(observed.get(ReportedState.VOTE));
+        term = EmittedState.term(observed);
+        startedElection = term > traced.term() && Optional.of(node).equals(observed.get(EmittedState.VOTE));
     }
 
     /**
@@ -75,19 +75,19 @@ final class StateSnapshot {
             return step(TraceAction.START_ELECTION, stateWith(tracedTerm + 1, Optional.of(node), CANDIDATE));
         }
         if (tracedTerm < next && !isByMessage) {
-            Object vote = next == term && !grants ? observed.get(ReportedState.VOTE) : Optional.empty();
+            Object vote = next == term && !grants ? observed.get(EmittedState.VOTE) : Optional.empty();
             return step(TraceAction.HANDLE_REQUEST_VOTE, stateWith(next, vote, FOLLOWER));
         }
         if (message != null) {
             return stepFor(tracedTerm, Math.max(tracedTerm, next), message, grants);
         }
-        String role = ReportedState.role(observed);
+        String role = EmittedState.role(observed);
         if (role.equals(FOLLOWER) && !traced.role().equals(FOLLOWER)) {
             return step(TraceAction.STEP_DOWN, stateWith(term, traced.vote(), FOLLOWER));
         }
         Map<String, Object> rest = new LinkedHashMap<>(observed);
         if (role.equals(CANDIDATE) && traced.role().equals(FOLLOWER)) {
-            rest.put(ReportedState.ROLE, FOLLOWER); // a pre-candidate
+            rest.put(EmittedState.ROLE, FOLLOWER); // a pre-candidate
         }
         if (traced.isTraced(rest) && log.isTraced()) {
             return null;
@@ -109,7 +109,7 @@ final class StateSnapshot {
      */
     private @Nullable Step nextInTracedTerm(long tracedTerm, @Nullable MessageFields message) {
         TraceMessage kind = message == null ? null : message.kind();
-        boolean leadsNow = term == tracedTerm && ReportedState.role(observed).equals(LEADER);
+        boolean leadsNow = term == tracedTerm && EmittedState.role(observed).equals(LEADER);
         int proposed = log.endOfTerm(tracedTerm);
         Map<String, Object> after = stateWith(tracedTerm, traced.vote(), LEADER);
         if (traced.role().equals(CANDIDATE)) {
@@ -121,7 +121,7 @@ final class StateSnapshot {
             return step(TraceAction.PROPOSE, null, after, proposed);
         }
         String responder = kind == TraceMessage.APPEND_ENTRIES_RESPONSE && message != null ? message.from() : "";
-        Map<String, Long> before = ReportedState.matches(traced.fields());
+        Map<String, Long> before = EmittedState.matches(traced.fields());
         Set<String> peers = new TreeSet<>(matches.keySet());
         peers.addAll(before.keySet());
         for (String peer : peers) {
@@ -136,7 +136,7 @@ final class StateSnapshot {
         // A deposed leader may have learned of later commits from its successor.
         boolean hearsNewLeader = message != null && message.isFromLeader();
         if (observedCommit() != traced.commit() && (leadsNow ? responder.isEmpty() : !hearsNewLeader)) {
-            after.put(ReportedState.COMMIT, observedCommit());
+            after.put(EmittedState.COMMIT, observedCommit());
             return step(TraceAction.ADVANCE_COMMIT_INDEX, after);
         }
         return null;
@@ -148,7 +148,7 @@ final class StateSnapshot {
         Object old = next == tracedTerm ? traced.vote() : Optional.empty();
         Object vote = grants
                 ? Optional.of(message.from())
-                : next == term && !startedElection ? observed.get(ReportedState.VOTE) : old;
+                : next == term && !startedElection ? observed.get(EmittedState.VOTE) : old;
         boolean follows = next > tracedTerm
                 || (message.isFromLeader()
                         && next == message.term()
@@ -157,19 +157,19 @@ final class StateSnapshot {
         if (follows) {
             role = FOLLOWER;
         } else if (isVoteIn(term, message) && next == term) {
-            role = role.equals(CANDIDATE) ? ReportedState.role(observed) : role;
+            role = role.equals(CANDIDATE) ? EmittedState.role(observed) : role;
         }
         Map<String, Object> after = stateWith(next, vote, role);
         if (role.equals(LEADER) && !traced.role().equals(LEADER)) {
             return step(action, message, after, log.endOfNoOp(next));
         }
         if (message.isFromLeader() && !role.equals(LEADER)) {
-            after.put(ReportedState.COMMIT, observedCommit());
+            after.put(EmittedState.COMMIT, observedCommit());
             return step(action, message, after, log.length());
         }
         if (role.equals(LEADER) && message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && next == term) {
             updateMatchIndex(after, message.from());
-            after.put(ReportedState.COMMIT, observedCommit());
+            after.put(EmittedState.COMMIT, observedCommit());
         }
         return step(action, message, after, ReportedLog.NO_LOG_CHANGE);
     }
@@ -181,33 +181,33 @@ final class StateSnapshot {
     /** The traced state with this term, vote and role, limited to observed fields. */
     private Map<String, Object> stateWith(long inTerm, @Nullable Object vote, String role) {
         Map<String, Object> after = new LinkedHashMap<>();
-        after.put(ReportedState.TERM, inTerm);
-        if (vote != null && observed.containsKey(ReportedState.VOTE)) {
-            after.put(ReportedState.VOTE, vote);
+        after.put(EmittedState.TERM, inTerm);
+        if (vote != null && observed.containsKey(EmittedState.VOTE)) {
+            after.put(EmittedState.VOTE, vote);
         }
-        after.put(ReportedState.ROLE, role);
-        if (observed.containsKey(ReportedState.COMMIT)) {
-            after.put(ReportedState.COMMIT, traced.commit());
+        after.put(EmittedState.ROLE, role);
+        if (observed.containsKey(EmittedState.COMMIT)) {
+            after.put(EmittedState.COMMIT, traced.commit());
         }
-        if (observed.containsKey(ReportedState.MATCH)) {
+        if (observed.containsKey(EmittedState.MATCH)) {
             boolean leadsOn = role.equals(LEADER) && traced.role().equals(LEADER);
-            after.put(ReportedState.MATCH, leadsOn ? ReportedState.matches(traced.fields()) : Map.of());
+            after.put(EmittedState.MATCH, leadsOn ? EmittedState.matches(traced.fields()) : Map.of());
         }
         return after;
     }
 
     /** Gives a peer its observed {@code matchIndex} in this state. */
     private void updateMatchIndex(Map<String, Object> after, String peer) {
-        Map<String, Long> indexes = ReportedState.matches(after);
+        Map<String, Long> indexes = EmittedState.matches(after);
         indexes.remove(peer);
         Long index = matches.get(peer);
         if (index != null) {
             indexes.put(peer, index);
         }
-        after.computeIfPresent(ReportedState.MATCH, (field, old) -> indexes);
+        after.computeIfPresent(EmittedState.MATCH, (field, old) -> indexes);
     }
 
     private long observedCommit() {
-        return observed.containsKey(ReportedState.COMMIT) ? ReportedState.commit(observed) : traced.commit();
+        return observed.containsKey(EmittedState.COMMIT) ? EmittedState.commit(observed) : traced.commit();
     }
 }

@@ -9,8 +9,8 @@ import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.HealAll;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -95,7 +95,7 @@ public final class ProgressCheck {
         if (cluster.links().inFlight().isEmpty()) {
             return null;
         }
-        Packet<?> packet = cluster.links().inFlight().get(0);
+        Envelope<?> packet = cluster.links().inFlight().get(0);
         return "the nodes exchange messages without end, though no clock ticks and nothing is proposed: "
                 + NodeIds.name(packet.from()) + " still sends " + packet.kind().label() + " to "
                 + NodeIds.name(packet.to());
@@ -119,7 +119,7 @@ public final class ProgressCheck {
         if (more <= MAX_IN_FLIGHT + 4 * longestLog * nodes) {
             return null;
         }
-        Packet<?> packet = cluster.links().inFlight().get(more / 2);
+        Envelope<?> packet = cluster.links().inFlight().get(more / 2);
         return "messages multiply after the last fault: more than " + MAX_IN_FLIGHT
                 + " are in flight, such as " + packet.kind().label() + " from " + NodeIds.name(packet.from()) + " to "
                 + NodeIds.name(packet.to());
@@ -145,7 +145,7 @@ public final class ProgressCheck {
 
     /** Ends early in a {@link #flood}, since each further message may cause many more. */
     public void deliverAll() {
-        for (Packet<?> packet : cluster.links().oldestFirst()) {
+        for (Envelope<?> packet : cluster.links().oldestFirst()) {
             if (flood() != null) {
                 return;
             }

@@ -16,7 +16,7 @@ public interface Cluster {
     }
 
     /** The links, and the messages on them. */
-    Network<? extends Packet<?>> links();
+    Network<? extends Envelope<?>> links();
 
     /**
      * Carries out a decision if it applies in the current state.

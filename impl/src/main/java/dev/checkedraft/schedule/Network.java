@@ -19,7 +19,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param <P> the type of packet
  */
-public final class Network<P extends Packet<?>> {
+public final class Network<P extends Envelope<?>> {
     /** The number of remembered messages for a network that never forgets any. */
     public static final int ALL = 1 << 30;
 
@@ -127,7 +127,7 @@ public final class Network<P extends Packet<?>> {
     /** A copy of the messages in flight, in the order in which they were sent. */
     public List<P> oldestFirst() {
         List<P> sorted = new ArrayList<>(inFlight);
-        sorted.sort(Comparator.comparingLong(Packet::age));
+        sorted.sort(Comparator.comparingLong(Envelope::age));
         return sorted;
     }
 
@@ -210,7 +210,7 @@ public final class Network<P extends Packet<?>> {
     }
 
     /** The most recent messages of one kind that were sent on one link. */
-    private static final class SentMessages<P extends Packet<?>> {
+    private static final class SentMessages<P extends Envelope<?>> {
         private final int remembered;
 
         /** A ring buffer: the k-th message sent is at {@code k - 1} modulo {@code remembered}. */

@@ -8,8 +8,8 @@ import dev.checkedraft.schedule.Decision.Crash;
 import dev.checkedraft.schedule.Decision.Drop;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -78,7 +78,7 @@ final class BareQuorum {
                 cluster.step(new Crash(node));
             }
         }
-        for (Packet<?> packet : cluster.links().oldestFirst()) {
+        for (Envelope<?> packet : cluster.links().oldestFirst()) {
             cluster.step(new Drop(packet.ref()));
         }
     }

@@ -2,11 +2,11 @@ package dev.checkedraft.sim;
 
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.MessageKind;
-import dev.checkedraft.schedule.Packet;
+import dev.checkedraft.schedule.Envelope;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A message that is not one of the core, with the equivalent message of the spec if there is one. */
-final class OpaqueMessage extends Packet<Object> {
+final class OpaqueMessage extends Envelope<Object> {
     private final @Nullable Message inSpec;
 
     OpaqueMessage(Object message, int from, int to, MessageKind kind, long sentAt, @Nullable Message inSpec) {
@@ -15,7 +15,7 @@ final class OpaqueMessage extends Packet<Object> {
     }
 
     /** The message of the spec that a packet stands for; null if there is none. */
-    static @Nullable Message inSpec(Packet<?> packet) {
+    static @Nullable Message inSpec(Envelope<?> packet) {
         return packet instanceof OpaqueMessage opaque ? opaque.inSpec : (Message) packet.message();
     }
 }

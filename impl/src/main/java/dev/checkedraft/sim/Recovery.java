@@ -14,8 +14,8 @@ import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Read;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Transfer;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
 import java.util.List;
 import java.util.function.Consumer;
@@ -42,7 +42,7 @@ final class Recovery {
         int appends = 0;
         int entries = 0;
 
-        void count(@Nullable Packet<?> arriving) {
+        void count(@Nullable Envelope<?> arriving) {
             if (arriving != null && arriving.message() instanceof AppendEntries append) {
                 appends++;
                 entries += append.entries().size();

@@ -4,9 +4,9 @@ import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.safety.TimerChecker;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.Network;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.trace.TraceSink;
 import java.util.HashMap;
@@ -16,7 +16,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** What the nodes of a simulation share: the network, the observers, and a record of the current decision's effects. */
 final class RunObservers {
     final Setup setup;
-    final Network<Packet<?>> network;
+    final Network<Envelope<?>> network;
     final TraceSink sink;
     final StepChecker checker;
 
@@ -52,7 +52,7 @@ final class RunObservers {
     }
 
     /** Sends a message. */
-    void send(Packet<?> message) {
+    void send(Envelope<?> message) {
         network.send(message);
         effects.sent.add(message);
     }

@@ -3,7 +3,7 @@ package dev.checkedraft.sim;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.RaftState;
 import dev.checkedraft.core.Ready;
-import dev.checkedraft.schedule.Packet;
+import dev.checkedraft.schedule.Envelope;
 import java.util.ArrayList;
 import java.util.List;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -11,13 +11,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** The effects of a decision, which the simulation records while it carries the decision out. */
 public final class StepEffects {
     /** The message that it referred to; null if none. */
-    public @Nullable Packet<?> packet = null;
+    public @Nullable Envelope<?> packet = null;
 
     /** The last output of the node; null if the decision was not an input, or the handler failed. */
     public @Nullable Ready ready = null;
 
     /** The messages sent; fewer than in {@link #ready} if the node crashed first. */
-    public final List<Packet<?>> sent = new ArrayList<>();
+    public final List<Envelope<?>> sent = new ArrayList<>();
 
     /** The node's state at its crash during an input, if that state is durable; otherwise null. */
     @Nullable

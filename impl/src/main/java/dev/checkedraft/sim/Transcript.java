@@ -21,8 +21,8 @@ import dev.checkedraft.schedule.Decision.Duplicate;
 import dev.checkedraft.schedule.Decision.Propose;
 import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.sim.StepEffects.NodeState;
 import dev.checkedraft.text.Plurals;
@@ -90,7 +90,7 @@ public final class Transcript {
     }
 
     /** Describes a decision, and the message that it refers to. */
-    static String input(Decision decision, @Nullable Packet<?> packet) {
+    static String input(Decision decision, @Nullable Envelope<?> packet) {
         if (decision instanceof CrashDuring crash) {
             boolean isEarly = crash.sent() == CrashDuring.BEFORE_PERSISTING;
             return input(crash.input(), packet) + ", and crashes "
@@ -133,9 +133,9 @@ public final class Transcript {
      * Formats messages, those of one kind together: requests with their recipients only, responses with their content
      * too.
      */
-    private static List<String> sends(List<Packet<?>> sent) {
+    private static List<String> sends(List<Envelope<?>> sent) {
         Map<String, StringJoiner> recipients = new LinkedHashMap<>();
-        for (Packet<?> packet : sent) {
+        for (Envelope<?> packet : sent) {
             Message message = OpaqueMessage.inSpec(packet);
             String what = message instanceof RequestVoteResponse || message instanceof AppendEntriesResponse
                     ? packet.kind().label() + "{term " + message.term() + ", " + content(message) + "}"
@@ -200,7 +200,7 @@ public final class Transcript {
     }
 
     /** Describes a message in terms of the spec or, if the spec has none like it, as it prints itself. */
-    private static String describe(Packet<?> packet) {
+    private static String describe(Envelope<?> packet) {
         Message message = OpaqueMessage.inSpec(packet);
         return message == null ? String.valueOf(packet.message()) : describe(message);
     }

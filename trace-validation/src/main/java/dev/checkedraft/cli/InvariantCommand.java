@@ -3,7 +3,7 @@ package dev.checkedraft.cli;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
-import dev.checkedraft.report.invariant.Answer;
+import dev.checkedraft.report.invariant.FormulaAnswer;
 import dev.checkedraft.report.invariant.InvariantSearch;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.spec.invariant.Formulas;
@@ -73,12 +73,12 @@ final class InvariantCommand implements Callable<Integer> {
         AtomicFile.check(save);
         Formulas formulas = FormulaArgument.of(argument).parse(SpecFolder.of(folder), members);
         boolean isEdited = folder != null || SpecEvaluator.isEdited();
-        List<Answer> answers =
+        List<FormulaAnswer> answers =
                 new InvariantSearch(formulas, folder == null ? count : Integer.valueOf(0), isEdited).answers();
         formulas.helpers().forEach(name -> System.out.println(name + ": not checked, since it is a helper"));
         int code = ExitCode.OK;
         Schedule first = null;
-        for (Answer answer : answers) {
+        for (FormulaAnswer answer : answers) {
             boolean followsLongAnswer = answers.indexOf(answer) > 0
                     && answers.get(answers.indexOf(answer) - 1).details().size() > 1;
             String text = (followsLongAnswer ? "\n" : "") + PrintableText.lines(answer.text());

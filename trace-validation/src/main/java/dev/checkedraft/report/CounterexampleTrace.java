@@ -4,8 +4,8 @@ import dev.checkedraft.core.Action;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.CounterexampleStep;
 import dev.checkedraft.spec.result.TlaValue;
-import dev.checkedraft.spec.result.TraceStep;
 import dev.checkedraft.trace.TraceEvent;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceWriter;
@@ -37,7 +37,7 @@ public final class CounterexampleTrace {
         return out -> {
             Map<String, List<Entry>> logs = new HashMap<>();
             try (TraceWriter writer = new TraceWriter(out, header)) {
-                for (TraceStep step : run.toTrace()) {
+                for (CounterexampleStep step : run.toTrace()) {
                     writer.accept(event(step, logs));
                 }
             }
@@ -45,7 +45,7 @@ public final class CounterexampleTrace {
     }
 
     /** @param logs the log of each server, which this method updates from before the step to after it */
-    private static TraceEvent event(TraceStep step, Map<String, List<Entry>> logs) throws IOException {
+    private static TraceEvent event(CounterexampleStep step, Map<String, List<Entry>> logs) throws IOException {
         Action action = Action.OF_RAFT.stream()
                 .filter(known -> known.label().equals(step.action()))
                 .findFirst()

@@ -10,7 +10,7 @@ import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.spec.evaluation.Evaluator;
-import dev.checkedraft.spec.evaluation.Failure;
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.invariant.FormulaProof;
 import dev.checkedraft.spec.invariant.Formulas;
@@ -46,7 +46,7 @@ class ThreeCheckersTest {
         FALSE,
         NO_VALUE;
 
-        static Truth of(Failure failure) {
+        static Truth of(FailingPart failure) {
             return failure == null ? TRUE : failure.isFalse() ? FALSE : NO_VALUE;
         }
     }

@@ -5,10 +5,10 @@ import dev.checkedraft.core.Ready;
 import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import dev.checkedraft.schedule.MessageRef;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.sim.StepEffects;
@@ -27,7 +27,7 @@ final class CoreRun {
     private final List<Integer> ids = new ArrayList<>(List.of(-1));
 
     /** For each decision's id, the messages it sent. */
-    private final Map<Integer, List<Packet<?>>> sent = new HashMap<>();
+    private final Map<Integer, List<Envelope<?>>> sent = new HashMap<>();
 
     private final List<Item> applied = new ArrayList<>();
 
@@ -65,7 +65,7 @@ final class CoreRun {
             failed = true;
         }
         StepEffects step = simulation.effects();
-        Packet<?> packet = step.packet;
+        Envelope<?> packet = step.packet;
         int sender = packet == null ? -1 : ids.get((int) packet.sentAt());
         Decision resolved = packet == null ? decision : decision.about(packet.ref());
         Ready ready = step.ready;
@@ -86,7 +86,7 @@ final class CoreRun {
         if (was == null || item.sentBy() < 0) {
             return item.decision();
         }
-        for (Packet<?> packet : sent.getOrDefault(item.sentBy(), List.of())) {
+        for (Envelope<?> packet : sent.getOrDefault(item.sentBy(), List.of())) {
             if (packet.from() == was.from() && packet.to() == was.to() && packet.kind() == was.kind()) {
                 return item.decision().about(packet.ref());
             }

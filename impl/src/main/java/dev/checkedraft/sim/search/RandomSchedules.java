@@ -22,9 +22,9 @@ import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Send;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Simulation;
@@ -409,7 +409,7 @@ public final class RandomSchedules {
 
     /** Delivers or drops a message in flight: one of the oldest, or any. If there is none, time passes. */
     void arrive() {
-        Packet<?> packet = next();
+        Envelope<?> packet = next();
         if (packet == null) {
             tick();
         } else if (!mayArrive(packet.from(), packet.to()) || rng.chance(profile.drop())) {
@@ -424,7 +424,7 @@ public final class RandomSchedules {
 
     /** Drops the messages that are in flight to a node. */
     void dropMessagesTo(int node) {
-        for (Packet<?> packet : List.copyOf(cluster.links().inFlight())) {
+        for (Envelope<?> packet : List.copyOf(cluster.links().inFlight())) {
             if (packet.to() == node) {
                 step(new Drop(packet.ref()));
             }
@@ -432,7 +432,7 @@ public final class RandomSchedules {
     }
 
     /** Delivers a message; does nothing if it is null or cannot arrive. */
-    private void deliver(@Nullable Packet<?> packet) {
+    private void deliver(@Nullable Envelope<?> packet) {
         if (packet != null && mayArrive(packet.from(), packet.to())) {
             input(new Deliver(packet.ref()));
         }
@@ -461,22 +461,22 @@ public final class RandomSchedules {
     }
 
     private void deliverInFlight(int from, int to, MessageKind kind) {
-        for (Packet<?> packet : cluster.links().oldestFirst()) {
+        for (Envelope<?> packet : cluster.links().oldestFirst()) {
             if (packet.from() == from && packet.to() == to && packet.kind() == kind) {
                 deliver(packet);
             }
         }
     }
 
-    private @Nullable Packet<?> next() {
-        List<? extends Packet<?>> inFlight = cluster.links().inFlight();
+    private @Nullable Envelope<?> next() {
+        List<? extends Envelope<?>> inFlight = cluster.links().inFlight();
         if (inFlight.isEmpty()) {
             return null;
         }
-        Packet<?> next = inFlight.get(rng.below(inFlight.size()));
+        Envelope<?> next = inFlight.get(rng.below(inFlight.size()));
         if (!rng.chance(profile.reorder())) {
             for (int k = 0; k < 4; k++) {
-                Packet<?> other = inFlight.get(rng.below(inFlight.size()));
+                Envelope<?> other = inFlight.get(rng.below(inFlight.size()));
                 next = other.age() < next.age() ? other : next;
             }
         }

@@ -68,25 +68,25 @@ final class TlcFormulas {
     // ------------------------------------------------------------------------------------- why a formula does not hold
 
     @Nullable
-    Failure failure(SemanticNode formula) {
+    FailingPart failure(SemanticNode formula) {
         return failure(formula, Context.Empty, Map.of());
     }
 
     @Nullable
-    Failure failureOfAction(SemanticNode formula) {
+    FailingPart failureOfAction(SemanticNode formula) {
         mayStutter = false;
         return failure(formula);
     }
 
-    private @Nullable Failure failure(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+    private @Nullable FailingPart failure(SemanticNode node, Context context, Map<String, TlaValue> bound) {
         if (!isTemporal(node) && holds(node, context)) {
             return null;
         }
-        Failure part = inPart(node, context, bound);
+        FailingPart part = inPart(node, context, bound);
         if (isTemporal(node)) {
             return part;
         }
-        Failure whole = here(node, context, bound);
+        FailingPart whole = here(node, context, bound);
         // A long definition, such as a next-state relation, is better known by its name.
         boolean isPartClearer = part != null
                 && part.text().length() <= Math.max(2 * LONGEST, whole.text().length());
@@ -98,7 +98,7 @@ final class TlcFormulas {
     }
 
     /** The failure of the first part on which the formula depends; null if it has no such parts. */
-    private @Nullable Failure inPart(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+    private @Nullable FailingPart inPart(SemanticNode node, Context context, Map<String, TlaValue> bound) {
         if (node instanceof LetInNode let) {
             return failure(let.getBody(), context, bound);
         } else if (node instanceof SubstInNode instance) {
@@ -125,14 +125,14 @@ final class TlcFormulas {
     }
 
     /** An instance's substitution is no part to show: its text is that of the INSTANCE. */
-    private @Nullable Failure inBody(SemanticNode body, Context context, Map<String, TlaValue> bound) {
+    private @Nullable FailingPart inBody(SemanticNode body, Context context, Map<String, TlaValue> bound) {
         return body instanceof SubstInNode ? inPart(body, context, bound) : failure(body, context, bound);
     }
 
-    private @Nullable Failure inConjuncts(OpApplNode node, Context context, Map<String, TlaValue> bound) {
+    private @Nullable FailingPart inConjuncts(OpApplNode node, Context context, Map<String, TlaValue> bound) {
         for (SemanticNode part : node.getArgs()) {
             // In P /\ [][A]_v, P is only about the initial state.
-            Failure failure = isTemporal(node) && !isTemporal(part) ? null : failure(part, context, bound);
+            FailingPart failure = isTemporal(node) && !isTemporal(part) ? null : failure(part, context, bound);
             if (failure != null) {
                 return failure;
             }
@@ -140,7 +140,7 @@ final class TlcFormulas {
         return null;
     }
 
-    private @Nullable Failure inInstances(OpApplNode node, Context context, Map<String, TlaValue> bound) {
+    private @Nullable FailingPart inInstances(OpApplNode node, Context context, Map<String, TlaValue> bound) {
         try {
             IContextEnumerator instances = tool.contexts(node, context, before, after, EvalControl.Clear);
             for (Context one = instances.nextElement(); one != null; one = instances.nextElement()) {
@@ -149,7 +149,7 @@ final class TlcFormulas {
                     for (FormalParamNode[] group : node.getBdedQuantSymbolLists()) {
                         for (FormalParamNode name : group) {
                             if (one.lookup(name) instanceof Value value) {
-                                more.put(name.getName().toString(), TlcValues.from(value));
+                                more.put(name.getName().toString(), ValueConversion.from(value));
                             }
                         }
                     }
@@ -163,7 +163,7 @@ final class TlcFormulas {
         }
     }
 
-    private Failure here(SemanticNode node, Context context, Map<String, TlaValue> bound) {
+    private FailingPart here(SemanticNode node, Context context, Map<String, TlaValue> bound) {
         String error = null;
         Map<String, TlaValue> operands = new LinkedHashMap<>();
         try {
@@ -172,7 +172,7 @@ final class TlcFormulas {
                 error = "It is neither TRUE nor FALSE, but " + brief(value.toString());
             } else if (COMPARISONS.contains(Nodes.operator(node))) {
                 for (SemanticNode side : Nodes.arguments(node)) {
-                    TlaValue its = TlcValues.from(value(side, context));
+                    TlaValue its = ValueConversion.from(value(side, context));
                     String text = text(side);
                     if (!bound.containsKey(text) && isWorthShowing(its, text)) {
                         operands.put(text, its);
@@ -184,7 +184,7 @@ final class TlcFormulas {
         } catch (StackOverflowError e) {
             error = "The recursion does not end.";
         }
-        return new Failure(Nodes.range(node), text(node), bound, operands, error);
+        return new FailingPart(Nodes.range(node), text(node), bound, operands, error);
     }
 
     private static boolean isWorthShowing(TlaValue value, String text) {
@@ -194,7 +194,7 @@ final class TlcFormulas {
     }
 
     private static String brief(String text) {
-        String line = TlcValues.plain(text)
+        String line = ValueConversion.plain(text)
                 .replaceAll("line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
                 .replaceAll("\\s+", " ")
                 .strip();
@@ -267,7 +267,7 @@ final class TlcFormulas {
             for (int k = 0; k < definition.getArity(); k++) {
                 arguments.put(
                         definition.getParams()[k].getName().toString(),
-                        TlcValues.from(value(application.getArgs()[k], context)));
+                        ValueConversion.from(value(application.getArgs()[k], context)));
             }
             return arguments;
         } else if (definition != null) {

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof;
 
-import dev.checkedraft.spec.evaluation.Failure;
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.result.Change;
 import dev.checkedraft.spec.result.StateText;
 import dev.checkedraft.spec.result.TlaValue;
@@ -22,7 +22,7 @@ public record InductionFailure(
         Map<String, TlaValue> before,
         @Nullable String step,
         Map<String, TlaValue> after,
-        Failure failure) {
+        FailingPart failure) {
     private static final int WIDTH = 120;
 
     /** The state, the step with its changes, and what is false. */
@@ -30,7 +30,7 @@ public record InductionFailure(
         List<String> lines = new ArrayList<>();
         lines.add(step == null ? "the state:" : "before:");
         if (!constants.isEmpty()) {
-            lines.add("  " + Failure.equations(constants));
+            lines.add("  " + FailingPart.equations(constants));
         }
         lines.addAll(StateText.of(before, 2, WIDTH));
         if (step != null) {

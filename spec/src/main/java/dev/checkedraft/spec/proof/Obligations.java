@@ -69,7 +69,7 @@ final class Obligations {
 
     private final Claims known;
     private final Plan plan;
-    private final Expressions expressions;
+    private final PlanExpressions expressions;
     private final TranslatedSpec spec;
     private final Theory theory;
     private final List<ActionPath> steps;
@@ -87,7 +87,7 @@ final class Obligations {
 
     Obligations(
             Claims known,
-            Expressions expressions,
+            PlanExpressions expressions,
             TranslatedSpec spec,
             Theory theory,
             List<ActionPath> steps,

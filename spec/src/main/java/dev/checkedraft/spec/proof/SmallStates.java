@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.proof;
 
 import dev.checkedraft.spec.evaluation.Evaluator;
-import dev.checkedraft.spec.evaluation.Failure;
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.proof.Grounding.Size;
 import dev.checkedraft.spec.result.TlaValue;
@@ -186,19 +186,19 @@ final class SmallStates {
         Map<String, TlaValue> constants = new LinkedHashMap<>(values);
         constants.keySet().retainAll(SHOWN_CONSTANTS);
         if (action.isEmpty()) {
-            Failure failure = before.failure(question.formula);
+            FailingPart failure = before.failure(question.formula);
             return failure == null || !failure.isFalse()
                     ? null
                     : new InductionFailure(constants, before.variables(), null, Map.of(), failure);
         }
         String next = trials.known.plan().next();
         for (State after : before.successors(next)) {
-            Failure failure =
+            FailingPart failure =
                     question.isOfStep ? before.failure(question.formula, after) : after.failure(question.formula);
             Map<String, TlaValue> arguments =
                     failure == null || !failure.isFalse() ? null : before.arguments(next, action, after);
             if (failure != null && arguments != null) {
-                String step = action + (arguments.isEmpty() ? "" : ", for " + Failure.equations(arguments));
+                String step = action + (arguments.isEmpty() ? "" : ", for " + FailingPart.equations(arguments));
                 return new InductionFailure(constants, before.variables(), step, after.variables(), failure);
             }
         }

@@ -23,10 +23,10 @@ import tla2sany.semantic.SemanticNode;
 final class Trials {
     final Claims known;
     final TranslatedSpec spec;
-    private final Expressions expressions;
+    private final PlanExpressions expressions;
     private final List<ActionPath> steps;
 
-    Trials(Claims known, Expressions expressions, TranslatedSpec spec) {
+    Trials(Claims known, PlanExpressions expressions, TranslatedSpec spec) {
         this.known = known;
         this.expressions = expressions;
         this.spec = spec;

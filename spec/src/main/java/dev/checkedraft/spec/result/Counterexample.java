@@ -63,7 +63,7 @@ public record Counterexample(List<Step> steps, String ending) {
      * Converts the behavior to trace events, and inserts the steps that send the messages handled later. Steps of
      * unknown servers are omitted; if the model does not record messages, no sends are inserted.
      */
-    public List<TraceStep> toTrace() {
+    public List<CounterexampleStep> toTrace() {
         return ImpliedSends.complete(steps);
     }
 

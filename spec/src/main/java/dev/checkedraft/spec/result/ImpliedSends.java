@@ -20,7 +20,7 @@ final class ImpliedSends {
     private final List<Counterexample.Step> steps;
     private final List<ModelState> states;
     /** For each step, its event and those inserted after it. */
-    private final List<List<TraceStep>> trace = new ArrayList<>();
+    private final List<List<CounterexampleStep>> trace = new ArrayList<>();
 
     private ImpliedSends(List<Counterexample.Step> steps) {
         this.steps = steps;
@@ -28,7 +28,7 @@ final class ImpliedSends {
     }
 
     /** Completes a behavior. The initial state and the steps of unknown servers are omitted. */
-    static List<TraceStep> complete(List<Counterexample.Step> steps) {
+    static List<CounterexampleStep> complete(List<Counterexample.Step> steps) {
         ImpliedSends sends = new ImpliedSends(steps);
         IntStream.range(0, steps.size()).forEach(sends::add);
         return sends.trace.stream().flatMap(List::stream).toList();
@@ -43,7 +43,7 @@ final class ImpliedSends {
         if (at > 0 && node != null) {
             TlaValue value = message.isEmpty() ? step.detail() : null;
             trace.get(at)
-                    .add(new TraceStep(
+                    .add(new CounterexampleStep(
                             step.action(), node, message, value, states.get(at).node(node), false, isSent));
         }
     }
@@ -199,7 +199,8 @@ final class ImpliedSends {
 
     private void imply(int at, String action, String node, Map<String, TlaValue> message) {
         trace.get(at)
-                .add(new TraceStep(action, node, message, null, states.get(at).node(node), true, true));
+                .add(new CounterexampleStep(
+                        action, node, message, null, states.get(at).node(node), true, true));
     }
 
     /** The last state before step {@code at} that satisfies a condition. */

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.evaluation.Evaluator;
-import dev.checkedraft.spec.evaluation.Failure;
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.TlaValue;
@@ -147,7 +147,7 @@ class GeneratedInvariantsTest {
             State state = initial(tlc, 1 + run % 3);
             for (int step = 0; step < 60; step++) {
                 for (int k = 0; k < all.size(); k++) {
-                    Failure failure = refuted.contains(all.get(k)) ? null : state.failure(name(k));
+                    FailingPart failure = refuted.contains(all.get(k)) ? null : state.failure(name(k));
                     if (failure != null && failure.isFalse()) {
                         refuted.add(all.get(k));
                     }

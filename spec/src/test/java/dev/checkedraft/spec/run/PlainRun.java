@@ -11,8 +11,8 @@ import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.CounterexampleStep;
 import dev.checkedraft.spec.result.TlaValue;
-import dev.checkedraft.spec.result.TraceStep;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +82,7 @@ final class PlainRun {
 
     private static void assertIsOne(Counterexample run, SpecFiles spec, String extended, String configurations)
             throws IOException, InterruptedException {
-        List<TraceStep> trace = run.toTrace().stream()
+        List<CounterexampleStep> trace = run.toTrace().stream()
                 .filter(step -> !READS.contains(step.action()))
                 .toList();
         assertEquals(List.of(), trace.stream().filter(step -> !step.explained()).toList(), "messages that nobody sent");
@@ -121,7 +121,7 @@ final class PlainRun {
         }
     }
 
-    private static String module(String extended, List<TraceStep> trace, Set<String> constants) {
+    private static String module(String extended, List<CounterexampleStep> trace, Set<String> constants) {
         StringBuilder text = new StringBuilder("---- MODULE Steps ----\n" + extended + "CONSTANTS ");
         text.append(String.join(", ", constants)).append("\nVARIABLE at\nStepsNext ==\n");
         for (int i = 0; i < trace.size(); i++) {
@@ -132,7 +132,7 @@ final class PlainRun {
         return text.toString();
     }
 
-    private static String action(TraceStep step) {
+    private static String action(CounterexampleStep step) {
         Map<String, TlaValue> message = step.message();
         if (step.action().equals("SendAppendEntries")) {
             int count = message.get("entries") instanceof TlaValue.Tuple entries

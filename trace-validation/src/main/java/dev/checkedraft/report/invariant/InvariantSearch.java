@@ -53,7 +53,7 @@ public final class InvariantSearch {
     private final boolean isEdited;
     private final RunSearch core;
     private final ProgressLine line = new ProgressLine();
-    private final Map<String, Answer> answers = new HashMap<>();
+    private final Map<String, FormulaAnswer> answers = new HashMap<>();
 
     /** The formulas that TLC cannot evaluate because of an infinite set, such as Nat. They may yet be proved. */
     private final Map<String, FailingRun> withoutValue = new HashMap<>();
@@ -93,7 +93,7 @@ public final class InvariantSearch {
     }
 
     /** The answers, in the order of the formulas. */
-    public List<Answer> answers() throws IOException, InterruptedException {
+    public List<FormulaAnswer> answers() throws IOException, InterruptedException {
         run(FIRST_RUNS, FIRST_TIME);
         FormulaProof proof = prove();
         List<String> tried = unanswered();
@@ -110,9 +110,9 @@ public final class InvariantSearch {
             answers.put(name, undecided(name, proof));
         }
         line.clear();
-        List<Answer> inOrder = new ArrayList<>();
+        List<FormulaAnswer> inOrder = new ArrayList<>();
         for (String name : formulas.names()) {
-            Answer answer = answers.get(name);
+            FormulaAnswer answer = answers.get(name);
             if (answer != null) {
                 inOrder.add(answer);
             }
@@ -127,7 +127,7 @@ public final class InvariantSearch {
     }
 
     private boolean isWrong(String name) {
-        Answer answer = answers.get(name);
+        FormulaAnswer answer = answers.get(name);
         return answer != null && answer.exit() != ExitCode.OK;
     }
 
@@ -177,7 +177,7 @@ public final class InvariantSearch {
         return name + ": " + words + " (" + formulas.spec() + ".tla)";
     }
 
-    private Answer refuted(FailingRun run) {
+    private FormulaAnswer refuted(FailingRun run) {
         int steps = run.schedule().size();
         String servers = Plurals.of(run.schedule().setup().nodes(), "servers");
         List<String> details = new ArrayList<>(run.lines());
@@ -187,7 +187,7 @@ public final class InvariantSearch {
         }
         String by =
                 steps == 0 ? "the initial state of " : "a run of the core, in " + Plurals.of(steps, "steps") + " with ";
-        return new Answer(
+        return new FormulaAnswer(
                 ExitCode.FAILED, verdict(run.formula(), "refuted by " + by + servers), details, run.schedule());
     }
 
@@ -241,13 +241,13 @@ public final class InvariantSearch {
                 : String.format(Locale.ROOT, "It holds in the %,d states that TLC had time for.", result.distinct());
     }
 
-    private Answer refuted(String name, Counterexample run) {
+    private FormulaAnswer refuted(String name, Counterexample run) {
         boolean mayBeOfCore = !isEdited && !formulas.isOfMembers();
         FailingRun ofCore = mayBeOfCore ? core.shortest(ModelSchedule.of(run), name) : null;
         if (ofCore != null && ofCore.failure().isFalse()) {
             return refuted(ofCore);
         }
-        return new Answer(
+        return new FormulaAnswer(
                 ExitCode.FAILED,
                 verdict(name, "refuted by TLC, in " + Plurals.of(run.steps().size() - 1, "steps") + " of the spec"),
                 run.format().lines().toList());
@@ -279,7 +279,7 @@ public final class InvariantSearch {
                 List<String> details = new ArrayList<>(List.of(how));
                 details.addAll(premisesNeverMet(name));
                 String headline = verdict(name, "proved for any number of servers, terms and entries");
-                answers.put(name, new Answer(ExitCode.OK, headline, details));
+                answers.put(name, new FormulaAnswer(ExitCode.OK, headline, details));
             }
         }
         return proof;
@@ -298,7 +298,7 @@ public final class InvariantSearch {
     // -----------------------------------------------------------------------------------------------------------
     // neither
 
-    private Answer undecided(String name, @Nullable FormulaProof proof) throws IOException {
+    private FormulaAnswer undecided(String name, @Nullable FormulaProof proof) throws IOException {
         FailingRun noValue = withoutValue.get(name);
         if (noValue != null) {
             return withoutValue(noValue);
@@ -318,18 +318,18 @@ public final class InvariantSearch {
         details.addAll(holds.getOrDefault(name, List.of()));
         String unsupported = proof == null ? null : proof.unsupported(name);
         if (unsupported != null) {
-            details.add(0, Advice.forProver(unsupported));
-            return new Answer(ExitCode.USAGE, verdict(name, unsupported), details);
+            details.add(0, FormulaAdvice.forProver(unsupported));
+            return new FormulaAnswer(ExitCode.USAGE, verdict(name, unsupported), details);
         }
         details.addAll(proof == null ? List.of("No proof was tried: " + noProof) : whyUnproved(name, proof));
-        return new Answer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
+        return new FormulaAnswer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
     }
 
-    private Answer withoutValue(FailingRun run) {
+    private FormulaAnswer withoutValue(FailingRun run) {
         List<String> details = new ArrayList<>(run.lines());
-        details.add(Advice.forTlc(run.failure()));
+        details.add(FormulaAdvice.forTlc(run.failure()));
         String where = run.schedule().size() == 0 ? "in the initial state" : "after this run";
-        return new Answer(
+        return new FormulaAnswer(
                 ExitCode.USAGE,
                 verdict(run.formula(), formulas.located(run.failure().place().toString()) + ": no value " + where),
                 details);
@@ -338,7 +338,7 @@ public final class InvariantSearch {
     private static List<String> whyUnproved(String name, FormulaProof proof) throws IOException {
         Obligation failed = proof.failed(name);
         if (failed != null) {
-            return List.of(Advice.forObligation(failed));
+            return List.of(FormulaAdvice.forObligation(failed));
         } else if (proof.open(name).isEmpty()) {
             return List.of("It is proved as soon as " + String.join(" and ", proof.awaits(name)) + " is.");
         }
@@ -347,7 +347,7 @@ public final class InvariantSearch {
         InductionFailure state = finding.counterexample();
         if (state == null) {
             lines.add("It is not shown that " + proof.open(name).get(0) + " preserves it.");
-            lines.addAll(Advice.withoutCounterexample(finding));
+            lines.addAll(FormulaAdvice.withoutCounterexample(finding));
             lines.add("State a step of your argument as another formula in the same file, before this one.");
             return lines;
         }

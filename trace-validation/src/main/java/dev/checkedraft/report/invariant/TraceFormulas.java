@@ -7,7 +7,7 @@ import dev.checkedraft.report.ErrorText;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.TraceReport;
 import dev.checkedraft.report.TraceReport.Kind;
-import dev.checkedraft.spec.evaluation.Failure;
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.trace.TraceEvent;
@@ -180,7 +180,7 @@ public final class TraceFormulas {
     private static void noteFailures(
             FormulaMonitor monitor, Formulas formulas, long line, String when, Map<String, Result> failed) {
         for (Watch watch : monitor.watches()) {
-            Failure failure = watch.failure();
+            FailingPart failure = watch.failure();
             if (failure != null && !failed.containsKey(watch.name())) {
                 List<String> lines = new ArrayList<>();
                 lines.add(
@@ -188,7 +188,7 @@ public final class TraceFormulas {
                                 ? watch.name() + " does not hold " + when + ", in line " + line + readAs(formulas)
                                 : watch.name() + " has no value " + when + ", at "
                                         + formulas.located(failure.place().toString()) + ": "
-                                        + Advice.forTlc(failure));
+                                        + FormulaAdvice.forTlc(failure));
                 failure.lines().forEach(text -> lines.add("  " + text));
                 int exit = failure.isFalse() ? ExitCode.FAILED : ExitCode.USAGE;
                 failed.put(watch.name(), new Result(watch.name(), exit, line, lines));

@@ -91,7 +91,7 @@ public final class UnprovedClaims {
             lines.addAll(state.lines());
         } else {
             lines.add("No other facts prove it.");
-            lines.addAll(Advice.withoutCounterexample(finding));
+            lines.addAll(FormulaAdvice.withoutCounterexample(finding));
             lines.add(
                     "Give its entry \"hints\", the terms that your own argument uses, or prove a step of that argument as"
                             + " a claim before it: see docs/PROVER.md.");

@@ -117,7 +117,7 @@ public record TraceModule(TraceHeader header, List<TraceEvent> events, List<Long
         TlcValues cluster = new TlcValues(header.servers());
         Value observes = cluster.observes(header.observes());
         String trace = events.stream()
-                .map(event -> "    " + TlaText.of(cluster.event(event, observes, true)))
+                .map(event -> "    " + TlaLiterals.of(cluster.event(event, observes, true)))
                 .collect(Collectors.joining(",\n"));
         return """
             ---- MODULE %s ----

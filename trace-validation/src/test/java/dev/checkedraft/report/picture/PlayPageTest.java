@@ -13,9 +13,9 @@ import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.core.Reconfiguration;
 import dev.checkedraft.port.PortJson;
 import dev.checkedraft.schedule.Decision;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.MessageRef;
 import dev.checkedraft.schedule.NodeIds;
-import dev.checkedraft.schedule.Packet;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
@@ -192,7 +192,7 @@ class PlayPageTest {
                 + node.commitIndex() + ", voters " + node.voters();
     }
 
-    private static String describe(Packet<?> packet) {
+    private static String describe(Envelope<?> packet) {
         String described = Transcript.describe((Message) packet.message());
         String fields = described
                 .substring(described.indexOf('{') + 1, described.length() - 1)

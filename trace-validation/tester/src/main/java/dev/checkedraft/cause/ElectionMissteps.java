@@ -164,7 +164,7 @@ final class ElectionMissteps {
         }
     }
 
-    private static Position end(Log log) {
+    private static Position end(ObservedLog log) {
         return new Position(log.termAt(log.last()), log.last());
     }
 

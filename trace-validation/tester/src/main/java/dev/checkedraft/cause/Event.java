@@ -19,8 +19,8 @@ final class Event {
     final String name;
     final State before;
     final State after;
-    final Log logBefore;
-    final Log log;
+    final ObservedLog logBefore;
+    final ObservedLog log;
     final long commitBefore;
     /** The reported commit index, or else the last index that the server has applied since its start. */
     final long commit;
@@ -37,7 +37,7 @@ final class Event {
         node = moment.node;
         name = NodeIds.name(node);
         after = moment.state();
-        log = (previous == null ? Log.EMPTY : previous.log).after(moment.log(), after.snapshotEnd());
+        log = (previous == null ? ObservedLog.EMPTY : previous.log).after(moment.log(), after.snapshotEnd());
         before = previous == null ? after : previous.after;
         logBefore = previous == null ? log : previous.log;
         long applied = moment.applied.stream()

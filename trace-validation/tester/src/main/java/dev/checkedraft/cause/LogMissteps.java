@@ -84,7 +84,7 @@ final class LogMissteps {
     }
 
     /** An entry for or at a witness has no value. */
-    private static boolean isSame(Log log, long index, Entry entry) {
+    private static boolean isSame(ObservedLog log, long index, Entry entry) {
         Entry own = log.entries().get((int) index - 1);
         return own.term() == entry.term() && (own.isNoOp() || entry.isNoOp() || own.equals(entry));
     }
@@ -152,7 +152,7 @@ final class LogMissteps {
 
     /** Each new entry must come from the leader of its term, and follow those of earlier terms. */
     private void gains(Event event) {
-        Log log = event.log;
+        ObservedLog log = event.log;
         for (long index = log.snapshotEnd() + 1; index <= log.last() && event.step() > 0; index++) {
             long own = index;
             long term = log.termAt(index);
@@ -190,14 +190,14 @@ final class LogMissteps {
         }
     }
 
-    private static boolean has(Log log, long index, Log other) {
+    private static boolean has(ObservedLog log, long index, ObservedLog other) {
         return index <= log.snapshotEnd()
                 || (log.knows(index) && isSame(log, index, other.entries().get((int) index - 1)));
     }
 
     /** Entries that others rely on may only go if the current leader lacks them. */
     private void removes(Event event) {
-        Log before = event.logBefore;
+        ObservedLog before = event.logBefore;
         long first = Math.max(1, before.snapshotEnd());
         while (first <= before.last() && !event.log.lacks(first, before.termAt(first))) {
             first++;
@@ -237,12 +237,12 @@ final class LogMissteps {
                 crash);
     }
 
-    private static String range(Log log, long first, long last) {
+    private static String range(ObservedLog log, long first, long last) {
         return log.describe(first) + (first < last ? " and the entries up to index " + last : "");
     }
 
     private void removes(Event event, long first, Relied promised) {
-        Log before = event.logBefore;
+        ObservedLog before = event.logBefore;
         String lost = range(before, first, promised.index);
         String although = ", which it " + promised.how + " in step " + promised.since.step();
         ReportedMessage request = event.fromLeader();

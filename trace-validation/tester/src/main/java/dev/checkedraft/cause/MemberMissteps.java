@@ -133,7 +133,7 @@ final class MemberMissteps {
         if (!changes.contains(change)) {
             return null;
         }
-        Log log = change.logBefore;
+        ObservedLog log = change.logBefore;
         long previous = log.lastChange();
         Voters voters = change.log.votersAt(change.log.last());
         String why;
@@ -152,7 +152,7 @@ final class MemberMissteps {
     }
 
     /** Mentions the last voters of a log, if they are not those in use. */
-    private static String inLog(Log log, Voters used) {
+    private static String inLog(ObservedLog log, Voters used) {
         long index = log.lastChange();
         return index == 0
                 ? ""

@@ -1,8 +1,8 @@
 package dev.checkedraft.explain;
 
 import dev.checkedraft.core.Action;
-import dev.checkedraft.explain.Diagnosis.MissingStep;
-import dev.checkedraft.explain.Diagnosis.TriedStep;
+import dev.checkedraft.explain.DivergenceCandidates.MissingStep;
+import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.safety.ReadSafety;
 import dev.checkedraft.replay.tlc.Entries;
@@ -50,7 +50,7 @@ public final class Explanation {
             false);
 
     private final Divergence divergence;
-    private final Diagnosis diagnosis;
+    private final DivergenceCandidates diagnosis;
     private final TraceEvent event;
     private final @Nullable SentMessage nearest;
 
@@ -73,7 +73,7 @@ public final class Explanation {
         this.divergence = divergence;
         this.isComplete = isComplete;
         event = divergence.event();
-        diagnosis = new Diagnosis(divergence);
+        diagnosis = new DivergenceCandidates(divergence);
         String ofRead = divergence.ofRead();
         if (ofRead != null) {
             // A read changes no variable of Raft.tla, so there is no step to compare it with.

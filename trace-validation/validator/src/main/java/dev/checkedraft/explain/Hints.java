@@ -3,7 +3,7 @@ package dev.checkedraft.explain;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.core.LogChange;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.explain.Diagnosis.TriedStep;
+import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.Divergence;
 import dev.checkedraft.replay.tlc.Entries;
 import dev.checkedraft.replay.tlc.EventValues;

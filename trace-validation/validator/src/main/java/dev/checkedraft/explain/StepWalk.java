@@ -1,6 +1,6 @@
 package dev.checkedraft.explain;
 
-import dev.checkedraft.explain.Diagnosis.TriedStep;
+import dev.checkedraft.explain.DivergenceCandidates.TriedStep;
 import dev.checkedraft.replay.anyraft.AnySteps.AnyAction;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.text.PrintableText;

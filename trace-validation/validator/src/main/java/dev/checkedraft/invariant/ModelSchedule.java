@@ -3,13 +3,13 @@ package dev.checkedraft.invariant;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.safety.StepChecker;
 import dev.checkedraft.schedule.Decision;
-import dev.checkedraft.schedule.Packet;
+import dev.checkedraft.schedule.Envelope;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Simulation;
 import dev.checkedraft.spec.result.Counterexample;
+import dev.checkedraft.spec.result.CounterexampleStep;
 import dev.checkedraft.spec.result.TlaValue;
-import dev.checkedraft.spec.result.TraceStep;
 import dev.checkedraft.trace.TraceSink;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Turns a run of Raft.tla that TLC has found into a schedule for the core. */
 public final class ModelSchedule {
     private final List<String> servers;
-    private final List<Packet<?>> sent = new ArrayList<>();
+    private final List<Envelope<?>> sent = new ArrayList<>();
 
     private ModelSchedule(List<String> servers) {
         this.servers = servers;
@@ -31,7 +31,7 @@ public final class ModelSchedule {
         try (Simulation simulation =
                 new Simulation(Setup.of(run.servers().size(), 0), TraceSink.NONE, StepChecker.NONE)) {
             ModelSchedule schedule = new ModelSchedule(run.servers());
-            for (TraceStep step : run.toTrace()) {
+            for (CounterexampleStep step : run.toTrace()) {
                 for (Decision decision : schedule.decisions(step)) {
                     simulation.step(decision);
                     schedule.sent.addAll(simulation.effects().sent);
@@ -41,7 +41,7 @@ public final class ModelSchedule {
         }
     }
 
-    private List<Decision> decisions(TraceStep step) {
+    private List<Decision> decisions(CounterexampleStep step) {
         int node = servers.indexOf(step.node()) + 1;
         Map<String, TlaValue> message = step.message();
         return switch (step.action()) {
@@ -65,7 +65,7 @@ public final class ModelSchedule {
     }
 
     /** Entries follow from the other fields and their number. */
-    private boolean isSame(Packet<?> packet, Map<String, TlaValue> message) {
+    private boolean isSame(Envelope<?> packet, Map<String, TlaValue> message) {
         return packet.message() instanceof Message own
                 && Objects.equals(new TlaValue.Str(own.type()), message.get("type"))
                 && packet.from() == number(message.get("from"))

@@ -2,8 +2,8 @@ package dev.checkedraft.replay;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.checkedraft.replay.tlc.ModuleResolver;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
-import dev.checkedraft.replay.tlc.SpecFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -92,7 +92,7 @@ class LeaderCommitTest {
                             + " OnAppend = TRUE\n"
                             + "INIT SameInit\n"
                             + "NEXT TraceNext\n");
-            ReplayTool tool = new ReplayTool(dir.toString(), "SameCommit", "SameCommit", new SpecFolder(dir));
+            ReplayTool tool = new ReplayTool(dir.toString(), "SameCommit", "SameCommit", new ModuleResolver(dir));
             SemanticNode body = tool.getRootModule()
                     .getOpDef(UniqueString.uniqueStringOf("BothCommitTheSame"))
                     .getBody();

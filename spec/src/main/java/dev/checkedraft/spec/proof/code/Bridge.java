@@ -38,7 +38,7 @@ import javax.lang.model.type.TypeKind;
 import javax.lang.model.type.TypeMirror;
 
 /** Converts between values of TLA+ and of Java, guided by Java's declared types. RaftCode.tla explains the notation. */
-record Bridge(Source source, Machine machine, CodeSpec spec, Origins origins) {
+record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins origins) {
     private static final Term NIL = Term.apply("nil", Kinds.VOTE.sort());
 
     /** Builds the Java objects that a value of TLA+ describes. No two of them share anything that can change. */

@@ -46,7 +46,7 @@ record CodeSpec(SpecTree tree, Translator tla) {
     }
 
     /** Demands a formula, each conjunct under its own name. */
-    void demand(Machine machine, String operator, Moment moment, List<Translation> arguments) {
+    void demand(SymbolicMachine machine, String operator, Moment moment, List<Translation> arguments) {
         demand(machine, operator, moment, arguments, List.of(), part -> List.of());
     }
 
@@ -56,7 +56,7 @@ record CodeSpec(SpecTree tree, Translator tla) {
      * @param whole the definitions whose conjuncts are demanded together
      */
     void demand(
-            Machine machine,
+            SymbolicMachine machine,
             String operator,
             Moment moment,
             List<Translation> arguments,

@@ -10,7 +10,7 @@ import com.sun.source.tree.MethodTree;
 import com.sun.source.tree.StatementTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.Value.Lambda;
 import dev.checkedraft.spec.proof.code.Value.Prim;
 import dev.checkedraft.spec.proof.code.Value.Rec;
@@ -46,7 +46,7 @@ final class Executor {
 
     final Source source;
     final Subset subset;
-    final Machine machine;
+    final SymbolicMachine machine;
     final Library library;
     Shortcut shortcut = (object, method, arguments) -> Optional.empty();
 
@@ -64,7 +64,7 @@ final class Executor {
     /** The methods, constructors and lambdas that are running. */
     private final Set<Tree> running = new HashSet<>();
 
-    Executor(Source source, Machine machine) {
+    Executor(Source source, SymbolicMachine machine) {
         this.source = source;
         this.subset = new Subset(source);
         this.machine = machine;

@@ -26,7 +26,7 @@ import com.sun.source.tree.SwitchExpressionTree;
 import com.sun.source.tree.Tree;
 import com.sun.source.tree.TypeCastTree;
 import com.sun.source.tree.UnaryTree;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.Value.Keyed;
 import dev.checkedraft.spec.proof.code.Value.Lambda;
 import dev.checkedraft.spec.proof.code.Value.Prim;
@@ -53,7 +53,7 @@ final class Expressions {
     private final Frame frame;
     private final Executor executor;
     private final Source source;
-    private final Machine machine;
+    private final SymbolicMachine machine;
     private final Operators operators;
 
     Expressions(Frame frame) {

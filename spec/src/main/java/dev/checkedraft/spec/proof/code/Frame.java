@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.proof.code;
 
-import dev.checkedraft.spec.proof.code.Machine.Cell;
-import dev.checkedraft.spec.proof.code.Machine.Exit;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Exit;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;

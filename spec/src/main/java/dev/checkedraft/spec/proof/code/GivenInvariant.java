@@ -6,7 +6,7 @@ import static dev.checkedraft.spec.proof.code.Value.NEVER;
 import static dev.checkedraft.spec.proof.code.Value.UNKNOWN;
 
 import dev.checkedraft.spec.proof.code.Loop.Claim;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Keyed;
 import dev.checkedraft.spec.proof.code.Value.Members;
@@ -37,7 +37,7 @@ final class GivenInvariant implements Loop.Invariant {
     private static final int TRIALS = 3;
 
     private final Loop loop;
-    private final Machine machine;
+    private final SymbolicMachine machine;
     private final Bridge bridge;
     private final String operator;
     private final String formula;

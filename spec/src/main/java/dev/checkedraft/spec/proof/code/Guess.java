@@ -10,8 +10,8 @@ import static dev.checkedraft.spec.proof.code.Arithmetic.plus;
 import static dev.checkedraft.spec.proof.code.Arithmetic.times;
 
 import dev.checkedraft.spec.proof.code.Loop.Claim;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
-import dev.checkedraft.spec.proof.code.Machine.Trial;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Trial;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Keyed;
 import dev.checkedraft.spec.proof.code.Value.Prim;
@@ -39,7 +39,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 final class Guess implements Loop.Invariant {
     private final Loop loop;
-    private final Machine machine;
+    private final SymbolicMachine machine;
     private final Values values;
     private final Sequences sequences;
     private final Term first;

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
-import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Lambda;
 import dev.checkedraft.spec.proof.code.Value.Owned;
@@ -14,12 +14,12 @@ import javax.lang.model.type.TypeMirror;
 
 /** The objects that outlive a call. They must be trees: nothing that can change is shared among them. */
 final class Heap {
-    private final Machine machine;
+    private final SymbolicMachine machine;
 
     /** For each object so far, the fields that lead to it. */
     private final Map<Cell, String> paths = new HashMap<>();
 
-    Heap(Machine machine) {
+    Heap(SymbolicMachine machine) {
         this.machine = machine;
     }
 

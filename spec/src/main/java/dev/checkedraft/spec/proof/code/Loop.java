@@ -4,8 +4,8 @@ import static dev.checkedraft.spec.proof.code.Arithmetic.ONE;
 import static dev.checkedraft.spec.proof.code.Arithmetic.between;
 import static dev.checkedraft.spec.proof.code.Arithmetic.plus;
 
-import dev.checkedraft.spec.proof.code.Machine.Cell;
-import dev.checkedraft.spec.proof.code.Machine.Trial;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Trial;
 import dev.checkedraft.spec.proof.smt.Term;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ final class Loop {
      */
     record Claim(Map<Cell, Value> cells, Term holds) {}
 
-    final Machine machine;
+    final SymbolicMachine machine;
     final Site site;
 
     /** The round of an outer loop in which this one runs. */
@@ -61,7 +61,7 @@ final class Loop {
      * @param condition for the number of a round, from 1, the formula that it happens
      * @param body runs the round with this number
      */
-    Loop(Machine machine, Function<Term, Term> condition, Consumer<Term> body) {
+    Loop(SymbolicMachine machine, Function<Term, Term> condition, Consumer<Term> body) {
         this.machine = machine;
         this.site = Source.present(machine.site);
         this.outer = machine.round;

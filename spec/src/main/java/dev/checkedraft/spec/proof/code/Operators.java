@@ -21,7 +21,7 @@ import javax.lang.model.type.TypeMirror;
  * Java's operators on numbers and booleans, by the names of javac's tree. No result may overflow, so numbers behave as
  * those of the spec. Operations on bits, and on unknown numbers, have an unknown result, which may overflow.
  */
-record Operators(Machine machine) {
+record Operators(SymbolicMachine machine) {
     Value unary(String operator, Value operand, TypeMirror type) {
         return switch (operator) {
             case "LOGICAL_COMPLEMENT" -> new Prim(Term.not(machine.term(operand, Term.BOOL)));

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
-import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Check;
 import dev.checkedraft.spec.proof.smt.Query;
 import dev.checkedraft.spec.proof.smt.Term;
 import java.util.ArrayList;

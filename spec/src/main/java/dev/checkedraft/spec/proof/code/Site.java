@@ -1,7 +1,7 @@
 package dev.checkedraft.spec.proof.code;
 
 import com.sun.source.tree.StatementTree;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Rec;
 import dev.checkedraft.spec.proof.code.Value.Ref;

@@ -22,7 +22,7 @@ import com.sun.source.tree.Tree;
 import com.sun.source.tree.VariableTree;
 import com.sun.source.tree.WhileLoopTree;
 import com.sun.source.tree.YieldTree;
-import dev.checkedraft.spec.proof.code.Machine.Exit;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Exit;
 import dev.checkedraft.spec.proof.smt.Term;
 import java.util.Deque;
 import java.util.List;
@@ -33,7 +33,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class Statements {
     private final Frame frame;
     private final Source source;
-    private final Machine machine;
+    private final SymbolicMachine machine;
     private final Library library;
     private final Expressions expressions;
 

@@ -75,9 +75,9 @@ sealed interface Value {
     record Table(Function<Term, Value> get) implements Value {}
 
     /** A reference to something that can change. Two references are aliases if they have the same cell. */
-    record Ref(Machine.Cell cell) implements Value {}
+    record Ref(SymbolicMachine.Cell cell) implements Value {}
 
-    /** A subList of an ArrayList, valid until the list is written again, and only in its own {@link Machine#round}. */
+    /** A subList of an ArrayList, valid until the list is written again, and only in its own {@link SymbolicMachine#round}. */
     record SubList(Ref list, Term from, Term to, int writes, Round round) implements Value {}
 
     /** A view of a list, through which the list cannot be modified. */

@@ -34,7 +34,7 @@ final class Values {
     final Translator tla;
     final Symbols symbols;
 
-    /** Whether a {@link Machine#trial} runs. Then terms get no names, so that {@link Guess} can see into them. */
+    /** Whether a {@link SymbolicMachine#trial} runs. Then terms get no names, so that {@link Guess} can see into them. */
     boolean isTrial;
 
     Values(Translator tla) {

@@ -2,8 +2,8 @@ package dev.checkedraft.spec.proof.lean;
 
 import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
 
-import dev.checkedraft.spec.proof.lean.Symbols.Definition;
-import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -34,16 +34,16 @@ final class Actions {
         if (!(node instanceof LevelNode formula) || formula.getLevel() < LevelConstants.ActionLevel) {
             return;
         }
-        Definition definition = Symbols.definition(node, instance);
+        Definition definition = SymbolLookup.definition(node, instance);
         if (node instanceof LetInNode let) {
             collect(let.getBody(), instance, isChosen);
         } else if (definition == null) {
             for (SemanticNode part : arguments(node)) {
-                collect(part, instance, isChosen || CHOICES.contains(Symbols.builtIn(node)));
+                collect(part, instance, isChosen || CHOICES.contains(SymbolLookup.builtIn(node)));
             }
         } else if (isChosen
-                && !CHOICES.contains(Symbols.builtIn(definition.body()))
-                && !Symbols.isOfLet((OpApplNode) node)) {
+                && !CHOICES.contains(SymbolLookup.builtIn(definition.body()))
+                && !SymbolLookup.isOfLet((OpApplNode) node)) {
             found.put(definition.name(), definition);
         } else {
             collect(definition.body(), definition.instance(), isChosen);

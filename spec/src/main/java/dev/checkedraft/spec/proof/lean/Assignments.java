@@ -2,8 +2,8 @@ package dev.checkedraft.spec.proof.lean;
 
 import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
 
-import dev.checkedraft.spec.proof.lean.Symbols.Definition;
-import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -28,15 +28,15 @@ record Assignments(boolean ofSteps) {
             return after(let.getBody(), instance, known);
         }
         if (!(node instanceof OpApplNode use)
-                || (!ofSteps && Symbols.builtIn(use).equals("[]"))) {
+                || (!ofSteps && SymbolLookup.builtIn(use).equals("[]"))) {
             return known;
         }
         SemanticNode[] args = use.getArgs();
-        Definition definition = Symbols.definition(use, instance);
+        Definition definition = SymbolLookup.definition(use, instance);
         if (definition != null) {
             return needOnly(known, instance, args) ? after(definition.body(), definition.instance(), known) : known;
         }
-        return switch (Symbols.builtIn(use)) {
+        return switch (SymbolLookup.builtIn(use)) {
             case "$ConjList", "\\land", "[]" -> {
                 Set<String> more = known;
                 for (SemanticNode part : args) {
@@ -52,7 +52,7 @@ record Assignments(boolean ofSteps) {
             case "$SquareAct" -> common(Stream.of(after(args[0], instance, known), with(known, args[1], instance)));
             case "UNCHANGED" -> with(known, args[0], instance);
             case "=", "\\in" -> {
-                boolean isPrimed = Symbols.builtIn(args[0]).equals("'");
+                boolean isPrimed = SymbolLookup.builtIn(args[0]).equals("'");
                 SemanticNode left = isPrimed ? arguments(args[0])[0] : args[0];
                 boolean assigns =
                         isPrimed == ofSteps && !variable(left, instance).isEmpty();
@@ -64,13 +64,13 @@ record Assignments(boolean ofSteps) {
 
     /** Adds a variable, or those of a tuple. */
     private static Set<String> with(Set<String> known, SemanticNode node, Instance instance) {
-        Definition definition = Symbols.definition(node, instance);
+        Definition definition = SymbolLookup.definition(node, instance);
         if (definition != null) {
             return with(known, definition.body(), definition.instance());
         }
         Set<String> more = new HashSet<>(known);
         more.add(variable(node, instance));
-        if (Symbols.builtIn(node).equals("$Tuple")) {
+        if (SymbolLookup.builtIn(node).equals("$Tuple")) {
             Stream.of(arguments(node)).forEach(part -> more.addAll(with(known, part, instance)));
         }
         return more;
@@ -87,13 +87,13 @@ record Assignments(boolean ofSteps) {
         if (node instanceof LetInNode let) {
             return mentioned(let.getBody(), instance, isRead);
         } else if (node instanceof OpApplNode use) {
-            Definition definition = Symbols.definition(use, instance);
+            Definition definition = SymbolLookup.definition(use, instance);
             if (definition != null) {
                 found.addAll(mentioned(definition.body(), definition.instance(), isRead));
             } else if (isRead && !variable(use, instance).isEmpty()) {
                 found.add(variable(use, instance));
             }
-            boolean primes = List.of("'", "UNCHANGED", "$SquareAct").contains(Symbols.builtIn(use));
+            boolean primes = List.of("'", "UNCHANGED", "$SquareAct").contains(SymbolLookup.builtIn(use));
             List<SemanticNode> parts = new ArrayList<>(Arrays.asList(use.getArgs()));
             if (use.getBdedQuantBounds() != null) {
                 parts.addAll(List.of(use.getBdedQuantBounds()));
@@ -106,7 +106,7 @@ record Assignments(boolean ofSteps) {
     }
 
     private static String variable(SemanticNode node, Instance instance) {
-        return Symbols.declared(node, ASTConstants.VariableDeclKind, instance);
+        return SymbolLookup.declared(node, ASTConstants.VariableDeclKind, instance);
     }
 
     private static Set<String> common(Stream<Set<String>> branches) {

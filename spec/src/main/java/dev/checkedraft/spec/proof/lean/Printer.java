@@ -3,8 +3,8 @@ package dev.checkedraft.spec.proof.lean;
 import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
 import static dev.checkedraft.spec.proof.syntax.Nodes.unknown;
 
-import dev.checkedraft.spec.proof.lean.Symbols.Definition;
-import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.io.IOException;
@@ -86,14 +86,15 @@ final class Printer {
         this.types = types;
     }
 
-    private Expressions expressions() {
-        return new Expressions(types, this::define);
+    private ExpressionPrinter expressions() {
+        return new ExpressionPrinter(types, this::define);
     }
 
     /** Reads a module, and all that it uses, from this folder alone. */
     static List<ModuleNode> read(Path folder, String root) throws IOException {
         List<ModuleNode> modules = new ArrayList<>(SpecTree.read(folder, root).modules());
-        modules.removeIf(module -> Symbols.STANDARD.contains(module.getName().toString()));
+        modules.removeIf(
+                module -> SymbolLookup.STANDARD.contains(module.getName().toString()));
         for (ModuleNode module : modules) {
             if (!Files.isRegularFile(folder.resolve(module.getName() + ".tla"))) {
                 throw new IOException(folder + " has no " + module.getName()
@@ -121,7 +122,7 @@ final class Printer {
     }
 
     private void demand(ModuleNode module, String name, LevelNode theorem) {
-        if (!Symbols.builtIn(theorem).equals("=>")) {
+        if (!SymbolLookup.builtIn(theorem).equals("=>")) {
             throw unknown(theorem, "a THEOREM that does not have the form Spec => Property");
         }
         if (Stream.of(module.getVariableDecls()).noneMatch(one -> one.getName().equals("commitIndex"))) {
@@ -236,15 +237,15 @@ final class Printer {
 
     /** Only a hint for Lean, which rejects a wrong one. */
     private static boolean isFormula(SemanticNode node, Instance instance) {
-        Definition definition = Symbols.definition(node, instance);
+        Definition definition = SymbolLookup.definition(node, instance);
         if (node instanceof LetInNode let) {
             return isFormula(let.getBody(), instance);
         } else if (definition != null) {
             return isFormula(definition.body(), definition.instance());
         }
-        return Symbols.builtIn(node).equals("$IfThenElse")
+        return SymbolLookup.builtIn(node).equals("$IfThenElse")
                 ? isFormula(arguments(node)[1], instance)
-                : OF_FORMULAS.contains(Symbols.builtIn(node));
+                : OF_FORMULAS.contains(SymbolLookup.builtIn(node));
     }
 
     /** Indents each line by the depth of its parentheses. */

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.lean;
 
-import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.code;
 
-import dev.checkedraft.spec.proof.code.Machine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
 import dev.checkedraft.spec.proof.code.Value.Either;
 import dev.checkedraft.spec.proof.code.Value.Keyed;
 import dev.checkedraft.spec.proof.code.Value.Members;

@@ -137,12 +137,12 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
     /** A checksum of the formulas of a call. */
     private static int run(CodeProof proof, Call call) {
         CodeSpec module = new CodeSpec(proof.spec.tree, proof.spec.state());
-        Machine machine = new Machine(new Values(module.tla()));
+        SymbolicMachine machine = new SymbolicMachine(new Values(module.tla()));
         proof.execute(call, module, machine);
         Symbols symbols = module.tla().symbols;
         return Objects.hash(
                 machine.facts,
-                machine.checks.stream().map(Machine.Check::goal).toList(),
+                machine.checks.stream().map(SymbolicMachine.Check::goal).toList(),
                 symbols.declarations().keySet().stream().map(symbols::named).toList());
     }
 

@@ -7,8 +7,8 @@ import com.microsoft.z3.Solver;
 import com.microsoft.z3.Sort;
 import com.microsoft.z3.Status;
 import com.microsoft.z3.Symbol;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
-import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Check;
 import dev.checkedraft.spec.proof.smt.Query;
 import dev.checkedraft.spec.proof.smt.Term;
 import java.util.ArrayList;
@@ -30,10 +30,10 @@ final class Execution {
      */
     record Ending(Check elsewhere, String exception, Value result, Map<Cell, Value> store) {}
 
-    final Machine machine;
+    final SymbolicMachine machine;
     private final List<Ending> endings = new ArrayList<>();
 
-    Execution(Machine machine, Supplier<Value> call) {
+    Execution(SymbolicMachine machine, Supplier<Value> call) {
         this.machine = machine;
         machine.onThrow = exception -> end(exception, Value.UNKNOWN);
         machine.run(() -> end(RETURNS, call.get()));

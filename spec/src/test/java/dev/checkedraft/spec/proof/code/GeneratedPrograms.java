@@ -3,8 +3,8 @@ package dev.checkedraft.spec.proof.code;
 import com.microsoft.z3.Context;
 import dev.checkedraft.spec.proof.code.Execution.Ending;
 import dev.checkedraft.spec.proof.code.JavaGrammar.Program;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
-import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Check;
 import dev.checkedraft.spec.proof.code.Value.Prim;
 import dev.checkedraft.spec.proof.code.Value.Rec;
 import dev.checkedraft.spec.proof.code.Value.Seq;
@@ -121,7 +121,8 @@ final class GeneratedPrograms {
     List<Judged> judge(int number, boolean tellsExact, Predicate<String> isRefuted)
             throws ReflectiveOperationException {
         Program program = programs.get(number);
-        Machine machine = new Machine(new Values(new Translator(new Kinds(Map.of()), Map.of(), Set.of())));
+        SymbolicMachine machine =
+                new SymbolicMachine(new Values(new Translator(new Kinds(Map.of()), Map.of(), Set.of())));
         Executor executor = new Executor(source, machine);
         List<Value> symbols = symbols(executor);
         Map<Cell, Value> before = new HashMap<>(machine.store);
@@ -183,7 +184,7 @@ final class GeneratedPrograms {
     }
 
     private List<Value> symbols(Executor executor) {
-        Machine machine = executor.machine;
+        SymbolicMachine machine = executor.machine;
         Value box = executor.call(
                 Value.UNKNOWN,
                 ElementFilter.constructorsIn(type("Box").getEnclosedElements()).get(0),

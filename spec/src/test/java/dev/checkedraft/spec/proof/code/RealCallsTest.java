@@ -11,8 +11,8 @@ import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
 import dev.checkedraft.spec.proof.code.Execution.Ending;
-import dev.checkedraft.spec.proof.code.Machine.Cell;
-import dev.checkedraft.spec.proof.code.Machine.Check;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Cell;
+import dev.checkedraft.spec.proof.code.SymbolicMachine.Check;
 import dev.checkedraft.spec.proof.smt.Kinds;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.Query;
@@ -117,7 +117,7 @@ class RealCallsTest {
             CodeProof proof, Call call, Function<String, List<Object>> samples, ClassLoader loader, String where)
             throws ReflectiveOperationException {
         CodeSpec spec = new CodeSpec(proof.spec.tree, proof.spec.state());
-        Machine machine = new Machine(new Values(spec.tla()));
+        SymbolicMachine machine = new SymbolicMachine(new Values(spec.tla()));
         Executor executor = new Executor(proof.source, machine);
         Bridge bridge = new Bridge(proof.source, machine, spec, executor.origins);
         executor.shortcut = new Contracts(executor, bridge, proof.plan.contracts());

@@ -3,8 +3,8 @@ package dev.checkedraft.spec.proof.lean;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.proof.lean.Symbols.Definition;
-import dev.checkedraft.spec.proof.lean.Symbols.Instance;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Instance;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +142,7 @@ class AgainstTlcTest {
             printer.define(definition);
             COLUMNS.add(new Column(use(definition), COLUMNS.size(), List.of()));
         }
-        Expressions expressions = new Expressions(spec.types(), printer::define);
+        ExpressionPrinter expressions = new ExpressionPrinter(spec.types(), printer::define);
         Scope step = new Scope(List.of("σ", "σ'"), Instance.NONE, Set.of(), "");
         for (List<String> fault : FAULTS) {
             List<Column> planted = new ArrayList<>();

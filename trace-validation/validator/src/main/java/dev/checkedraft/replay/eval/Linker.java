@@ -46,24 +46,24 @@ final class Linker {
             case "defined" -> defined(tree.number(0));
             case "let" -> let(tree);
             case "branch" -> new CompiledExpression.MarkedBranch(tree.number(0), link(tree.argument(1)));
-            case "all" -> Operators.all(linkAll(tree, 0));
+            case "all" -> OperatorCode.all(linkAll(tree, 0));
             case "unchanged" ->
-                Operators.unchanged(IntStream.range(0, tree.arguments().size())
+                OperatorCode.unchanged(IntStream.range(0, tree.arguments().size())
                         .mapToObj(k -> name(tree, k))
                         .toArray(UniqueString[]::new));
-            case "choice" -> Operators.choice(linkAll(tree, 0));
-            case "implies" -> Operators.implies(link(tree.argument(0)), link(tree.argument(1)));
-            case "equal" -> Operators.equal(link(tree.argument(0)), link(tree.argument(1)));
+            case "choice" -> OperatorCode.choice(linkAll(tree, 0));
+            case "implies" -> OperatorCode.implies(link(tree.argument(0)), link(tree.argument(1)));
+            case "equal" -> OperatorCode.equal(link(tree.argument(0)), link(tree.argument(1)));
             case "variable" -> new CompiledExpression.Variable(name(tree, 0));
-            case "next" -> Operators.next(name(tree, 0), link(tree.argument(1)));
+            case "next" -> OperatorCode.next(name(tree, 0), link(tree.argument(1)));
             case "except" ->
-                Operators.except(
+                OperatorCode.except(
                         link(tree.argument(0)), link(tree.argument(1)), tree.number(2), link(tree.argument(3)));
             case "record" -> record(tree);
-            case "field" -> Operators.field(link(tree.argument(0)), name(tree, 1));
+            case "field" -> OperatorCode.field(link(tree.argument(0)), name(tree, 1));
             case "every", "some", "choose", "filtered", "mapped", "function" -> loop(tree);
-            case "builtin" -> Operators.builtIn(tree.number(0), linkAll(tree, 1));
-            case "library" -> Operators.library(tree.name(0), constants.get(tree.name(0)), linkAll(tree, 1));
+            case "builtin" -> OperatorCode.builtIn(tree.number(0), linkAll(tree, 1));
+            case "library" -> OperatorCode.library(tree.name(0), constants.get(tree.name(0)), linkAll(tree, 1));
             default -> throw new IllegalArgumentException("unknown operator: " + tree.operator());
         };
     }
@@ -136,7 +136,7 @@ final class Linker {
             order.add(k);
         }
         order.sort(Comparator.comparing(k -> name(tree, k), UniqueString::compareTo));
-        return Operators.record(
+        return OperatorCode.record(
                 order.stream().map(k -> name(tree, k)).toArray(UniqueString[]::new),
                 order.stream().map(k -> link(tree.argument(k + 1))).toArray(CompiledExpression[]::new));
     }
@@ -151,17 +151,17 @@ final class Linker {
         CompiledExpression body = link(tree.argument(2));
         loops--;
         return switch (tree.operator()) {
-            case "every" -> Operators.quantified(slot, set, body, true);
-            case "some" -> Operators.quantified(slot, set, body, false);
-            case "choose" -> Operators.choose(slot, set, body);
-            case "filtered" -> Operators.setOf(slot, set, body, true);
-            case "mapped" -> Operators.setOf(slot, set, body, false);
+            case "every" -> OperatorCode.quantified(slot, set, body, true);
+            case "some" -> OperatorCode.quantified(slot, set, body, false);
+            case "choose" -> OperatorCode.choose(slot, set, body);
+            case "filtered" -> OperatorCode.setOf(slot, set, body, true);
+            case "mapped" -> OperatorCode.setOf(slot, set, body, false);
             default -> {
                 // TLC evaluates such a function lazily, which is the only way for an infinite set.
                 if (!(set instanceof CompiledExpression.Constant constant && constant.value() instanceof Enumerable)) {
                     throw new NotCompiled("a function on a set that is not constant");
                 }
-                yield Operators.function(slot, set, body);
+                yield OperatorCode.function(slot, set, body);
             }
         };
     }

@@ -20,7 +20,8 @@ final class AnsweredReads {
      * @param mayLead whether its server may have led when it arrived
      * @param isDeposed whether it then lacked a commit that a server had reported in a later term than its own
      */
-    private record Read(long committed, boolean mayLackCommits, boolean mayLead, boolean isDeposed, Source source) {}
+    private record Read(
+            long committed, boolean mayLackCommits, boolean mayLead, boolean isDeposed, SourceLine source) {}
 
     private final ReportedCommits commits;
     /** The reads without an answer, by server and name. */
@@ -41,7 +42,7 @@ final class AnsweredReads {
      * @param server the event's server, before the event
      * @param isOrdered whether the trace shows the order of events at different servers
      */
-    void add(TraceEvent event, TracedServer server, boolean isOrdered, Source source) {
+    void add(TraceEvent event, TracedServer server, boolean isOrdered, SourceLine source) {
         Map<String, Read> own = pending.computeIfAbsent(event.node(), first -> new HashMap<>());
         String name = String.valueOf(event.value());
         boolean mayLead = server.mayLead() || event.action() == TraceAction.LEASE_READ;

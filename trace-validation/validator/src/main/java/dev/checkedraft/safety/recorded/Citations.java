@@ -17,9 +17,9 @@ import java.util.TreeMap;
 final class Citations {
     private final RecordedPromises promises;
     private final Map<Position, Commit> commits = new HashMap<>();
-    private final NavigableMap<Source, String> cited = new TreeMap<>(Comparator.comparingLong(Source::order));
+    private final NavigableMap<SourceLine, String> cited = new TreeMap<>(Comparator.comparingLong(SourceLine::order));
 
-    private final Map<Source, String> given = new HashMap<>();
+    private final Map<SourceLine, String> given = new HashMap<>();
 
     Citations(RecordedPromises promises) {
         this.promises = promises;
@@ -31,14 +31,14 @@ final class Citations {
     }
 
     /** Cites a line if a check finds a violation. */
-    void with(Source source, String text, Runnable check) {
+    void with(SourceLine source, String text, Runnable check) {
         given.put(source, text);
         check.run();
         given.clear();
     }
 
     /** The line of a violation: that of the promise being checked, unless a candidate's own requests conflict. */
-    Source lineOf(RuleViolation violation, Source current) {
+    SourceLine lineOf(RuleViolation violation, SourceLine current) {
         Promise first = violation.evidence().stream().findFirst().orElse(null);
         TermPromises term = first == null ? null : promises.terms.get(first.term());
         if (first == null || term == null || first.kind() != Promise.Kind.REQUEST) {
@@ -47,12 +47,12 @@ final class Citations {
         return term.requests.entrySet().stream()
                 .filter(request -> request.getKey().candidate().equals(first.server()))
                 .map(Map.Entry::getValue)
-                .max(Comparator.comparingLong(Source::order))
+                .max(Comparator.comparingLong(SourceLine::order))
                 .orElse(current);
     }
 
     /** The lines with these promises, except for the line of the violation itself. */
-    List<Line> of(List<Promise> evidence, Source violation) {
+    List<Line> of(List<Promise> evidence, SourceLine violation) {
         cited.clear();
         cited.putAll(given);
         for (Promise promise : evidence) {
@@ -71,7 +71,7 @@ final class Citations {
                 .toList();
     }
 
-    private void cite(Promise promise, TermPromises term, Source violation) {
+    private void cite(Promise promise, TermPromises term, SourceLine violation) {
         String server = promise.server();
         switch (promise.kind()) {
             case REQUEST -> citeRequest(server, term);
@@ -118,7 +118,7 @@ final class Citations {
     }
 
     private void citeLeadership(String server, TermPromises term) {
-        Source source = term.leaders.containsKey(server) ? term.leaders.get(server) : term.senders.get(server);
+        SourceLine source = term.leaders.containsKey(server) ? term.leaders.get(server) : term.senders.get(server);
         if (source != null) {
             cited.put(source, server + " acts as leader of term " + term.term);
         }

@@ -13,7 +13,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * index whatever else a recording lacks, or contradicts. It keeps the first and the last such entry of each term.
  */
 final class CommittedEntries {
-    private record Commit(String server, Position position, Source source) {}
+    private record Commit(String server, Position position, SourceLine source) {}
 
     private final NavigableMap<Long, Commit> firsts = new TreeMap<>();
     private final NavigableMap<Long, Commit> lasts = new TreeMap<>();
@@ -25,7 +25,7 @@ final class CommittedEntries {
         return copy;
     }
 
-    void add(String server, Position position, Source source) {
+    void add(String server, Position position, SourceLine source) {
         Commit commit = new Commit(server, position, source);
         firsts.merge(position.term(), commit, (old, now) -> position.index() < old.position.index() ? now : old);
         lasts.merge(position.term(), commit, (old, now) -> position.index() > old.position.index() ? now : old);

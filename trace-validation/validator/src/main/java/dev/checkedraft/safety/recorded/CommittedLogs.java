@@ -26,14 +26,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 final class CommittedLogs {
     /** A server's log had only so many entries, although more were committed by then. */
-    private record Shortfall(long length, long committed, Source source) {}
+    private record Shortfall(long length, long committed, SourceLine source) {}
 
     private static final class Server {
         long length = UNKNOWN;
         /** The most entries that it has held and treated as committed since it started, and the line that shows it. */
         long own;
 
-        Source ownSource = Source.NONE;
+        SourceLine ownSource = SourceLine.NONE;
         /** The committed entries that it held when the trace began. It may have acknowledged them before. */
         long heldAtStart;
 
@@ -61,7 +61,7 @@ final class CommittedLogs {
     }
 
     /** Adds the initial states of the header. */
-    void start(Source source) {
+    void start(SourceLine source) {
         header.initial()
                 .values()
                 .forEach(state -> committedAtStart =
@@ -80,7 +80,7 @@ final class CommittedLogs {
     }
 
     /** The servers that seem to lack a newly committed entry may have got it in lines that are missing. */
-    private void checkHeld(Source source) {
+    private void checkHeld(SourceLine source) {
         if (doubt == null && isQuorum(name -> server(name).length != UNKNOWN && server(name).length < committed)) {
             doubt = "the commit of index " + committed + " at " + source.where()
                     + ", where a quorum of logs lacks that entry";
@@ -105,7 +105,7 @@ final class CommittedLogs {
     }
 
     /** @param isOrdered whether all lines so far happened before this one, which those of several files need not */
-    void add(TraceStep step, boolean isOrdered, Source source) {
+    void add(TraceStep step, boolean isOrdered, SourceLine source) {
         String name = step.event().node();
         Server server = server(name);
         ReportedState state = step.state();
@@ -149,7 +149,7 @@ final class CommittedLogs {
         }
     }
 
-    private static void update(Server server, ReportedState state, long committed, Source source) {
+    private static void update(Server server, ReportedState state, long committed, SourceLine source) {
         LogSize log = state.logSize();
         server.length = log == null ? server.length : log.length();
         if (Math.min(state.commitIndex(), server.length) > server.own) {
@@ -162,7 +162,7 @@ final class CommittedLogs {
     }
 
     /** Each quorum includes a server on whose copy the commit depended, and that has to keep it for ever. */
-    private void checkQuorum(String name, Source source) {
+    private void checkQuorum(String name, SourceLine source) {
         Shortfall own = server(name).shortfall;
         if (own == null || !own.source.equals(source)) {
             return;

@@ -53,7 +53,7 @@ final class EntryValues {
     /** For each term, the first index of the last page that is forgotten. */
     private final Map<Long, Long> forgotten = new HashMap<>();
     /** The first line with an entry that such a page may have had. */
-    private @Nullable Source uncompared;
+    private @Nullable SourceLine uncompared;
 
     private final Set<String> witnesses;
     private final Set<String> withValues = new HashSet<>();
@@ -66,14 +66,14 @@ final class EntryValues {
         this.witnesses = witnesses;
     }
 
-    private Page newPage(long term, long first, Source source) {
+    private Page newPage(long term, long first, SourceLine source) {
         if (uncompared == null && first <= forgotten.getOrDefault(term, -1L)) {
             uncompared = source;
         }
         return new Page(term, first);
     }
 
-    private Page page(long term, long first, Source source) {
+    private Page page(long term, long first, SourceLine source) {
         Page page = recent;
         if (page == null || page.term != term || page.first != first) {
             page = pages.computeIfAbsent((term << Integer.SIZE) | first, key -> newPage(term, first, source));
@@ -92,7 +92,7 @@ final class EntryValues {
      *
      * @param holder the receiver, which is empty if it is unknown; or else the server
      */
-    void add(String server, String holder, long index, List<Entry> entries, Source source) {
+    void add(String server, String holder, long index, List<Entry> entries, SourceLine source) {
         boolean isWitness = !witnesses.isEmpty() && witnesses.contains(holder);
         boolean isNoted = holder.isEmpty() || isWitness;
         for (int k = 0; k < entries.size(); k++) {
@@ -108,7 +108,7 @@ final class EntryValues {
         }
     }
 
-    private void add(String server, String holder, Position position, Entry entry, Source source) {
+    private void add(String server, String holder, Position position, Entry entry, SourceLine source) {
         Voters voters = entry.voters();
         boolean isNoOp = entry.isNoOp() && voters == null;
         boolean mayBeWitness = holder.isEmpty() && !witnesses.isEmpty();
@@ -123,7 +123,7 @@ final class EntryValues {
         int hash = hash(voters == null ? entry.value() : voters.sets().toString());
         boolean differs = file != null && page.hashes[slot] != hash;
         if (file != null && differs) {
-            Source earlier = new Source(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
+            SourceLine earlier = new SourceLine(new TraceLocation(file, page.lines[slot]), page.orders[slot], "");
             String text = (server.isEmpty() ? "a leader" : server) + (server.equals(holder) ? " holds" : " has sent")
                     + " another value at " + position + " than that entry had before";
             differences.putIfAbsent(
@@ -165,7 +165,7 @@ final class EntryValues {
 
     /** The values that could not be compared with earlier ones. */
     List<String> unchecked() {
-        Source line = uncompared;
+        SourceLine line = uncompared;
         return line == null
                 ? List.of()
                 : List.of("values such as those at " + line.where() + ", because only about the last "

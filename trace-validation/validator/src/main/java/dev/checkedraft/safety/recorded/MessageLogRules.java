@@ -77,7 +77,7 @@ public final class MessageLogRules {
         sender.isAscending &= message.term() >= sender.lastTerm;
         sender.lastTerm = message.term();
         lowestCommit = message.isFromLeader() ? Math.min(lowestCommit, message.leaderCommit()) : lowestCommit;
-        Source source = new Source(where, lines, time);
+        SourceLine source = new SourceLine(where, lines, time);
         values.add(message.from(), message.to(), message.logIndex() + 1, message.entries(), source);
         promises.at(source);
         promises.mayCommitFirst(false, ReportedMessage.UNKNOWN);
@@ -114,7 +114,7 @@ public final class MessageLogRules {
     private RuleVerdict verdictSoFar(boolean hasEnded) {
         boolean changesVoters = values.hasConfiguration();
         Completeness complete = hasEnded && !changesVoters ? header.complete() : Completeness.UNKNOWN;
-        Coverage coverage = coverage(
+        RecordingCoverage coverage = coverage(
                 complete,
                 changesVoters
                         ? "the voters change"
@@ -166,7 +166,7 @@ public final class MessageLogRules {
         return new RuleVerdict(violations, doubts, isUndecided, checked);
     }
 
-    private PromiseReplay replay(Coverage coverage, boolean needsCarrier) {
+    private PromiseReplay replay(RecordingCoverage coverage, boolean needsCarrier) {
         PromiseReplay replay = PromiseReplay.of(promises, coverage, needsCarrier);
         replay.addUnlessFound(values.difference());
         return replay;
@@ -183,7 +183,7 @@ public final class MessageLogRules {
         };
     }
 
-    private Coverage coverage(Completeness complete, String whyUnknown) {
+    private RecordingCoverage coverage(Completeness complete, String whyUnknown) {
         Map<String, Long> firstTerms = new HashMap<>();
         for (String server : header.servers()) {
             Sender own = senders.get(server);
@@ -194,14 +194,14 @@ public final class MessageLogRules {
             }
         }
         boolean beginsLate = complete != Completeness.RUN && promises.beginsWithLeader();
-        return new Coverage(
+        return new RecordingCoverage(
                 header.servers(),
                 complete == Completeness.UNKNOWN ? null : header.quorums(),
                 complete == Completeness.UNKNOWN
                         ? whyUnknown
                         : "the log has no quorum for them, but may have begun after it",
                 firstTerms,
-                Coverage.Kind.MESSAGES,
+                RecordingCoverage.Kind.MESSAGES,
                 beginsLate ? lowestCommit : promises.firstLength());
     }
 }

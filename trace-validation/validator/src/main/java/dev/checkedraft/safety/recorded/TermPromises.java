@@ -19,7 +19,7 @@ final class TermPromises {
     record Ballot(String voter, String candidate) {}
 
     /** A position, and the line that has it. */
-    record Mark(Position position, Source source) {}
+    record Mark(Position position, SourceLine source) {}
 
     /** The first and the last entry of one term that are known in a log. They determine those in between. */
     static final class Span {
@@ -38,7 +38,7 @@ final class TermPromises {
      * @param logTerm a term whose leader has the server's log up to that index
      * @param isCertain false if that term is only known from an earlier event
      */
-    record Commit(String server, long logTerm, long index, boolean isCertain, Source source) {
+    record Commit(String server, long logTerm, long index, boolean isCertain, SourceLine source) {
         Commit higher(Commit other) {
             return other.index > index ? other : this;
         }
@@ -53,7 +53,7 @@ final class TermPromises {
     record NewCommit(Commit commit, Map<String, Long> acknowledged, long stored) {}
 
     /** @param where whether the server's {@code log} or its {@code disk} is too short */
-    record Loss(Mark acknowledged, long length, String where, Source source) {
+    record Loss(Mark acknowledged, long length, String where, SourceLine source) {
         boolean isWorseThan(Loss other) {
             return length < other.length || acknowledged.position.term() > other.acknowledged.position.term();
         }
@@ -61,32 +61,32 @@ final class TermPromises {
 
     final long term;
 
-    final Map<Request, Source> requests = new LinkedHashMap<>();
+    final Map<Request, SourceLine> requests = new LinkedHashMap<>();
     /** The logs with which servers may have stood for this term, by their states. Under "" is that of whoever led it. */
     final Map<String, Position> reportedLogs = new HashMap<>();
     /** The last reported logs of candidates that ask for votes with longer ones. They may have grown in between. */
     final Map<String, Position> lastLogs = new HashMap<>();
 
-    final Map<Ballot, Source> votes = new LinkedHashMap<>();
-    final Map<Ballot, Source> possibleVotes = new LinkedHashMap<>();
+    final Map<Ballot, SourceLine> votes = new LinkedHashMap<>();
+    final Map<Ballot, SourceLine> possibleVotes = new LinkedHashMap<>();
     /** The votes that a server sent before it could have heard from a leader of this term. */
     final Set<Ballot> earlyVotes = new HashSet<>();
 
     /** Whether anything shows that the term may have a leader. */
     boolean hasLeader;
     /** The servers that report the role of leader. */
-    final Map<String, Source> leaders = new LinkedHashMap<>();
+    final Map<String, SourceLine> leaders = new LinkedHashMap<>();
     /** The servers that send what a leader sends. One that also follows may only pass the leader's entries on. */
-    final Map<String, Source> senders = new LinkedHashMap<>();
+    final Map<String, SourceLine> senders = new LinkedHashMap<>();
     /** Those of them that send entries, or name one of this term. */
     final Set<String> sendersOfEntries = new HashSet<>();
     /** The receivers of acknowledgements, in a log of messages. */
-    final Map<String, Source> followed = new LinkedHashMap<>();
+    final Map<String, SourceLine> followed = new LinkedHashMap<>();
     /** Whether the leader was elected before the trace began. */
     boolean isLedAtStart;
     /** The first event in which a server itself acts as leader. */
     @Nullable
-    Source firstLeading;
+    SourceLine firstLeading;
 
     /** The end of the log with which the leader was elected, if a message has the first entry after it. */
     @Nullable
@@ -151,7 +151,7 @@ final class TermPromises {
         return Math.max(byReceiver.getOrDefault(server, 0L), byReceiver.getOrDefault("", 0L));
     }
 
-    void vote(Ballot ballot, Source source) {
+    void vote(Ballot ballot, SourceLine source) {
         possibleVotes.putIfAbsent(ballot, source);
         // A candidate may still give its vote to another one, until it has needed it.
         if (!ballot.voter.equals(ballot.candidate)) {
@@ -159,18 +159,18 @@ final class TermPromises {
         }
     }
 
-    void mayAcknowledge(String server, long index, Source source) {
+    void mayAcknowledge(String server, long index, SourceLine source) {
         hasLeader = true;
         raise(possibleAcknowledgements, server, index, source);
     }
 
     /** Returns whether the server has not acknowledged as much before. */
-    boolean acknowledge(String server, long index, Source source) {
+    boolean acknowledge(String server, long index, SourceLine source) {
         mayAcknowledge(server, index, source);
         return raise(acknowledgements, server, index, source);
     }
 
-    private boolean raise(Map<String, Mark> marks, String server, long index, Source source) {
+    private boolean raise(Map<String, Mark> marks, String server, long index, SourceLine source) {
         Mark before = marks.get(server);
         boolean isHigher = before == null || index > before.position.index();
         if (isHigher) {
@@ -180,7 +180,7 @@ final class TermPromises {
     }
 
     /** Returns whether the leader has not announced as much before. */
-    boolean announce(String server, long index, Source source) {
+    boolean announce(String server, long index, SourceLine source) {
         Commit before = announced;
         boolean isHigher = index > (before == null ? 0 : before.index);
         announced = isHigher ? new Commit(server, term, index, true, source) : before;

@@ -18,7 +18,7 @@ import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.SymbolNode;
 
 /** Finds what a use of a symbol means, by SANY's node for the symbol and the substitutions of the instances around it. */
-final class Symbols {
+final class SymbolLookup {
     static final Set<String> STANDARD = Set.of("Naturals", "Sequences", "FiniteSets");
 
     /**
@@ -32,7 +32,7 @@ final class Symbols {
     /** A definition as an instance has it. */
     record Definition(String name, List<FormalParamNode> parameters, LevelNode body, Instance instance) {}
 
-    private Symbols() {}
+    private SymbolLookup() {}
 
     /** The operator of TLA+ or of a standard module that a node applies; "" if there is none. */
     static String builtIn(SemanticNode node) {

@@ -1,14 +1,14 @@
 package dev.checkedraft.report.invariant;
 
-import dev.checkedraft.spec.evaluation.Failure;
+import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.Obligation;
 import java.util.ArrayList;
 import java.util.List;
 
 /** What to do about a formula that a tool cannot handle, or that the prover leaves open. */
-final class Advice {
-    private Advice() {}
+final class FormulaAdvice {
+    private FormulaAdvice() {}
 
     /** For an expression that the prover does not translate. */
     static String forProver(String error) {
@@ -28,7 +28,7 @@ final class Advice {
     }
 
     /** For an expression that TLC cannot evaluate. */
-    static String forTlc(Failure failure) {
+    static String forTlc(FailingPart failure) {
         String error = String.valueOf(failure.error());
         if (failure.isOfInfiniteSet() || error.contains("unbounded")) {
             return "Quantify over a finite set, such as 0..currentTerm[i] or DOMAIN log[i].";

@@ -30,7 +30,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * The variables of the spec, as a trace has reported them so far. Nothing is derived from the spec: a variable that the
  * trace omits is unknown.
  */
-final class ReportedState {
+final class ReportedVariables {
     static final String MESSAGES = "messages";
 
     /** A formula looks at all messages after each step, so the time would grow with the square of a longer trace. */
@@ -61,7 +61,7 @@ final class ReportedState {
     /** Receives the value of each entry that is read. */
     private final Consumer<String> seen;
 
-    ReportedState(TraceHeader header, State state, Set<String> wanted, boolean isOfMembers, Consumer<String> seen) {
+    ReportedVariables(TraceHeader header, State state, Set<String> wanted, boolean isOfMembers, Consumer<String> seen) {
         this.seen = seen;
         this.header = header;
         this.state = state;
@@ -309,7 +309,7 @@ final class ReportedState {
     }
 
     private static TlaValue configuration(Voters voters) {
-        return set(voters.sets().stream().map(ReportedState::value).toList());
+        return set(voters.sets().stream().map(ReportedVariables::value).toList());
     }
 
     /** A number, a flag, a server, a vote, or a set of servers. */
@@ -321,7 +321,7 @@ final class ReportedState {
         } else if (value instanceof Optional<?> vote) {
             return vote.isPresent() ? value(vote.get()) : Literal.NIL;
         } else if (value instanceof List<?> servers) {
-            return set(servers.stream().map(ReportedState::value).toList());
+            return set(servers.stream().map(ReportedVariables::value).toList());
         }
         return number(value);
     }

@@ -23,15 +23,15 @@ import tla2sany.semantic.OpDefNode;
  *
  * @param operators for each expression, the operator that it is wrapped in
  */
-record Expressions(SpecTree tree, Map<String, String> operators) {
+record PlanExpressions(SpecTree tree, Map<String, String> operators) {
     private static final Pattern NAME = Pattern.compile("(?<![.!\\w\"\\\\])[A-Za-z]\\w*(?![\\w\"])");
     private static final Set<String> WORDS = Set.of("IF", "THEN", "ELSE", "LET", "IN", "TRUE", "FALSE", "DOMAIN");
 
     /** Parses a module together with these expressions. */
-    static Expressions read(Path folder, String module, Set<String> expressions) throws IOException {
+    static PlanExpressions read(Path folder, String module, Set<String> expressions) throws IOException {
         SpecTree plain = SpecTree.read(folder, module);
         if (expressions.isEmpty()) {
-            return new Expressions(plain, Map.of());
+            return new PlanExpressions(plain, Map.of());
         }
         Map<String, String> operators = new LinkedHashMap<>();
         StringBuilder text = new StringBuilder();
@@ -49,7 +49,7 @@ record Expressions(SpecTree tree, Map<String, String> operators) {
         try {
             Files.writeString(
                     file, "---- MODULE " + module + "Expressions ----\nEXTENDS " + module + "\n" + text + "====\n");
-            return new Expressions(SpecTree.read(folder, file), operators);
+            return new PlanExpressions(SpecTree.read(folder, file), operators);
         } finally {
             Files.deleteIfExists(file);
             Files.delete(directory);

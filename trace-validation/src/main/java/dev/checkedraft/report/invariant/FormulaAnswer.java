@@ -12,13 +12,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param details the reasons
  * @param schedule a run of the core that refutes it; null if none is known
  */
-public record Answer(
+public record FormulaAnswer(
         int exit,
         String headline,
         List<String> details,
         @Nullable Schedule schedule) {
 
-    Answer(int exit, String headline, List<String> details) {
+    FormulaAnswer(int exit, String headline, List<String> details) {
         this(exit, headline, details, null);
     }
 

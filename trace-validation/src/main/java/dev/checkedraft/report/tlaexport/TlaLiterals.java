@@ -13,8 +13,8 @@ import tlc2.value.impl.TupleValue;
 import tlc2.value.impl.Value;
 
 /** Formats values as TLA+ expressions that any TLA+ parser accepts. */
-final class TlaText {
-    private TlaText() {}
+final class TlaLiterals {
+    private TlaLiterals() {}
 
     /** Formats a value. */
     static String of(Value value) {
@@ -63,6 +63,6 @@ final class TlaText {
     }
 
     private static String list(Value[] elements) {
-        return Arrays.stream(elements).map(TlaText::of).collect(Collectors.joining(", "));
+        return Arrays.stream(elements).map(TlaLiterals::of).collect(Collectors.joining(", "));
     }
 }

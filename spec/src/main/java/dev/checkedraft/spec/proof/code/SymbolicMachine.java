@@ -22,7 +22,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * The state of a run on symbols. Both arms of each choice are executed, and their stores merged. A run yields {@link
  * #checks} to prove, and {@link #facts} that hold if the checks before them do and the call returns.
  */
-final class Machine {
+final class SymbolicMachine {
     /** A variable or an object. */
     static final class Cell {
         /** How often it was written, in any arm of any choice. */
@@ -96,7 +96,7 @@ final class Machine {
 
     private List<Term> stops = new ArrayList<>();
 
-    Machine(Values values) {
+    SymbolicMachine(Values values) {
         this.values = values;
         this.round = Round.outsideOfLoops(values.symbols);
     }

@@ -36,7 +36,7 @@ import tlc2.value.impl.Value;
  * that it may have handled, and the events that may be missing before it. Searching for missing events is slow, so it
  * is done only on request.
  */
-final class Diagnosis {
+final class DivergenceCandidates {
     /** The maximum number of attempts to explain the event. */
     private static final int MAX_ATTEMPTS = 20;
 
@@ -85,7 +85,7 @@ final class Diagnosis {
      */
     record MissingStep(Action action, String node, @Nullable SentMessage handled, TLCState after) {}
 
-    Diagnosis(Divergence divergence) {
+    DivergenceCandidates(Divergence divergence) {
         this.divergence = divergence;
         event = divergence.event();
         spec = divergence.spec();

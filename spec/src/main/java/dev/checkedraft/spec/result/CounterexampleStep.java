@@ -17,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param explained whether the message handled was sent by an earlier step. If not, the model offered a message that
  *     Raft does not send, or the counterexample does not start in an initial state
  */
-public record TraceStep(
+public record CounterexampleStep(
         String action,
         String node,
         Map<String, TlaValue> message,
@@ -25,7 +25,7 @@ public record TraceStep(
         Map<String, TlaValue> after,
         boolean implied,
         boolean explained) {
-    public TraceStep {
+    public CounterexampleStep {
         message = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(message));
         after = java.util.Collections.unmodifiableMap(new LinkedHashMap<>(after));
     }

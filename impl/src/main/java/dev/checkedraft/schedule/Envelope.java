@@ -7,7 +7,7 @@ import dev.checkedraft.core.MessageKind;
  *
  * @param <M> the type of message
  */
-public class Packet<M> {
+public class Envelope<M> {
     private final M message;
     private final int from;
     private final int to;
@@ -28,7 +28,7 @@ public class Packet<M> {
     boolean delivered = false;
 
     /** @param sentAt the number of the step that sends it */
-    public Packet(M message, int from, int to, MessageKind kind, long sentAt) {
+    public Envelope(M message, int from, int to, MessageKind kind, long sentAt) {
         this.message = message;
         this.from = from;
         this.to = to;

@@ -13,12 +13,12 @@ import util.SimpleFilenameToStream;
  * current working directory. It also unpacks the standard modules into the shared temporary directory and deletes them
  * at exit, so concurrent JVMs can delete each other's files.
  */
-public final class SpecFolder extends SimpleFilenameToStream {
+public final class ModuleResolver extends SimpleFilenameToStream {
     private static final String STANDARD_MODULES = "/tla2sany/StandardModules/";
 
     private final Path folder;
 
-    public SpecFolder(Path folder) {
+    public ModuleResolver(Path folder) {
         super(folder.toString());
         this.folder = folder;
     }

@@ -25,8 +25,8 @@ import tlc2.value.impl.ValueVec;
 import util.UniqueString;
 
 /** Creates the code for TLA+ operators from the code of their arguments. */
-final class Operators {
-    private Operators() {}
+final class OperatorCode {
+    private OperatorCode() {}
 
     // ----------------------------------------------------------------------------------------------- logic and choice
 

@@ -16,16 +16,16 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param snapshotEnd before this index, the entries are unknown; of the one at it, only the term is known
  */
-record Log(List<Entry> entries, long snapshotEnd) {
-    static final Log EMPTY = new Log(List.of(), 0);
+record ObservedLog(List<Entry> entries, long snapshotEnd) {
+    static final ObservedLog EMPTY = new ObservedLog(List.of(), 0);
 
-    Log after(@Nullable LogChange change, long newSnapshotEnd) {
+    ObservedLog after(@Nullable LogChange change, long newSnapshotEnd) {
         if (change == null) {
-            return new Log(entries, newSnapshotEnd);
+            return new ObservedLog(entries, newSnapshotEnd);
         }
         List<Entry> changed = new ArrayList<>(entries.subList(0, (int) change.from() - 1));
         changed.addAll(change.entries());
-        return new Log(changed, newSnapshotEnd);
+        return new ObservedLog(changed, newSnapshotEnd);
     }
 
     long last() {

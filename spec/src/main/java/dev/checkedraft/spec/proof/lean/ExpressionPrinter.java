@@ -1,10 +1,10 @@
 package dev.checkedraft.spec.proof.lean;
 
-import static dev.checkedraft.spec.proof.lean.Symbols.builtIn;
+import static dev.checkedraft.spec.proof.lean.SymbolLookup.builtIn;
 import static dev.checkedraft.spec.proof.syntax.Nodes.arguments;
 import static dev.checkedraft.spec.proof.syntax.Nodes.unknown;
 
-import dev.checkedraft.spec.proof.lean.Symbols.Definition;
+import dev.checkedraft.spec.proof.lean.SymbolLookup.Definition;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,7 +34,7 @@ import tla2sany.semantic.StringNode;
  *
  * @param define prints a definition that an expression uses
  */
-record Expressions(Types types, Consumer<Definition> define) {
+record ExpressionPrinter(Types types, Consumer<Definition> define) {
     private static final Set<String> CONSTANTS = Set.of("Server", "Value", "NoOp", "Nil", "Initial", "Configurations");
 
     /** For the operators that bind no name, their text in Lean, with a place for each argument. */
@@ -124,17 +124,17 @@ record Expressions(Types types, Consumer<Definition> define) {
 
     /** A bound name, a constant, a variable, or a definition of a module. */
     private String named(OpApplNode use, Scope scope) {
-        String constant = Symbols.declared(use, ASTConstants.ConstantDeclKind, scope.instance());
-        String variable = Symbols.declared(use, ASTConstants.VariableDeclKind, scope.instance());
+        String constant = SymbolLookup.declared(use, ASTConstants.ConstantDeclKind, scope.instance());
+        String variable = SymbolLookup.declared(use, ASTConstants.VariableDeclKind, scope.instance());
         List<String> words = new ArrayList<>();
-        Definition definition = Symbols.definition(use, scope.instance());
+        Definition definition = SymbolLookup.definition(use, scope.instance());
         if (CONSTANTS.contains(constant)) {
             return constant;
         } else if (types.of("variable").containsKey(variable)) {
             return scope.states(1, use).get(0) + ".«" + variable + "»";
         } else if (scope.bound().contains(use.getOperator())) {
             words.add(Scope.name(use.getOperator()));
-        } else if (definition != null && !Symbols.isOfLet(use)) {
+        } else if (definition != null && !SymbolLookup.isOfLet(use)) {
             define.accept(definition);
             int level = definition.body().getLevel();
             words.add(definition.name());
@@ -307,7 +307,7 @@ record Expressions(Types types, Consumer<Definition> define) {
     }
 
     private String unchanged(SemanticNode node, Scope scope) {
-        Definition definition = Symbols.definition(node, scope.instance());
+        Definition definition = SymbolLookup.definition(node, scope.instance());
         if (builtIn(node).equals("$Tuple") && arguments(node).length > 0) {
             return "(" + join(List.of(arguments(node)), " ∧ ", part -> unchanged(part, scope)) + ")";
         } else if (definition != null && Nodes.variable(node) == null && arguments(node).length == 0) {
@@ -317,7 +317,7 @@ record Expressions(Types types, Consumer<Definition> define) {
     }
 
     private static boolean isConstant(SemanticNode node, String name, Scope scope) {
-        return Symbols.declared(node, ASTConstants.ConstantDeclKind, scope.instance())
+        return SymbolLookup.declared(node, ASTConstants.ConstantDeclKind, scope.instance())
                 .equals(name);
     }
 

@@ -12,14 +12,14 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param time as the line has it; empty if it has none
  * @param event that of the line; null for a header, and in a log of messages
  */
-record Source(
+record SourceLine(
         TraceLocation where,
         long order,
         String time,
         @Nullable TraceEvent event) {
-    static final Source NONE = new Source(new TraceLocation("", 0), 0, "");
+    static final SourceLine NONE = new SourceLine(new TraceLocation("", 0), 0, "");
 
-    Source(TraceLocation where, long order, String time) {
+    SourceLine(TraceLocation where, long order, String time) {
         this(where, order, time, null);
     }
 

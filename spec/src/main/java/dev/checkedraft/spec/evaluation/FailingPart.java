@@ -17,7 +17,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param operands if the part is a comparison, the values of its sides, by their text
  * @param error why the part has no truth value, in TLC's words; null if it is false
  */
-public record Failure(
+public record FailingPart(
         Place place,
         String text,
         Map<String, TlaValue> bound,

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A server's state after its last event, as a reader of the trace knows it, without the log. */
-final class ReportedState {
+final class EmittedState {
     static final String TERM = "currentTerm";
     static final String VOTE = "votedFor";
     static final String COMMIT = "commitIndex";
@@ -38,7 +38,7 @@ final class ReportedState {
 
     private final List<String> peers;
 
-    ReportedState(String node, TraceHeader header, Map<String, Object> initial) {
+    EmittedState(String node, TraceHeader header, Map<String, Object> initial) {
         peers = header.servers().stream().filter(server -> !server.equals(node)).toList();
         Membership membership = header.membership();
         if (membership != null) {
