@@ -149,7 +149,7 @@ final class TlcFormulas {
                     for (FormalParamNode[] group : node.getBdedQuantSymbolLists()) {
                         for (FormalParamNode name : group) {
                             if (one.lookup(name) instanceof Value value) {
-                                more.put(name.getName().toString(), ValueConversion.from(value));
+                                more.put(name.getName().toString(), TlcConversion.from(value));
                             }
                         }
                     }
@@ -172,7 +172,7 @@ final class TlcFormulas {
                 error = "It is neither TRUE nor FALSE, but " + brief(value.toString());
             } else if (COMPARISONS.contains(Nodes.operator(node))) {
                 for (SemanticNode side : Nodes.arguments(node)) {
-                    TlaValue its = ValueConversion.from(value(side, context));
+                    TlaValue its = TlcConversion.from(value(side, context));
                     String text = text(side);
                     if (!bound.containsKey(text) && isWorthShowing(its, text)) {
                         operands.put(text, its);
@@ -194,7 +194,7 @@ final class TlcFormulas {
     }
 
     private static String brief(String text) {
-        String line = ValueConversion.plain(text)
+        String line = TlcConversion.plain(text)
                 .replaceAll("line \\d+, col \\d+ to line \\d+, col \\d+ of module \\w+", "")
                 .replaceAll("\\s+", " ")
                 .strip();
@@ -267,7 +267,7 @@ final class TlcFormulas {
             for (int k = 0; k < definition.getArity(); k++) {
                 arguments.put(
                         definition.getParams()[k].getName().toString(),
-                        ValueConversion.from(value(application.getArgs()[k], context)));
+                        TlcConversion.from(value(application.getArgs()[k], context)));
             }
             return arguments;
         } else if (definition != null) {

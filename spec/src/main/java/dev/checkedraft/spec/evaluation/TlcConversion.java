@@ -21,11 +21,11 @@ import tlc2.value.impl.ValueVec;
 import util.UniqueString;
 
 /** Converts between {@link TlaValue} and TLC's values. */
-final class ValueConversion {
+final class TlcConversion {
     /** Before the name of each model value. Without it, TLC would take "a_1" for a value of the type "a". */
     private static final String UNTYPED = "''";
 
-    private ValueConversion() {}
+    private TlcConversion() {}
 
     /** The value for TLC, normalized. */
     static Value of(TlaValue value) {
@@ -112,7 +112,7 @@ final class ValueConversion {
     }
 
     private static List<TlaValue> from(Value[] values) {
-        return Arrays.stream(values).map(ValueConversion::from).toList();
+        return Arrays.stream(values).map(TlcConversion::from).toList();
     }
 
     /** A text of TLC's, with the names of model values as they were given. */
