@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -141,6 +142,9 @@ public final class SpecTree {
         private static final Pattern WITHOUT_PARAMETER = Pattern.compile(
                 "^(?:a\\*b|(?:Print|PrintT|Assert|TLCGet|TLCSet)\\(([\\w, ]+)\\)) *==", Pattern.MULTILINE);
 
+        /** The standard modules that have been extracted, by the names of their files. */
+        private static final Map<String, Path> STANDARD = new ConcurrentHashMap<>();
+
         private final List<Path> folders;
 
         public InFolder(Path... folders) {
@@ -160,7 +164,7 @@ public final class SpecTree {
                     return own.toFile();
                 }
             }
-            Path standard = isModule ? standard(file) : null;
+            Path standard = isModule ? STANDARD.computeIfAbsent(file, InFolder::standard) : null;
             return standard == null ? super.resolve(name, isModule) : new TLAFile(standard.toString(), true, this);
         }
 

@@ -30,4 +30,12 @@ class SpecTreeTest {
         }
         assertEquals(List.of(), ignored);
     }
+
+    /** A copy for each use would fill the temporary directory as long as the JVM runs, and stay if that is killed. */
+    @Test
+    void standardModuleIsExtractedOnce(@TempDir Path folder) {
+        assertEquals(
+                new SpecTree.InFolder(folder).resolve("Naturals", true),
+                new SpecTree.InFolder(folder).resolve("Naturals", true));
+    }
 }
