@@ -1,10 +1,8 @@
 package dev.checkedraft.cause;
 
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.drive.ClusterRun;
-import dev.checkedraft.schedule.Decision;
 import dev.checkedraft.schedule.NodeIds;
-import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -35,34 +33,21 @@ final class ReadMissteps {
     /**
      * Finds the misstep of a stale answer.
      *
-     * @param events all events up to the step of a stale answer
+     * @param past all events up to the step of a stale answer
      * @param server the name of the server that answers
      * @return null if its server is not known to have led, or may have had the confirmations of a quorum
      */
-    static @Nullable Misstep find(Past past, List<Event> events, String server) {
-        Event answer = past.last(NodeIds.number(server), any -> true);
-        Event read = answer == null ? null : firstStaleRead(events, answer);
-        return answer == null || read == null || !(read.before.isReported() && read.before.leads())
+    static @Nullable Misstep find(Past past, String server) {
+        int node = NodeIds.number(server);
+        Event answer = past.last(node, event -> event.moment.staleRead() != null);
+        if (answer == null) {
+            return null;
+        }
+        String name = answer.moment.staleRead();
+        Event read = past.last(node, event -> Objects.equals(name, event.moment.arrivingRead()));
+        return read == null || !(read.before.isReported() && read.before.leads())
                 ? null
                 : new ReadMissteps(past, read, answer).misstep();
-    }
-
-    /** The first read at the server of an answer that this answer can be stale for. No later one has more confirmations. */
-    private static @Nullable Event firstStaleRead(List<Event> events, Event answer) {
-        boolean isBehind = false;
-        for (Event event : events) {
-            isBehind |= event.moment.applied.stream()
-                    .anyMatch(value ->
-                            value.index() > answer.commit && !value.value().isEmpty());
-            Decision decision = event.moment.decision;
-            if (isBehind
-                    && event.node == answer.node
-                    && decision != null
-                    && ClusterRun.input(decision) instanceof Decision.Read) {
-                return event;
-            }
-        }
-        return null;
     }
 
     private @Nullable Misstep misstep() {

@@ -283,7 +283,7 @@ public final class StateMachineCheck {
         return value == null || value.isEmpty() ? "a no-op" : JsonFields.shorten(value);
     }
 
-    public void readArrives(String read, int node) {
+    void readArrives(String read, int node) {
         reads.put(read, new Read(node, lastValue));
     }
 

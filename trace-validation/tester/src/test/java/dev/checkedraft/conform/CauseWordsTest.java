@@ -48,7 +48,7 @@ class CauseWordsTest {
 
     @Test
     void saysIfRunIsTooLongForACause() throws IOException, InterruptedException, ProtocolException {
-        String schedule = "nodes 3\n" + "crash n3\nrestart n3\n".repeat(Cause.MOST_MOMENTS / 2)
+        String schedule = "nodes 3\n" + "propose n3 x\n".repeat(Cause.MOST_MOMENTS)
                 + "timeout n1\ntimeout n2\ndeliver n1 n3 RequestVote\ndeliver n2 n3 RequestVote";
         ConformReport report = ofPlantedBug("vote-twice", schedule);
         assertTrue(
