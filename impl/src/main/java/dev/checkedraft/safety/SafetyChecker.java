@@ -132,6 +132,14 @@ public final class SafetyChecker implements StepChecker {
         checkMatchIndex(before, now, stillLeads);
     }
 
+    /**
+     * Lets a node forget its term and vote. Until it reports a whole new log, the lost one still counts, as that of a node
+     * which is down: its acknowledgements do, too.
+     */
+    public void loseDisk(int node) {
+        last[node] = Observation.restarted(node, 0L, null);
+    }
+
     private void checkTermAndVote(Observation before, Observation now) {
         if (now.term() < before.term()) {
             violated(

@@ -103,12 +103,16 @@ final class EventParser extends StateParser {
         String value = event.value;
         Voters voters = event.voters;
         boolean isPropose = action.is(Action.PROPOSE);
-        boolean mayLack = !action.isRead() && (!isPropose || version >= ANY_RAFT);
-        if (value == null ? !mayLack : !isPropose && !action.isRead()) {
+        boolean isNamed = action.isRead() || action.isOfRejoin();
+        boolean mayLack = !isNamed && (!isPropose || version >= ANY_RAFT);
+        if (value == null ? !mayLack : !isPropose && !isNamed) {
             throw problem("expected " + (value == null ? "a" : "no") + " \"value\" in " + action.label());
         }
         if (action.isRead() && !event.state.isEmpty()) {
             throw problem("expected no \"state\" in " + action.label() + ": reads change nothing");
+        }
+        if (action == TraceAction.HANDLE_REJOIN && !event.state.isEmpty()) {
+            throw problem("expected no \"state\" in " + action.label() + ": it changes none of these fields");
         }
         if ((action == TraceAction.CHANGE_VOTERS) != (voters != null)) {
             throw problem("expected " + (voters == null ? "" : "no ") + "\"voters\" in " + action.label());

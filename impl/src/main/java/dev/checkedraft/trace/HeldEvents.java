@@ -28,6 +28,11 @@ final class HeldEvents extends ServerEvents {
     }
 
     @Override
+    boolean isRestart(Start start) {
+        return start.save() > 0;
+    }
+
+    @Override
     void write(TraceEvent event) {
         if (event.action() != TraceAction.LEASE_READ) {
             events.add(event);

@@ -42,7 +42,11 @@ public enum TraceAction {
     /** The leader answered the read. */
     ANSWER_READ("AnswerRead", null, null),
     /** A leader with a lease answered a read at once. */
-    LEASE_READ("LeaseRead", null, null);
+    LEASE_READ("LeaseRead", null, null),
+    /** A server started with an empty disk: an action of {@code spec/Rejoin.tla}. */
+    LOSE_DISK("LoseDisk", null, null),
+    /** A leader heard of such a start, and noted its next index as the barrier. */
+    HANDLE_REJOIN("HandleRejoin", null, null);
 
     /** The actions of {@code Raft.tla}. */
     public static final List<TraceAction> OF_RAFT =
@@ -96,6 +100,11 @@ public enum TraceAction {
     /** Whether this is the answer to a read. */
     public boolean answersRead() {
         return this == ANSWER_READ || this == LEASE_READ;
+    }
+
+    /** Whether only {@code spec/Rejoin.tla} has this action. The event's {@code value} names a start with an empty disk. */
+    public boolean isOfRejoin() {
+        return this == LOSE_DISK || this == HANDLE_REJOIN;
     }
 
     /** Whether {@code msg} is a message that the server sent, not one that it handled. */

@@ -110,6 +110,17 @@ public final class Tracer {
         emit(Action.RESTART, null, null, null, null, changes(after, null));
     }
 
+    /** Traces a start with an empty disk. Call it first, on a tracer from {@link #goOn}. */
+    void lostDisk(RaftState after, String start) {
+        sink.accept(new TraceEvent(
+                TraceAction.LOSE_DISK, node, null, null, start, changes(after, new LogChange(1, List.of()))));
+    }
+
+    /** Traces that this leader has noted a barrier for a start. */
+    void handledRejoin(String start) {
+        sink.accept(new TraceEvent(TraceAction.HANDLE_REJOIN, node, null, null, start, Map.of()));
+    }
+
     /** The name of a leader's round, in which all its reads count as one. It is unique, because a term has one leader. */
     public static String roundName(String leader, long term, long round) {
         return leader + "." + term + "." + round;

@@ -1,6 +1,5 @@
 package dev.checkedraft.trace;
 
-import dev.checkedraft.core.RaftNode;
 import dev.checkedraft.server.Output;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.server.ServerBuilder;
@@ -32,7 +31,8 @@ public final class TurnTracer extends ServerEvents {
      * Traces the server that this builder starts next. Its first event has the whole state except the log.
      *
      * @param servers those of the trace's header
-     * @param isFirstStart whether the server has no earlier events. Otherwise its first is a Restart
+     * @param isFirstStart whether the server has no earlier events. Otherwise its first is a Restart. One that rejoins
+     *     always begins with a LoseDisk
      * @param text a command's value in the trace: not empty, and of at most 80,000 characters
      */
     public static TurnTracer attach(
@@ -63,8 +63,8 @@ public final class TurnTracer extends ServerEvents {
     }
 
     @Override
-    public void started(RaftNode node, boolean isNew) {
-        super.started(node, isFirstStart);
+    boolean isRestart(Start start) {
+        return !isFirstStart;
     }
 
     @Override

@@ -9,7 +9,8 @@ package dev.checkedraft.server;
  * @param promisesEnd the time after which the leader relies on no promise of the lost disk
  */
 record Admission(String start, long barrier, long promisesEnd) {
-    static Admission begin(String start, GuardedNode core) {
+    static Admission begin(String server, String start, GuardedNode core) {
+        core.tellBarrier(server, start);
         long promisesEnd = core.endOfPromises();
         return new Admission(start, core.lastIndex() + 1, promisesEnd);
     }

@@ -119,7 +119,7 @@ final class FindingPanel {
             if (!explanation.rule().isEmpty()) {
                 add("<p><b>Rule</b> %s</p>\n", explanation.rule());
             }
-            if (divergence.ofRead() == null) {
+            if (divergence.breach() == null) {
                 spec(action, reason);
             }
         }

@@ -54,6 +54,12 @@ final class Rows {
                 // The event reports the server's whole log, of which nothing was lost.
                 server.length = 0;
             }
+        } else if (action == TraceAction.LOSE_DISK) {
+            marks.add(new Mark(Mark.Kind.CRASH, "with an empty disk"));
+            server.role = "Follower";
+            server.term = 0;
+            server.commit = 0;
+            server.length = 0;
         } else if (action == TraceAction.START_ELECTION) {
             server.role = "Candidate";
         }
@@ -61,6 +67,7 @@ final class Rows {
         take(server, event.state(), marks);
         if (action.raft() == null
                 && !action.isRead()
+                && !action.isOfRejoin()
                 && action != TraceAction.CHANGE_VOTERS
                 && marks.stream().noneMatch(mark -> mark.kind() == Mark.Kind.CHOICE)) {
             marks.add(new Mark(Mark.Kind.CHOICE, "a step of AnyRaft.tla, but not of Raft.tla"));

@@ -44,6 +44,9 @@ public final class Explanation {
     private static final String READ_RULE = "A leader answers a read once it has committed an entry of its term, and a"
             + " quorum has confirmed since the read arrived that it leads, or by a lease (Reads.tla).";
 
+    private static final String REJOIN_RULE = "A server that has lost its disk first installs a snapshot with an entry"
+            + " that a leader has committed without it. Then it counts only votes for its present request (Rejoin.tla).";
+
     private static final Hint UNREPORTED_CONFIRMATIONS = new Hint(
             "the trace has too few ConfirmRead events for this read",
             ". If it never has any, list ConfirmRead under \"omits\" in its header",
@@ -74,17 +77,17 @@ public final class Explanation {
         this.isComplete = isComplete;
         event = divergence.event();
         diagnosis = new DivergenceCandidates(divergence);
-        String ofRead = divergence.ofRead();
-        if (ofRead != null) {
-            // A read changes no variable of Raft.tla, so there is no step to compare it with.
+        String breach = divergence.breach();
+        if (breach != null) {
+            // Raft.tla has no step to compare the event with.
             missing = List.of();
             nearest = null;
             best = new Reason(null, null, List.of(), Map.of(), Set.of());
             reasons.add(best);
             likeliest = new TriedStep(divergence.states().get(0).vars(), null, List.of(), null);
-            rule = READ_RULE;
+            rule = event.action().isRead() ? READ_RULE : REJOIN_RULE;
             neverSent = false;
-            boolean mayOmit = !isComplete && ofRead.contains(ReadSafety.NO_QUORUM);
+            boolean mayOmit = !isComplete && breach.contains(ReadSafety.NO_QUORUM);
             hints = mayOmit ? List.of(UNREPORTED_CONFIRMATIONS) : List.of();
             return;
         }
@@ -166,7 +169,7 @@ public final class Explanation {
 
     /** If the action has no step, the hint that says why, in place of a condition of the spec; otherwise null. */
     private @Nullable Hint headlineHint() {
-        boolean hasNoStep = best.differences().isEmpty() && !neverSent && divergence.ofRead() == null;
+        boolean hasNoStep = best.differences().isEmpty() && !neverSent && divergence.breach() == null;
         return hasNoStep && !hints.isEmpty() ? hints.get(0) : null;
     }
 
@@ -177,6 +180,8 @@ public final class Explanation {
     public String name() {
         if (divergence.ofRead() != null) {
             return ReadSafety.property(event.action());
+        } else if (divergence.breach() != null) {
+            return event.action().label() + ": rejoining";
         }
         String fields = best.differences().stream()
                 .map(Difference::baseField)
@@ -207,9 +212,9 @@ public final class Explanation {
     }
 
     private String reason(Reason reason) {
-        String ofRead = divergence.ofRead();
-        if (ofRead != null) {
-            return name() + " does not hold: " + ofRead;
+        String breach = divergence.breach();
+        if (breach != null) {
+            return event.action().isRead() ? name() + " does not hold: " + breach : breach;
         }
         if (!reason.differences().isEmpty()) {
             return reason.differences().stream().map(Difference::toString).collect(Collectors.joining("; "));

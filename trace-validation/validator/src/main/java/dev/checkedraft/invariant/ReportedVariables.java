@@ -119,7 +119,8 @@ final class ReportedVariables {
         changed.clear();
         String server = event.node();
         event.state().forEach((name, value) -> report(server, name, value));
-        boolean changesNothing = event.action().isRead() || event.action().isSend();
+        boolean changesNothing =
+                event.action().isRead() || event.action().isSend() || event.action() == TraceAction.HANDLE_REJOIN;
         for (String field : wanted) {
             boolean isUnchanged = changesNothing
                     || (header.observes().contains(field) && !event.unknown().contains(field));

@@ -20,7 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param sent the messages sent on the way to all of these states, most recent first
  * @param any whether AnyRaft.tla was tried too
  * @param silent the servers without an event so far
- * @param ofRead why Reads.tla does not allow the event, if that is of a read; otherwise null
+ * @param breach why Reads.tla or Rejoin.tla does not allow the event; null if that is not the reason
  */
 public record Divergence(
         TraceLocation where,
@@ -31,7 +31,12 @@ public record Divergence(
         List<PackedMessage> sent,
         boolean any,
         Set<String> silent,
-        @Nullable String ofRead) {
+        @Nullable String breach) {
+    /** Why Reads.tla does not allow the event, if that is of a read; otherwise null. */
+    public @Nullable String ofRead() {
+        return event.action().isRead() ? breach : null;
+    }
+
     @Override
     public String toString() {
         return where + ": " + event;

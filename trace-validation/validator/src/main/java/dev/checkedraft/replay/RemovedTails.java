@@ -3,6 +3,7 @@ package dev.checkedraft.replay;
 import dev.checkedraft.core.Action;
 import dev.checkedraft.replay.tlc.EventValues;
 import dev.checkedraft.replay.tlc.Variables;
+import dev.checkedraft.trace.TraceAction;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ final class RemovedTails implements Assumption {
         String node = values.event.node();
         if (before.size() > 1 || after.size() > 1) {
             tails.clear();
-        } else if (values.event.action().is(Action.RESTART)) {
+        } else if (values.event.action().is(Action.RESTART) || values.event.action() == TraceAction.LOSE_DISK) {
             tails.remove(node);
         } else if (values.event.action().is(Action.HANDLE_APPEND_ENTRIES)) {
             Value then = Variables.log(before.get(0).vars(), values.node);

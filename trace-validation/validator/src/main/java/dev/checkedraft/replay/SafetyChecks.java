@@ -9,6 +9,7 @@ import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.replay.tlc.Variables;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.trace.TraceAction;
 import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceLocation;
 import java.util.List;
@@ -28,6 +29,7 @@ final class SafetyChecks {
     private @Nullable ReadSafety reads;
 
     private @Nullable Violation violation;
+    private boolean hasLostDisk;
 
     /** The first answer to a read that shows a sign of being stale, or else the first that may be. */
     private @Nullable Doubt doubtfulRead;
@@ -67,7 +69,9 @@ final class SafetyChecks {
     /** Begins new checks of steps in this state, if they are possible. */
     private void checkStepsFrom(TLCState state) {
         // If members change, committed entries need not survive on a majority of all servers.
-        Set<Property> properties = options.strict() && spec.isFixed() ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY;
+        // Nor can checks that begin after the loss of a disk count its log.
+        boolean hasAll = options.strict() && spec.isFixed() && !hasLostDisk;
+        Set<Property> properties = hasAll ? TraceSafety.PROPERTIES : TraceSafety.OF_ANY;
         try {
             steps = TraceSafety.from(state, spec.cluster(), properties, options.bytes() / 8 / MemoryEstimates.ENTRY);
         } catch (SafetyViolation e) {
@@ -95,6 +99,7 @@ final class SafetyChecks {
      * @param isOnlyStep whether no other step may explain the event
      */
     boolean checkStep(EventValues values, TLCState before, TLCState after, boolean isOnlyStep) {
+        hasLostDisk |= values.event.action() == TraceAction.LOSE_DISK;
         if (reads != null) {
             reads.record(values, after);
         }

@@ -315,7 +315,7 @@ final class MergeSearch {
             return;
         }
         if (replay.finalVerdict() instanceof Verdict.Diverged read) {
-            // Reads are only checked while there is no other order to try.
+            // Reads and lost disks are only checked while there is no other order to try.
             finalVerdict = read;
             furthestCount = replayedCount();
             return;
@@ -416,6 +416,9 @@ final class MergeSearch {
             if (next != null
                     && !next.values().event.action().isRead()
                     && replay.readiness(next.values(), 0) == Readiness.WAITING) {
+                if (replay.isNotAdmitted(next.values())) {
+                    return next;
+                }
                 replay.recordUntried(next.values(), next.where());
                 first = first == null ? next : first;
                 Map<String, Object> msg = next.values().event.msg();

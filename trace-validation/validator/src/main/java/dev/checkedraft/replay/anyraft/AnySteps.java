@@ -98,6 +98,8 @@ public final class AnySteps {
             case HANDLE_HEARTBEAT -> handleHeartbeat();
             // Reads change no variable. ReadSafety checks them.
             case IGNORE, START_READ, CONFIRM_READ, ANSWER_READ, LEASE_READ -> {}
+            // AnyRaft.tla has no lost disks.
+            case LOSE_DISK, HANDLE_REJOIN -> {}
         }
         // An ignored message changes nothing in the spec. An Ignore event without a message only reports state.
         if (query.message() != null || values.event.action() == TraceAction.IGNORE) {

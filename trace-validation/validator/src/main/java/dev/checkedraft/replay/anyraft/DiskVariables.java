@@ -39,7 +39,7 @@ public final class DiskVariables {
             List<PackedMessage> sent) {
         Action action = values.event.action().raft();
         if (action == null) {
-            return null;
+            return values.event.action().isOfRejoin() ? after : null;
         }
         Value node = values.node;
         return switch (action) {

@@ -144,7 +144,8 @@ public final class ReadSafety {
             recordIndex(values, after);
         }
         commits.add(event);
-        if (event.action() == TraceAction.RESTART && !pending.isEmpty()) {
+        boolean forgetsReads = event.action() == TraceAction.RESTART || event.action() == TraceAction.LOSE_DISK;
+        if (forgetsReads && !pending.isEmpty()) {
             new TreeSet<>(pending.keySet()).forEach(id -> finish(id, event.node()));
         }
     }

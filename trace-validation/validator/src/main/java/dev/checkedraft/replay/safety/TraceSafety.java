@@ -11,6 +11,7 @@ import dev.checkedraft.safety.Observation;
 import dev.checkedraft.safety.Property;
 import dev.checkedraft.safety.SafetyChecker;
 import dev.checkedraft.safety.SafetyViolation;
+import dev.checkedraft.trace.TraceAction;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -129,6 +130,9 @@ public final class TraceSafety {
     public @Nullable SafetyViolation check(EventValues values, TLCState before, TLCState after) {
         if (values.event.action().is(Action.SEND_APPEND_ENTRIES)) {
             return null; // changes no server
+        } else if (values.event.action() == TraceAction.LOSE_DISK) {
+            checker.loseDisk(values.nodeIndex + 1);
+            return null;
         }
         boolean leads = Variables.leads(after, values.node);
         String vote = Variables.text(Variables.valueAt(after, "votedFor", values.node));

@@ -120,7 +120,7 @@ class CompiledSpecTest {
                 "CommitHeldByAll",
                 "CommitLate"));
         for (TraceAction action : TraceAction.values()) {
-            if (!action.isRead()) {
+            if (!action.isRead() && !action.isOfRejoin()) {
                 anyRaftActions.add(action.label());
             }
         }
