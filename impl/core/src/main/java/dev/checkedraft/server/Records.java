@@ -1,9 +1,6 @@
 package dev.checkedraft.server;
 
-import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.LogChange;
-import java.util.ArrayList;
-import java.util.List;
+import dev.checkedraft.core.Journal;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -11,34 +8,30 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * is no error in itself: the records after the last gap must have the whole state.
  */
 final class Records {
-    /** The log that the records since the last gap make, from the index {@code first} on. */
-    private final List<Entry> entries = new ArrayList<>();
+    /** What the records since the last gap add up to, and the number of the first of them. */
+    private Journal.@Nullable Sum sum = null;
 
-    private long first = 0;
-
-    /** The number of the record after that gap, and the last base since then. */
     private long afterGap = 0;
 
     private Save.@Nullable Base base = null;
-    private @Nullable Owner owner = null;
     private @Nullable Save last = null;
 
     private Records() {}
 
     /** Returns the whole state; null if there is no record. */
     static @Nullable Save sum(Iterable<byte[]> records) {
-        Records sum = new Records();
+        Records all = new Records();
         long position = 0;
         for (byte[] bytes : records) {
             position++;
             try {
-                sum.add(SaveCodec.decode(bytes));
+                all.add(SaveCodec.decode(bytes));
             } catch (IllegalArgumentException e) {
                 throw new IllegalArgumentException(
                         "cannot start from record " + position + " of those given: " + e.getMessage(), e);
             }
         }
-        return sum.whole();
+        return all.whole();
     }
 
     private void add(Save next) {
@@ -47,21 +40,16 @@ final class Records {
             throw new IllegalArgumentException("it was saved as number " + next.number + ", but follows number "
                     + before.number + ": give each record once, in their order");
         }
-        long kept = next.from() - first;
-        if (before == null || next.number > before.number + 1 || kept < 0 || kept > entries.size()) {
-            first = next.from();
+        Journal.Sum earlier = before != null && next.number == before.number + 1 ? sum : null;
+        sum = earlier == null ? new Journal.Sum(next.change()) : earlier.add(next.change());
+        if (sum != earlier) {
             afterGap = next.number;
-            base = null;
-            kept = 0;
         }
-        entries.subList((int) kept, entries.size()).clear();
-        entries.addAll(next.log.entries());
         Save.Base nextBase = next.base;
         if (nextBase != null) {
-            if (owner != null) {
-                owner.check(nextBase.owner());
+            if (base != null) {
+                base.owner().check(nextBase.owner());
             }
-            owner = nextBase.owner();
             base = nextBase;
         }
         last = next;
@@ -70,15 +58,14 @@ final class Records {
     private @Nullable Save whole() {
         Save newest = last;
         Save.Base newestBase = base;
-        if (newest == null) {
+        if (newest == null || sum == null) {
             return null;
         }
-        long needless = newestBase == null ? -1 : newestBase.prefix().index() + 1 - first;
-        if (newestBase == null || needless < 0 || needless > entries.size()) {
+        Journal.Change whole = sum.whole();
+        if (whole == null || newestBase == null) {
             throw new IllegalArgumentException("the server lacks a record before the one that it saved as number "
                     + afterGap + ": delete a record only after one that frees it is durable");
         }
-        List<Entry> needed = entries.subList((int) needless, entries.size());
-        return newest.with(newestBase, new LogChange(first + needless, needed));
+        return new Save(newest.number, newestBase, whole.hardState(), newest.promise, whole.log(), newest.isOfStart);
     }
 }

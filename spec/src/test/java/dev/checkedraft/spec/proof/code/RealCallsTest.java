@@ -176,7 +176,8 @@ class RealCallsTest {
     /** What a method returns or throws. */
     private static Object call(ExecutableElement declared, List<Object> arguments, ClassLoader loader)
             throws ReflectiveOperationException {
-        Class<?> owner = loader.loadClass(declared.getEnclosingElement().toString());
+        String nested = declared.getEnclosingElement().toString().replaceAll("([A-Z]\\w*)\\.", "$1\\$");
+        Class<?> owner = loader.loadClass(nested);
         Executable found = Stream.<Executable>concat(Stream.of(owner.getMethods()), Stream.of(owner.getConstructors()))
                 .filter(one -> declared.getSimpleName().contentEquals(one instanceof Method ? one.getName() : "<init>"))
                 .filter(one ->
