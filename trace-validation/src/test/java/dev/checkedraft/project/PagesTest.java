@@ -75,7 +75,12 @@ class PagesTest {
             }
         }
         List<String> missing = new ArrayList<>();
-        for (String page : List.of("ARCHITECTURE.md", "CONTRIBUTING.md", "docs/CLAIMS.md")) {
+        for (String page : List.of(
+                "ARCHITECTURE.md",
+                "CONTRIBUTING.md",
+                "docs/CLAIMS.md",
+                "trace-validation/validator/README.md",
+                "trace-validation/tester/README.md")) {
             List<String> named = CLASS.matcher(Files.readString(HOME.resolve(page)))
                     .results()
                     .map(found -> found.group(1))

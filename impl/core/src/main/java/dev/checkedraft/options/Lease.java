@@ -31,7 +31,8 @@ import java.util.TreeSet;
  * </ol>
  *
  * <p>A successor also needs the votes of servers that are bound by a promise. For that, send {@link #isReleased} with
- * each RequestVote, and pass it to {@link #allows(Message, boolean)}.
+ * each RequestVote, and pass it to {@link #allows(Message, boolean)}. Without that, a transfer among more than three
+ * voters is safe but fails, and the cluster has no leader for an election timeout.
  *
  * @deprecated Use {@code server.RaftServer} with {@code ServerBuilder.leases}, whose decisions are proved.
  */

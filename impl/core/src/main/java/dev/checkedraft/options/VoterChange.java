@@ -19,6 +19,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * the responding servers are no quorum, because such a step could not be undone. Without one, a request for servers
  * that are down stops the cluster until they are back. A voter that {@link Config#servers} lacks always counts as down.
  *
+ * <p>A change is done when an entry that it has appended is committed. It appends one even for the current voters,
+ * because a deposed leader does not know that they have changed. {@link #obstacle} says what a request waits for.
+ *
  * <p>A request is valid only in the term in which it was made, because the next leader may receive a different one. If
  * the leader changes, repeat the request at the new leader; otherwise the cluster may remain in joint consensus.
  *
