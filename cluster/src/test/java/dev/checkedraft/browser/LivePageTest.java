@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;

@@ -2,7 +2,7 @@ package dev.checkedraft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;

@@ -4,10 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.NodeTrace;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.disk.TraceOptions;
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;

@@ -7,16 +7,16 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.DatabaseFiles;
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.DatabaseFiles;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.CommandResult;
-import dev.checkedraft.cluster.replica.Input;
-import dev.checkedraft.cluster.replica.Metrics;
-import dev.checkedraft.cluster.replica.Replica;
+import dev.checkedraft.host.replica.Input;
+import dev.checkedraft.host.replica.Metrics;
+import dev.checkedraft.host.replica.Replica;
 import dev.checkedraft.core.Config;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,19 +58,19 @@ class RestoreFilesTest {
             }
         }
 
-        CommandResult write(Command command) throws StoreException {
+        CommandResult write(KvWrite command) throws StoreException {
             List<CommandResult> answers = new ArrayList<>();
             replica.turn(List.of(new Input.Write(command, answers::add)));
             return answers.get(0);
         }
 
         int put(long session, String key) throws StoreException {
-            return write(new Command(Op.PUT, session, session == 0 ? 0 : 1, key, null, "v"))
+            return write(new KvWrite(Op.PUT, session, session == 0 ? 0 : 1, key, null, "v"))
                     .status();
         }
 
         long openSession() throws StoreException {
-            return Long.parseLong(write(Command.openSession()).json().replaceAll("\\D", ""));
+            return Long.parseLong(write(KvWrite.openSession()).json().replaceAll("\\D", ""));
         }
 
         int keys() {

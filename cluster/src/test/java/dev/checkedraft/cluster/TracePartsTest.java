@@ -3,7 +3,7 @@ package dev.checkedraft.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.fail;
 
-import dev.checkedraft.cluster.disk.NodeTrace;
+import dev.checkedraft.host.disk.NodeTrace;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.cluster.disk.DiskFiles;
+import dev.checkedraft.host.disk.DiskFiles;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.verify.CheckedRun;

@@ -1,5 +1,5 @@
 /**
- * The replicated key-value store: commands, keys, client sessions and results.
+ * The replicated key-value store: its commands, its state machine and its results.
  *
  * <p>Internal: see API.md.
  */

@@ -4,7 +4,7 @@ package dev.checkedraft.cluster.torture;
 enum PlantedFault {
     /** Responses and messages are sent before the transaction is committed. */
     LATE_COMMIT,
-    /** The vote is saved in a separate transaction, after the term. */
+    /** A vote is saved only with the next transaction. */
     VOTE_APART,
     /** Commits are not synced. */
     NO_SYNC,

@@ -1,4 +1,4 @@
-package dev.checkedraft.cluster.disk;
+package dev.checkedraft.host.disk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import dev.checkedraft.cluster.disk.Store.Changes;
+import dev.checkedraft.host.disk.Store.Changes;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;

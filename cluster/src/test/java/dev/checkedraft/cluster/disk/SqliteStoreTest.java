@@ -1,14 +1,14 @@
-package dev.checkedraft.cluster.disk;
+package dev.checkedraft.host.disk;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.Store.Changes;
-import dev.checkedraft.cluster.disk.Store.Checkpoint;
-import dev.checkedraft.cluster.disk.Store.Machine;
-import dev.checkedraft.cluster.disk.Store.TraceTail;
+import dev.checkedraft.host.disk.Store.Changes;
+import dev.checkedraft.host.disk.Store.Checkpoint;
+import dev.checkedraft.host.disk.Store.Machine;
+import dev.checkedraft.host.disk.Store.TraceTail;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;

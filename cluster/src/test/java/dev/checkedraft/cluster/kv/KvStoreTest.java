@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.core.Entry;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -22,32 +22,32 @@ class KvStoreTest {
     private final KvStore store = new KvStore();
     private long index = 0;
 
-    private CommandResult apply(Command command) {
+    private CommandResult apply(KvWrite command) {
         return store.apply(++index, new Entry(1, command.encoded()));
     }
 
     @Test
     void appliesRepeatedRequestOnce() {
-        apply(Command.openSession());
-        CommandResult first = apply(new Command(Op.PUT, 1, 1, "a", null, "1"));
-        apply(new Command(Op.PUT, 0, 0, "a", null, "2"));
-        assertEquals(first, apply(new Command(Op.PUT, 1, 1, "a", null, "1")));
+        apply(KvWrite.openSession());
+        CommandResult first = apply(new KvWrite(Op.PUT, 1, 1, "a", null, "1"));
+        apply(new KvWrite(Op.PUT, 0, 0, "a", null, "2"));
+        assertEquals(first, apply(new KvWrite(Op.PUT, 1, 1, "a", null, "1")));
         assertEquals("2", store.get("a"));
-        assertEquals(200, apply(new Command(Op.DELETE, 1, 2, "a", null, null)).status());
+        assertEquals(200, apply(new KvWrite(Op.DELETE, 1, 2, "a", null, null)).status());
         assertNull(store.get("a"));
-        assertEquals(409, apply(new Command(Op.PUT, 1, 1, "a", null, "1")).status());
-        assertEquals(410, apply(new Command(Op.PUT, 9, 1, "a", null, "1")).status());
+        assertEquals(409, apply(new KvWrite(Op.PUT, 1, 1, "a", null, "1")).status());
+        assertEquals(410, apply(new KvWrite(Op.PUT, 9, 1, "a", null, "1")).status());
         assertNull(store.get("a"));
     }
 
     /** A late duplicate of a compare-and-set that failed must fail, too, even if it would succeed by now. */
     @Test
     void repeatsFailure() {
-        apply(Command.openSession());
-        Command taken = new Command(Op.CAS, 1, 1, "lock", "free", "mine");
+        apply(KvWrite.openSession());
+        KvWrite taken = new KvWrite(Op.CAS, 1, 1, "lock", "free", "mine");
         CommandResult failed = apply(taken);
         assertEquals(CommandResult.applied(2, false), failed);
-        apply(new Command(Op.PUT, 0, 0, "lock", null, "free"));
+        apply(new KvWrite(Op.PUT, 0, 0, "lock", null, "free"));
         assertEquals(failed, apply(taken));
         assertEquals("free", store.get("lock"));
     }
@@ -63,9 +63,9 @@ class KvStoreTest {
         int dropped = 0;
         for (int k = 0; k < KvStore.MAX_SESSIONS + 20_000; k++) {
             long session = random.nextInt(4) == 0 ? 0 : 1 + random.nextInt(300);
-            Command command = k < KvStore.MAX_SESSIONS - 100 || random.nextInt(20) == 0
-                    ? Command.openSession()
-                    : new Command(
+            KvWrite command = k < KvStore.MAX_SESSIONS - 100 || random.nextInt(20) == 0
+                    ? KvWrite.openSession()
+                    : new KvWrite(
                             Op.DELETE,
                             session,
                             session == 0 ? 0 : 1 + random.nextInt(3),
@@ -73,7 +73,7 @@ class KvStoreTest {
                             null,
                             null);
             if (command.op() == Op.DELETE && random.nextBoolean()) {
-                command = new Command(Op.PUT, session, command.seq(), command.key(), null, "v" + k);
+                command = new KvWrite(Op.PUT, session, command.seq(), command.key(), null, "v" + k);
             }
             Entry entry = new Entry(1, command.encoded());
             CommandResult outcome = store.apply(++index, entry);
@@ -109,9 +109,9 @@ class KvStoreTest {
         }
         for (long entry = 1; entry <= 3_000; entry++) {
             long session = Math.max(1, entry - random.nextInt(30));
-            Command command = random.nextInt(3) == 0
-                    ? Command.openSession()
-                    : new Command(Op.PUT, session, 1 + random.nextInt(3), "k" + random.nextInt(5), null, "v" + entry);
+            KvWrite command = random.nextInt(3) == 0
+                    ? KvWrite.openSession()
+                    : new KvWrite(Op.PUT, session, 1 + random.nextInt(3), "k" + random.nextInt(5), null, "v" + entry);
             for (KvStore each : stores) {
                 each.apply(entry, new Entry(1, command.encoded()));
             }
@@ -135,15 +135,15 @@ class KvStoreTest {
     void digestIsEqualForEqualRows() {
         KvStore other = new KvStore();
         assertEquals(store.digest(), other.digest());
-        apply(new Command(Op.PUT, 0, 0, "a", null, "b"));
+        apply(new KvWrite(Op.PUT, 0, 0, "a", null, "b"));
         long digest = store.digest();
         other.load(1, Map.of("key ab", ""));
         assertNotEquals(digest, other.digest());
         other.load(1, Map.of("key a", "b"));
         assertEquals(digest, other.digest());
-        apply(new Command(Op.PUT, 0, 0, "a", null, "c"));
+        apply(new KvWrite(Op.PUT, 0, 0, "a", null, "c"));
         assertNotEquals(digest, store.digest());
-        apply(new Command(Op.DELETE, 0, 0, "a", null, null));
+        apply(new KvWrite(Op.DELETE, 0, 0, "a", null, null));
         assertEquals(new KvStore().digest(), store.digest());
     }
 
@@ -159,28 +159,28 @@ class KvStoreTest {
     void comparesAndSetsExistingAndMissingKeys() {
         assertEquals(
                 "{\"index\":1,\"changed\":false}",
-                apply(new Command(Op.CAS, 0, 0, "a", "1", "2")).json());
+                apply(new KvWrite(Op.CAS, 0, 0, "a", "1", "2")).json());
         assertEquals(
                 "{\"index\":2,\"changed\":true}",
-                apply(new Command(Op.CAS, 0, 0, "a", null, "2")).json());
+                apply(new KvWrite(Op.CAS, 0, 0, "a", null, "2")).json());
         assertEquals(
                 "{\"index\":3,\"changed\":false}",
-                apply(new Command(Op.CAS, 0, 0, "a", null, "3")).json());
+                apply(new KvWrite(Op.CAS, 0, 0, "a", null, "3")).json());
         assertEquals(
                 "{\"index\":4,\"changed\":true}",
-                apply(new Command(Op.CAS, 0, 0, "a", "2", null)).json());
+                apply(new KvWrite(Op.CAS, 0, 0, "a", "2", null)).json());
         assertNull(store.get("a"));
     }
 
     @Test
     void dropsLeastRecentlyUsedSession() {
         for (int k = 0; k < KvStore.MAX_SESSIONS; k++) {
-            apply(Command.openSession());
+            apply(KvWrite.openSession());
         }
-        assertEquals(200, apply(new Command(Op.PUT, 1, 1, "a", null, "1")).status());
-        apply(Command.openSession());
-        assertEquals(200, apply(new Command(Op.PUT, 1, 2, "a", null, "1")).status());
-        assertEquals(410, apply(new Command(Op.PUT, 2, 1, "a", null, "1")).status());
+        assertEquals(200, apply(new KvWrite(Op.PUT, 1, 1, "a", null, "1")).status());
+        apply(KvWrite.openSession());
+        assertEquals(200, apply(new KvWrite(Op.PUT, 1, 2, "a", null, "1")).status());
+        assertEquals(410, apply(new KvWrite(Op.PUT, 2, 1, "a", null, "1")).status());
     }
 
     @ParameterizedTest
@@ -205,14 +205,14 @@ class KvStoreTest {
                 "{\"op\":\"put\",\"key\":\"a\",\"value\":\"1\",\"more\":1}"
             })
     void refusesInvalidCommands(String json) {
-        assertThrows(IllegalArgumentException.class, () -> Command.parse(json.getBytes(StandardCharsets.UTF_8)));
+        assertThrows(IllegalArgumentException.class, () -> KvWrite.parse(json.getBytes(StandardCharsets.UTF_8)));
     }
 
     @Test
     void limitsCommandLength() {
-        Command most = new Command(Op.PUT, 0, 0, "a", null, "\u0001".repeat(676));
-        assertEquals(most, Command.parse(most.encoded().getBytes(StandardCharsets.UTF_8)));
-        assertThrows(IllegalArgumentException.class, () -> new Command(Op.PUT, 0, 0, "a", null, "\u0001".repeat(680)));
-        assertThrows(IllegalArgumentException.class, () -> new Command(Op.PUT, 0, 0, "k".repeat(257), null, ""));
+        KvWrite most = new KvWrite(Op.PUT, 0, 0, "a", null, "\u0001".repeat(676));
+        assertEquals(most, KvWrite.parse(most.encoded().getBytes(StandardCharsets.UTF_8)));
+        assertThrows(IllegalArgumentException.class, () -> new KvWrite(Op.PUT, 0, 0, "a", null, "\u0001".repeat(680)));
+        assertThrows(IllegalArgumentException.class, () -> new KvWrite(Op.PUT, 0, 0, "k".repeat(257), null, ""));
     }
 }

@@ -1,7 +1,7 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.core.DurableState;
 import java.util.Random;
 import org.checkerframework.checker.nullness.qual.Nullable;

@@ -1,14 +1,14 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Voters;
@@ -101,7 +101,7 @@ class EmptyNodeTest {
     private void write(int count) throws StoreException {
         for (int k = 0; k < count && !leader().isEmpty(); k++) {
             String key = "k" + (written.size() + 1) + "-" + starts + "-" + k;
-            Command put = new Command(Op.PUT, 0, 0, key, null, key);
+            KvWrite put = new KvWrite(Op.PUT, 0, 0, key, null, key);
             running.get(leader()).turn(List.of(new Input.Write(put, outcome -> {
                 if (outcome.status() == 200) {
                     written.add(key);

@@ -1,14 +1,14 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.NodeTrace;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.disk.TraceOptions;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.core.Config;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,13 +1,13 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.CommandResult;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Entry;
@@ -82,7 +82,7 @@ class LeaderTest {
     void reportsUnknownResultOfReplacedWrite() throws StoreException {
         elect("n1", "n1", "n2", "n3", "n4", "n5");
         List<Integer> results = new ArrayList<>();
-        Command put = new Command(Op.PUT, 0, 0, "a", null, "the write");
+        KvWrite put = new KvWrite(Op.PUT, 0, 0, "a", null, "the write");
         node("n1").turn(List.of(new Input.Write(put, outcome -> results.add(outcome.status()))));
         deliver("n1", "n2");
         network.clear();
@@ -141,7 +141,7 @@ class LeaderTest {
         int entries = 0;
         for (int turn = 0; turn < 100; turn++) {
             int before = entries(network).size();
-            Command put = new Command(Op.PUT, 0, 0, "k", null, String.valueOf(turn));
+            KvWrite put = new KvWrite(Op.PUT, 0, 0, "k", null, String.valueOf(turn));
             node("n1").turn(List.of(new Input.Write(put, outcome -> {})));
             entries += entries(network).size() - before;
             if (turn % 5 == 4) {
@@ -211,7 +211,7 @@ class LeaderTest {
         CommandResult add = changeVoters(List.of("n4"), List.of(), "n1", "n2", "n5");
         assertEquals(503, add.status());
         assertEquals("{\"error\":\"n4 does not respond: no voter was changed, try again\"}", add.json());
-        Command put = new Command(Op.PUT, 0, 0, "a", null, "still writes");
+        KvWrite put = new KvWrite(Op.PUT, 0, 0, "a", null, "still writes");
         assertEquals(
                 200,
                 request(reply -> new Input.Write(put, reply), "n1", "n2", "n5").status());

@@ -1,12 +1,12 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.CommandResult;
 import dev.checkedraft.core.Config;
 import java.util.ArrayList;
@@ -106,7 +106,7 @@ class LeasesTest {
                 Node asked = nodes.get(random.nextInt(IDS.size()));
                 if (random.nextInt(10) == 0) {
                     long value = ++written;
-                    Command put = new Command(Op.PUT, 0, 0, "k", null, String.valueOf(value));
+                    KvWrite put = new KvWrite(Op.PUT, 0, 0, "k", null, String.valueOf(value));
                     asked.inbox.add(new Input.Write(put, outcome -> {
                         if (outcome.status() == 200) {
                             acknowledged = Math.max(acknowledged, value);

@@ -1,14 +1,14 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.KvStore;
-import dev.checkedraft.cluster.snapshot.MemoryLimits;
+import dev.checkedraft.host.snapshot.MemoryLimits;
 import dev.checkedraft.core.Config;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ class MemoryLimitsTest {
 
     private int send(Op op, String key, String value) throws StoreException {
         List<Integer> statuses = new ArrayList<>();
-        Command command = new Command(op, 0, 0, key, null, value);
+        KvWrite command = new KvWrite(op, 0, 0, key, null, value);
         replica.turn(List.of(new Input.Write(command, result -> statuses.add(result.status()))));
         while (statuses.isEmpty()) {
             replica.turn(List.of());

@@ -1,11 +1,11 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.replica.Input.RaftMessage;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.replica.Input.RaftMessage;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.Message.AppendEntriesResponse;

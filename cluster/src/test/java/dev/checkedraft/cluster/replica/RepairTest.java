@@ -1,13 +1,13 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.HardState;
@@ -79,7 +79,7 @@ class RepairTest {
                 network.stream().filter(message -> message.to().equals(id)).forEach(inputs::add);
                 network.removeIf(message -> message.to().equals(id));
                 if (tick % 3 == 0) {
-                    Command put = new Command(Op.PUT, 0, 0, "old" + (1 + tick % 7), null, "v" + tick);
+                    KvWrite put = new KvWrite(Op.PUT, 0, 0, "old" + (1 + tick % 7), null, "v" + tick);
                     inputs.add(new Input.Write(put, outcome -> {}));
                 }
                 Replica replica = replicas.get(id);

@@ -1,19 +1,19 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.MemoryStore;
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.NodeTrace;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.disk.TraceOptions;
-import dev.checkedraft.cluster.disk.TraceReset;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.disk.TraceOptions;
+import dev.checkedraft.host.disk.TraceReset;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.Voters;
@@ -173,7 +173,7 @@ class ReplicasTest {
             throw new AssertionError("no leader");
         }
 
-        void request(int node, Command command) {
+        void request(int node, KvWrite command) {
             inboxes.get(node).add(new Input.Write(command, outcome -> answers.add(outcome.status() + outcome.json())));
         }
 
@@ -187,11 +187,11 @@ class ReplicasTest {
             for (int k = 0; k < turns; k++) {
                 int node = random.nextInt(IDS.size());
                 if (random.nextInt(12) == 0) {
-                    request(node, Command.openSession());
+                    request(node, KvWrite.openSession());
                 }
                 if (random.nextInt(4) == 0) {
                     String value = String.valueOf(k);
-                    request(node, new Command(Op.PUT, 0, 0, "k" + random.nextInt(3), null, value));
+                    request(node, new KvWrite(Op.PUT, 0, 0, "k" + random.nextInt(3), null, value));
                 }
                 if (random.nextInt(4) == 0) {
                     inboxes.get(node).add(new Input.Read("k0", outcome -> {}));
@@ -327,7 +327,7 @@ class ReplicasTest {
             if (turn == 20) {
                 cluster.sent.clear();
             }
-            cluster.request(leader, new Command(Op.PUT, 0, 0, "k", null, String.valueOf(turn)));
+            cluster.request(leader, new KvWrite(Op.PUT, 0, 0, "k", null, String.valueOf(turn)));
             cluster.turn(leader, 0);
             cluster.turn(other, 0);
             cluster.inboxes.get(silent).clear();

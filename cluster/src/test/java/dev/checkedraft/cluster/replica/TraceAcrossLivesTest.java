@@ -1,17 +1,17 @@
-package dev.checkedraft.cluster.replica;
+package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.NodeTrace;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.disk.TraceOptions;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.disk.TraceOptions;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.core.Config;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ class TraceAcrossLivesTest {
             for (int k = 0; k < 25; k++) {
                 replica.turn(List.of(new Input.Tick()));
             }
-            Command put = new Command(Op.PUT, 0, 0, "key", null, "value");
+            KvWrite put = new KvWrite(Op.PUT, 0, 0, "key", null, "value");
             replica.turn(List.of(new Input.Write(put, outcome -> {})));
             if (trace != null) {
                 trace.close();

@@ -3,7 +3,7 @@ package dev.checkedraft.cluster.server;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.replica.Metrics;
+import dev.checkedraft.host.replica.Metrics;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.PrematureChannelClosureException;

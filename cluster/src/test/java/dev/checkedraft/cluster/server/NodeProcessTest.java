@@ -7,7 +7,7 @@ import dev.checkedraft.cli.Main;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.NodeProcess;
-import dev.checkedraft.cluster.disk.NodeTrace;
+import dev.checkedraft.host.disk.NodeTrace;
 import dev.checkedraft.cluster.torture.FaultyNode;
 import dev.checkedraft.report.ExitCode;
 import java.io.IOException;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
-import dev.checkedraft.cluster.replica.Input;
-import dev.checkedraft.cluster.replica.Metrics;
+import dev.checkedraft.host.replica.Input;
+import dev.checkedraft.host.replica.Metrics;
 import dev.checkedraft.core.Message;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;

@@ -1,7 +1,7 @@
 package dev.checkedraft.cluster.server;
 
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.disk.TraceOptions;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.disk.TraceOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;

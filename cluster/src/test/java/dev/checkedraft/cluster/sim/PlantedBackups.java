@@ -1,11 +1,11 @@
 package dev.checkedraft.cluster.sim;
 
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.cluster.kv.KvStore;
-import dev.checkedraft.cluster.replica.Backup;
+import dev.checkedraft.host.replica.Backup;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.sim.ServerProvider;

@@ -1,7 +1,7 @@
 package dev.checkedraft.cluster.sim;
 
-import dev.checkedraft.cluster.disk.Store.Changes;
-import dev.checkedraft.cluster.disk.Store.Checkpoint;
+import dev.checkedraft.host.disk.Store.Changes;
+import dev.checkedraft.host.disk.Store.Checkpoint;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.sim.ServerProvider;

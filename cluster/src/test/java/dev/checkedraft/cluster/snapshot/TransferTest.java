@@ -1,14 +1,14 @@
-package dev.checkedraft.cluster.snapshot;
+package dev.checkedraft.host.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.kv.Command;
+import dev.checkedraft.cluster.kv.KvWrite;
 import dev.checkedraft.cluster.kv.KvStore;
-import dev.checkedraft.cluster.snapshot.SnapshotMessage.SnapshotPart;
-import dev.checkedraft.cluster.snapshot.SnapshotMessage.SnapshotTaken;
+import dev.checkedraft.host.snapshot.SnapshotMessage.SnapshotPart;
+import dev.checkedraft.host.snapshot.SnapshotMessage.SnapshotTaken;
 import dev.checkedraft.core.Config;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
@@ -112,7 +112,7 @@ class TransferTest {
         machine.apply(1, node.startElection().committed().get(0));
         for (int k = 2; k <= 20; k++) {
             machine.apply(
-                    k, node.propose(Command.openSession().encoded()).committed().get(0));
+                    k, node.propose(KvWrite.openSession().encoded()).committed().get(0));
         }
         RaftNode again = RaftNode.restart(config, node.durableState());
         assertNull(new Snapshots(again, machine, null, limits(0), notice -> {}).compact(peer -> true));
@@ -184,7 +184,7 @@ class TransferTest {
     /** The leader and c commit and apply new entries, up to this index. */
     private static void commit(RaftNode leader, KvStore machine, long last) {
         while (leader.lastIndex() < last) {
-            leader.append(Command.openSession().encoded());
+            leader.append(KvWrite.openSession().encoded());
         }
         List<Entry> committed = leader.step(new Message.AppendEntriesResponse(1, "c", "a", true, last))
                 .committed();

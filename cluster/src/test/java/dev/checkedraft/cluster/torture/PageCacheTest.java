@@ -3,10 +3,10 @@ package dev.checkedraft.cluster.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.SqliteStore;
-import dev.checkedraft.cluster.disk.Store.Changes;
-import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store.Changes;
+import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;

@@ -3,7 +3,7 @@ package dev.checkedraft.cluster.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.cluster.disk.StoreException;
+import dev.checkedraft.host.disk.StoreException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,20 +3,20 @@ package dev.checkedraft.cluster.torture;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cluster.KvClient.KvResponse;
-import dev.checkedraft.cluster.disk.NodeIdentity;
-import dev.checkedraft.cluster.disk.NodeTrace;
-import dev.checkedraft.cluster.disk.Store;
-import dev.checkedraft.cluster.disk.StoreException;
-import dev.checkedraft.cluster.disk.TraceOptions;
-import dev.checkedraft.cluster.kv.Command;
-import dev.checkedraft.cluster.kv.Command.Op;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.disk.TraceOptions;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.cluster.kv.CommandResult;
 import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.cluster.kv.RowComparison;
-import dev.checkedraft.cluster.replica.Input;
-import dev.checkedraft.cluster.replica.Metrics;
-import dev.checkedraft.cluster.replica.Replica;
-import dev.checkedraft.cluster.snapshot.SnapshotMessage.SnapshotPart;
+import dev.checkedraft.host.replica.Input;
+import dev.checkedraft.host.replica.Metrics;
+import dev.checkedraft.host.replica.Replica;
+import dev.checkedraft.host.snapshot.SnapshotMessage.SnapshotPart;
 import dev.checkedraft.cluster.torture.Operation.Kind;
 import dev.checkedraft.cluster.torture.ProcessFaults.Violation;
 import dev.checkedraft.core.Config;
@@ -353,12 +353,12 @@ final class TortureSimulation {
             if (now.kind() == Kind.GET) {
                 inbox(asks).add(new Input.Read(key, outcome -> answered(now, outcome)));
             } else if (session == 0) {
-                inbox(asks).add(new Input.Write(Command.openSession(), this::sessionOpened));
+                inbox(asks).add(new Input.Write(KvWrite.openSession(), this::sessionOpened));
             } else {
                 Op op = Op.valueOf(now.kind().name());
                 inbox(asks)
                         .add(new Input.Write(
-                                new Command(op, session, seq, key, now.expect(), now.value()),
+                                new KvWrite(op, session, seq, key, now.expect(), now.value()),
                                 outcome -> answered(now, outcome)));
             }
         }

@@ -53,18 +53,18 @@ final class SpecCoverage {
                 + " does not grow with the log:</p>\n" + listing("RaftTrace");
     }
 
-    private Table table() {
+    private TextTable table() {
         Map<String, List<Long>> byDefinition = new LinkedHashMap<>();
         evidence.branches()
                 .forEach((branch, count) -> byDefinition
                         .computeIfAbsent(branch.operator().replaceFirst("!.*", ""), name -> new ArrayList<>())
                         .add(count));
         events.keySet().forEach(action -> byDefinition.putIfAbsent(action, List.of()));
-        Table table = new Table("Definition", "Events", "Branches", "Taken");
+        TextTable table = new TextTable("Definition", "Events", "Branches", "Taken");
         byDefinition.forEach((name, counts) -> {
             long some = counts.stream().filter(count -> count > 0).count();
             Object of = events.containsKey(name) ? events.get(name) : "";
-            table.row(name, of, counts.size(), some == counts.size() ? Table.result(true, "all") : some);
+            table.row(name, of, counts.size(), some == counts.size() ? TextTable.result(true, "all") : some);
         });
         return table;
     }

@@ -32,9 +32,9 @@ public final class Summary {
     private boolean isPartMissing = false;
     private final List<String> failures = new ArrayList<>();
     private final List<String> pictures = new ArrayList<>();
-    private final Table models = new Table("Model", "States generated", "Distinct", "Depth", "Seconds", "Result");
+    private final TextTable models = new TextTable("Model", "States generated", "Distinct", "Depth", "Seconds", "Result");
     private final StringBuilder proofs = new StringBuilder();
-    private final Table explorations = new Table(
+    private final TextTable explorations = new TextTable(
             "Servers",
             "Terms",
             "Entries",
@@ -44,9 +44,9 @@ public final class Summary {
             "Steps of a server",
             "Seconds",
             "Result");
-    private final Table parts =
-            new Table("Part", "Runs", "First seed", "Events replayed", "Diverged or unsafe", "Seconds", "Slowest run");
-    private final Table milestones = new Table("Situation", "Times");
+    private final TextTable parts =
+            new TextTable("Part", "Runs", "First seed", "Events replayed", "Diverged or unsafe", "Seconds", "Slowest run");
+    private final TextTable milestones = new TextTable("Situation", "Times");
     private @Nullable Evidence evidence;
 
     /**
@@ -62,7 +62,7 @@ public final class Summary {
                 result.distinct(),
                 result.depth(),
                 result.seconds(),
-                Table.result(difference == null, difference == null ? "holds" : "not as expected"));
+                TextTable.result(difference == null, difference == null ? "holds" : "not as expected"));
         if (difference == null) {
             return;
         }
@@ -91,13 +91,13 @@ public final class Summary {
         ProofTable proof = ProofTable.of(verdicts);
         List<String> head = new ArrayList<>(List.of("Claim"));
         head.addAll(proof.columns());
-        Table table = new Table(head.toArray(new String[0]));
+        TextTable table = new TextTable(head.toArray(new String[0]));
         proof.rows().forEach((claim, cells) -> {
             List<Object> row = new ArrayList<>(List.of(claim));
             for (String column : proof.columns()) {
                 String cell = cells.getOrDefault(column, "");
                 boolean isUnproved = cell.equals("OPEN") || cell.equals("LIMIT");
-                row.add(isUnproved ? Table.result(false, cell) : Table.number(cell));
+                row.add(isUnproved ? TextTable.result(false, cell) : TextTable.number(cell));
             }
             table.row(row.toArray());
         });
@@ -126,7 +126,7 @@ public final class Summary {
                 found.transitions(),
                 found.localSteps(),
                 found.seconds(),
-                Table.result(holds, holds ? "every state is safe" : "FAILED"));
+                TextTable.result(holds, holds ? "every state is safe" : "FAILED"));
         if (violation != null) {
             failure(
                     "The core: a schedule of " + bounds.nodes() + " servers",
@@ -145,7 +145,7 @@ public final class Summary {
                     Locale.ROOT, "%s, seed %d: %,d events in %.2f s", part, slow.seed(), slow.events(), slow.seconds());
             String again = "To run it again: " + ShellCommand.raft() + " verify --part " + part + " --seed "
                     + slow.seed() + " --runs 1";
-            link = Table.link("slow-" + part, "seed " + slow.seed());
+            link = TextTable.link("slow-" + part, "seed " + slow.seed());
             AtomicFile.Content trace = out -> CheckedRuns.writeTrace(slow.plan(), out);
             pictures.add("<h3 id=\"slow-" + part + "\">" + title + "</h3>\n"
                     + frame(title, new FoundRun(part + ", seed " + slow.seed(), List.of(again), trace)));
@@ -153,9 +153,9 @@ public final class Summary {
         parts.row(
                 part,
                 runs.runs(),
-                Table.number(Long.toString(runs.seed())),
+                TextTable.number(Long.toString(runs.seed())),
                 runs.evidence().events(),
-                Table.result(
+                TextTable.result(
                         runs.failed().isEmpty(), Integer.toString(runs.failed().size())),
                 runs.seconds(),
                 link);

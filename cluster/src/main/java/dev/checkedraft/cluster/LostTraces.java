@@ -1,0 +1,128 @@
+package dev.checkedraft.cluster;
+
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.trace.LogSize;
+import dev.checkedraft.trace.TraceAction;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceLimits;
+import dev.checkedraft.trace.TraceReader;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Finds out whether the traces of a cluster lack steps, because a node's disk was replaced or its trace has ended.
+ * Validating them would report a divergence that is none, or accept a run that it has not seen.
+ */
+final class LostTraces {
+    private LostTraces() {}
+
+    static String lost(Path directory) {
+        return directory + " no longer has the trace of its earlier steps, as after a change of its disk";
+    }
+
+    static String ended(Path directory) {
+        return "the trace in " + directory + " has ended, because a node ran without one or reached --trace-limit";
+    }
+
+    /** Describes a gap in the traces of nodes that do not run yet; null if there is none. */
+    static @Nullable String before(List<Path> directories) {
+        try {
+            return gap(directories);
+        } catch (IOException e) {
+            return null; // the node repairs its trace, or the validation says what is wrong with it
+        }
+    }
+
+    private static @Nullable String gap(List<Path> directories) throws IOException {
+        for (Path directory : directories) {
+            if (NodeTrace.hasEnded(directory)) {
+                return ended(directory);
+            }
+        }
+        for (Path directory : directories) {
+            if (hasJoined(directory)) {
+                for (Path other : directories) {
+                    if (beginsElsewhere(directory, other)) {
+                        return "the trace in " + directory + " does not begin in the same state as that in " + other;
+                    } else if (hasMessageOfLostTrace(other, directory)) {
+                        return lost(directory);
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    /** Whether a node has no steps yet, or began with the state that a leader sent it: it may be new, or its disk. */
+    private static boolean hasJoined(Path directory) throws IOException {
+        TraceEvent first = find(directory, event -> true);
+        Map<String, Object> message = first == null ? null : first.msg();
+        return first == null
+                || first.action() == TraceAction.LOSE_DISK
+                || (message != null && message.get("entries") instanceof LogSize);
+    }
+
+    /** Whether another trace began at a restore or with {@code --new-traces}, and this one did not. */
+    private static boolean beginsElsewhere(Path directory, Path other) throws IOException {
+        Map<String, Map<String, Object>> theirs = initialState(other);
+        return !theirs.isEmpty() && !theirs.equals(initialState(directory));
+    }
+
+    /** Whether the first message that a node has received from another is one that the other's trace does not send. */
+    private static boolean hasMessageOfLostTrace(Path receiver, Path sender) throws IOException {
+        String name = String.valueOf(sender.getFileName());
+        TraceEvent received = receiver.equals(sender)
+                ? null
+                : find(receiver, event -> name.equals(fields(event.msg()).get("from")));
+        if (received == null) {
+            return false;
+        }
+        Map<String, Object> message = fields(received.msg());
+        return find(sender, event -> describes(event.sent(), message) || describes(event.msg(), message)) == null;
+    }
+
+    private static boolean describes(@Nullable Map<String, Object> fields, Map<String, Object> message) {
+        // The same entries may be listed in one trace, and counted in the other.
+        return fields != null
+                && fields.entrySet().stream()
+                        .allMatch(field -> field.getKey().equals("entries")
+                                || message.entrySet().contains(field));
+    }
+
+    private static Map<String, Object> fields(@Nullable Map<String, Object> message) {
+        return message == null ? Map.of() : message;
+    }
+
+    private static Map<String, Map<String, Object>> initialState(Path directory) throws IOException {
+        try (TraceReader reader = open(directory)) {
+            return reader == null ? Map.of() : reader.header().initial();
+        }
+    }
+
+    private static @Nullable TraceEvent find(Path directory, Predicate<TraceEvent> wanted) throws IOException {
+        try (TraceReader reader = open(directory)) {
+            if (reader == null) {
+                return null;
+            }
+            TraceEvent event = reader.next();
+            while (event != null && !wanted.test(event)) {
+                event = reader.next();
+            }
+            return event;
+        }
+    }
+
+    /** Opens the trace of a node; null if it has none. */
+    private static @Nullable TraceReader open(Path directory) throws IOException {
+        Path first = directory.resolve(NodeTrace.file(1));
+        return Files.exists(first) && Files.size(first) > 0
+                ? TraceReader.open(
+                        new TraceParts(directory, () -> true, gap -> {}), first.toString(), TraceLimits.DEFAULT)
+                : null;
+    }
+}

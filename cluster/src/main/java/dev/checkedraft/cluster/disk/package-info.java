@@ -1,6 +1,0 @@
-/**
- * A node's durable state: term, vote, log, state machine and trace.
- *
- * <p>Internal: see API.md.
- */
-package dev.checkedraft.cluster.disk;

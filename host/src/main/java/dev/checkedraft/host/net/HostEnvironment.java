@@ -1,0 +1,26 @@
+package dev.checkedraft.host.net;
+
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.replica.Seams;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import java.nio.file.Path;
+
+/** The parts of a host that tests replace. The defaults are those for production. */
+public interface HostEnvironment extends Seams {
+    default Store openStore(Path data, NodeIdentity owner) throws StoreException {
+        return SqliteStore.open(data, owner);
+    }
+
+    /** The limits for a node that may use so many bytes of the heap. */
+    default MemoryLimits limits(long memory) {
+        return MemoryLimits.of(memory);
+    }
+
+    /** The clock of the connections. */
+    default long connectionTime() {
+        return System.nanoTime();
+    }
+}

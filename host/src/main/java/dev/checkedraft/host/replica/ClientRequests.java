@@ -1,0 +1,166 @@
+package dev.checkedraft.host.replica;
+
+import dev.checkedraft.host.message.PeerMessage.Forward;
+import dev.checkedraft.host.message.PeerMessage.Reply;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.table.RequestId;
+import dev.checkedraft.host.table.Result;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * The writes and reads that clients have given to this node. It forwards each to the leader, which may be this node, until
+ * it is answered.
+ *
+ * <p>A write takes effect at most once, however often it is forwarded. Each attempt names a term, and the leader of that
+ * term appends it at most once ({@link LeaderRequests}). The next attempt begins only when this node has applied an entry
+ * of a later term, and has not met the write on its way there. Terms never fall in the log, so the earlier attempt can then
+ * never be committed.
+ */
+final class ClientRequests {
+    /** After so many ticks, a request or its reply counts as lost. Each further wait is twice as long. */
+    private static final int RESEND_TICKS = 10;
+
+    /** How many characters are forwarded to a peer in one tick, so that the server's packets still get through. */
+    private static final int MAX_CHARACTERS_PER_TICK = 1 << 20;
+
+    private static final class Request {
+        final RequestId id;
+        final boolean isWrite;
+        final String text;
+        final Consumer<Result> reply;
+        int age = 0;
+
+        /** The term of its attempt; 0 if none is under way. */
+        long term = 0;
+
+        long resendAt = 0;
+        long resendTicks = 0;
+
+        /** Whether a snapshot has replaced entries among which it may have been. */
+        boolean mayBeInSnapshot = false;
+
+        Request(RequestId id, boolean isWrite, String text, Consumer<Result> reply) {
+            this.id = id;
+            this.isWrite = isWrite;
+            this.text = text;
+            this.reply = reply;
+        }
+    }
+
+    private final NodeSettings settings;
+    private final Consumer<Forward> forwards;
+
+    /** By number, in their order. */
+    private final Map<Long, Request> open = new LinkedHashMap<>();
+
+    /** Those that may have to be forwarded in this turn. */
+    private List<Request> due = new ArrayList<>();
+
+    private long lastNumber = 0;
+    private long tick = 0;
+    private int forwardedCharacters = 0;
+
+    ClientRequests(NodeSettings settings, Consumer<Forward> forwards) {
+        this.settings = settings;
+        this.forwards = forwards;
+    }
+
+    void add(Input.Write write) {
+        RequestId id = new RequestId(settings.start(), ++lastNumber);
+        add(new Request(id, true, write.proposal().entry(id), write.reply()));
+    }
+
+    void add(Input.Read read) {
+        add(new Request(new RequestId(settings.start(), ++lastNumber), false, read.question(), read.reply()));
+    }
+
+    private void add(Request request) {
+        open.put(request.id.number(), request);
+        due.add(request);
+    }
+
+    /** @param isApplying whether committed commands wait. A request may be among them, so that time does not count */
+    void tick(boolean isApplying) {
+        tick++;
+        forwardedCharacters = 0;
+        due = new ArrayList<>(open.values());
+        for (Request request : due) {
+            if (!isApplying && ++request.age > settings.timeoutTicks()) {
+                finish(request, timedOut(request));
+            }
+        }
+    }
+
+    private static Result timedOut(Request request) {
+        return request.isWrite && request.term != 0
+                ? Result.failed(Reason.UNKNOWN, "not decided in time")
+                : Result.failed(Reason.BUSY, "no leader has answered in time, try again");
+    }
+
+    boolean hasDue() {
+        return !due.isEmpty();
+    }
+
+    /** @param appliedTerm at most the term of the last entry that this node has applied */
+    void forward(@Nullable String leader, long term, long appliedTerm) {
+        List<Request> requests = due;
+        due = new ArrayList<>();
+        for (Request request : requests) {
+            boolean isLost = request.isWrite
+                    ? request.term < appliedTerm && !request.mayBeInSnapshot
+                    : request.term != term;
+            if (isLost) {
+                request.term = 0;
+            }
+            boolean isDue = request.term == 0 || (request.term == term && tick >= request.resendAt);
+            boolean hasRoom = forwardedCharacters < MAX_CHARACTERS_PER_TICK || settings.id().equals(leader);
+            if (leader != null && isDue && hasRoom && open.containsKey(request.id.number())) {
+                forward(request, leader, term);
+            }
+        }
+    }
+
+    private void forward(Request request, String leader, long term) {
+        request.resendTicks = request.term == 0 ? RESEND_TICKS : 2 * request.resendTicks;
+        request.resendAt = tick + request.resendTicks;
+        request.term = term;
+        forwardedCharacters += leader.equals(settings.id()) ? 0 : request.text.length();
+        long oldestOpen = open.keySet().iterator().next();
+        forwards.accept(new Forward(settings.id(), leader, term, request.id, oldestOpen, request.isWrite, request.text));
+    }
+
+    /** A refusal says nothing about another attempt than its own. */
+    void handle(Reply reply) {
+        Request request = named(reply.id());
+        if (request != null && request.term == reply.term()) {
+            finish(request, reply.result());
+        }
+    }
+
+    /** Answers the write that this node has applied, if it is one of its own. */
+    void applied(RequestId id, Result result) {
+        Request request = named(id);
+        if (request != null) {
+            finish(request, result);
+        }
+    }
+
+    /** From now on, only the leader that has taken a write can say what has become of it. */
+    void snapshotRestored() {
+        open.values().forEach(request -> request.mayBeInSnapshot |= request.term != 0);
+    }
+
+    private @Nullable Request named(RequestId id) {
+        return id.start() == settings.start() ? open.get(id.number()) : null;
+    }
+
+    private void finish(Request request, Result result) {
+        open.remove(request.id.number());
+        request.reply.accept(result);
+    }
+}

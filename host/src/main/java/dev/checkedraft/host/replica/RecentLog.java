@@ -1,0 +1,60 @@
+package dev.checkedraft.host.replica;
+
+import dev.checkedraft.server.LogEntry;
+import dev.checkedraft.server.Save;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** What a node remembers of its Saves: the vote, the last entries, and where terms begin. */
+final class RecentLog {
+    /** How many entries the status shows. */
+    private static final int SHOWN = 8;
+
+    private final Deque<LogEntry> last = new ArrayDeque<>();
+
+    /** For the first index of each term, that term. */
+    private final NavigableMap<Long, Long> terms = new TreeMap<>();
+
+    private @Nullable String votedFor = null;
+
+    void saved(Save save) {
+        votedFor = save.votedFor();
+        last.removeIf(entry -> entry.index() >= save.from() || entry.index() < save.firstIndex());
+        terms.tailMap(save.from(), true).clear();
+        for (LogEntry entry : save.entries()) {
+            if (entry.term() != termUpTo(entry.index())) {
+                terms.put(entry.index(), entry.term());
+            }
+            last.addLast(entry);
+            if (last.size() > SHOWN) {
+                last.removeFirst();
+            }
+        }
+    }
+
+    /** Forgets the entries that a snapshot has replaced: they need not have been committed. */
+    void installed() {
+        last.clear();
+        terms.clear();
+    }
+
+    /** The term of the entry at this index, or a lower one if the node has not saved that entry. */
+    long termUpTo(long index) {
+        Map.Entry<Long, Long> term = terms.floorEntry(index);
+        return term == null ? 0 : term.getValue();
+    }
+
+    @Nullable
+    String votedFor() {
+        return votedFor;
+    }
+
+    List<LogEntry> lastEntries() {
+        return List.copyOf(last);
+    }
+}

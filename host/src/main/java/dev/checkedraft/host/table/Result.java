@@ -1,0 +1,26 @@
+package dev.checkedraft.host.table;
+
+import dev.checkedraft.host.service.RaftException.Reason;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * How a request has ended.
+ *
+ * @param reason why it has failed; null if it is done
+ * @param text the reply, or what is wrong
+ * @param leader the node to ask instead; null if there is none
+ */
+public record Result(@Nullable Reason reason, String text, @Nullable String leader) {
+    public static Result done(String reply) {
+        return new Result(null, reply, null);
+    }
+
+    public static Result failed(Reason reason, String problem) {
+        return new Result(reason, problem, null);
+    }
+
+    public static Result notLeader(@Nullable String leader) {
+        String problem = leader == null ? "this node knows no leader, try again" : "ask the leader, " + leader;
+        return new Result(Reason.NOT_LEADER, problem, leader);
+    }
+}

@@ -1,0 +1,92 @@
+package dev.checkedraft.host.table;
+
+import dev.checkedraft.host.service.Rejection;
+import dev.checkedraft.host.service.Table;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.SortedMap;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The rows of the service, as one call of its state machine sees them. Its changes can be undone. */
+final class ServiceTable implements Table {
+    /** Begins the name of each such row, so that the service cannot reach the host's own. */
+    static final String PREFIX = "key ";
+
+    private static final int MAX_CHANGED_ROWS = 50_000;
+    private static final long MAX_WRITTEN_CHARACTERS = 16_000_000;
+
+    private final NodeRows rows;
+    private final long index;
+    private boolean mayChange;
+
+    /** What the changed rows were before this call. */
+    private final Map<String, @Nullable String> before = new HashMap<>();
+
+    private long writtenCharacters = 0;
+
+    ServiceTable(NodeRows rows, long index, boolean mayChange) {
+        this.rows = rows;
+        this.index = index;
+        this.mayChange = mayChange;
+    }
+
+    @Override
+    public @Nullable String get(String name) {
+        return rows.get(PREFIX.concat(name));
+    }
+
+    @Override
+    public void put(String name, String text) {
+        int length = name.length() + text.length();
+        check(length > MAX_LENGTH ? Texts.tooLong(length) : Texts.problem(name));
+        check(Texts.problem(text));
+        writtenCharacters += length;
+        change(name, text);
+    }
+
+    private static void check(@Nullable String problem) {
+        if (problem != null) {
+            throw new Rejection("cannot keep a row: " + problem);
+        }
+    }
+
+    @Override
+    public void remove(String name) {
+        change(name, null);
+    }
+
+    private void change(String name, @Nullable String text) {
+        if (!mayChange) {
+            throw new IllegalStateException("only apply may change the table, and only until it returns");
+        }
+        String row = PREFIX.concat(name);
+        boolean isFirst = !before.containsKey(row);
+        if ((isFirst && before.size() == MAX_CHANGED_ROWS) || writtenCharacters > MAX_WRITTEN_CHARACTERS) {
+            throw new Rejection("expected a command that changes at most " + MAX_CHANGED_ROWS + " rows and writes at most "
+                    + MAX_WRITTEN_CHARACTERS + " characters: split it");
+        }
+        String old = rows.set(row, text);
+        if (isFirst) {
+            before.put(row, old);
+        }
+    }
+
+    @Override
+    public SortedMap<String, String> startingWith(String prefix) {
+        return rows.startingWith(PREFIX.concat(prefix), PREFIX.length());
+    }
+
+    @Override
+    public long index() {
+        return index;
+    }
+
+    void undo() {
+        before.forEach(rows::set);
+    }
+
+    /** Ends the call. */
+    void close() {
+        mayChange = false;
+    }
+}
