@@ -1,0 +1,72 @@
+package dev.checkedraft.host.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.host.replica.TestCluster.Request;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.service.Table;
+import dev.checkedraft.host.table.Result;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** No turn takes so long that heartbeats stop: neither for slow commands, nor for many changed rows. */
+class SlowApplyTest {
+    private static final long FIVE_MILLIS = 5_000_000;
+
+    private TestCluster cluster;
+
+    @Test
+    void turnAppliesOnlyForPartOfATickAndFurtherWritesAreRefused() {
+        cluster = new TestCluster("a", id -> new Appender() {
+            @Override
+            public String apply(String command, Table table) {
+                cluster.now += FIVE_MILLIS;
+                return super.apply(command, table);
+            }
+        });
+        long begun = cluster.start().now;
+        List<Request> burst = cluster.burst("a", Collections.nCopies(1500, "x"));
+        assertTrue(cluster.now - begun < NodeSettings.TICK.toNanos());
+        Request read = cluster.read("a", "");
+        cluster.run(25);
+        assertEquals(Reason.BUSY, cluster.write("a", "y").result.reason());
+        assertEquals(Result.done("x".repeat(1500)), cluster.await(read));
+        assertTrue(burst.stream().allMatch(write -> write.result.reason() == null));
+    }
+
+    @Test
+    void changedRowsAreSavedInSmallSteps() {
+        cluster = new TestCluster("a", id -> new Appender() {
+            @Override
+            public String apply(String command, Table table) {
+                for (int k = 0; k < 1000; k++) {
+                    table.put(table.index() + " " + k, "");
+                }
+                return "";
+            }
+        });
+        Request last = cluster.start().burst("a", Collections.nCopies(50, "x")).get(49);
+        cluster.runUntil(() -> {
+            assertTrue(cluster.node("a").state().rows().changedRows() < 10_000);
+            return last.result != null;
+        });
+        assertEquals(50_000, cluster.node("a").status().rows());
+    }
+
+    @Test
+    void longCommandsAreCompactedAlthoughTheyAreFew() {
+        cluster = new TestCluster("a", id -> new Appender() {
+            @Override
+            public String apply(String command, Table table) {
+                return "";
+            }
+        });
+        cluster.start();
+        for (int k = 0; k < 200; k++) {
+            cluster.await(cluster.write("a", "x".repeat(60_000)));
+        }
+        assertTrue(cluster.store("a").state().entries().size() * 60_000L <= 2.1 * cluster.limits.tailBytes());
+    }
+}
