@@ -136,7 +136,10 @@ public final class SafetyChecker implements StepChecker {
      * Lets a node forget its term and vote. Until it reports a whole new log, the lost one still counts, as that of a node
      * which is down: its acknowledgements do, too.
      */
+    @Override
     public void loseDisk(int node) {
+        durable[node] = HardState.INITIAL;
+        applied[node] = 0;
         last[node] = Observation.restarted(node, 0L, null);
     }
 

@@ -12,4 +12,7 @@ public interface StepChecker {
      * @throws SafetyViolation if a property no longer holds; the checker must not be used after that
      */
     void check(long step, Observation seen);
+
+    /** Notes that a node has restarted on a new disk, in place of an observation of that restart. */
+    default void loseDisk(int node) {}
 }

@@ -77,7 +77,23 @@ public enum Milestone {
     /** After the faults ended, the cluster settled and kept its leader. */
     RECOVERY("recoveries after all faults"),
     /** A cluster was restored from a server's backup, and served old and new clients. */
-    RESTORED("clusters restored from a backup");
+    RESTORED("clusters restored from a backup"),
+    /** A server's term was lower after its disk was replaced than before. */
+    TERM_WENT_BACK("terms that went back with a replaced disk"),
+    /** A server with an empty disk found out that all others are empty, too. */
+    NEW_CLUSTER("empty servers that found their cluster new"),
+    /** A write that a client gave to a follower was carried out. */
+    WRITE_FORWARDED("writes answered through followers"),
+    /** A read that a client gave to a follower was answered. */
+    READ_FORWARDED("reads answered through followers"),
+    /** A server forwarded a write that it had given to the leader of an earlier term. */
+    WRITE_FORWARDED_AGAIN("writes forwarded again in a later term"),
+    /** A write was refused, so that it must never be applied. */
+    WRITE_REFUSED("writes refused"),
+    /** A state machine rejected a command after it had changed rows. */
+    WRITE_UNDONE("writes rejected and undone"),
+    /** A server's turn ended before it had applied all committed entries. */
+    PARTIAL_TURN("turns that left entries to apply");
 
     private final String label;
 

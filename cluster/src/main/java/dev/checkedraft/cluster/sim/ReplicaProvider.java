@@ -24,6 +24,9 @@ public final class ReplicaProvider implements ServerProvider {
     /** The option for runs in which disks are replaced. */
     static final String NEW_DISKS = "new-disks";
 
+    /** The option for runs whose nodes have to find out that their cluster is new. */
+    static final String EMPTY = "empty";
+
     @Override
     public String option() {
         return OPTION;
@@ -38,10 +41,9 @@ public final class ReplicaProvider implements ServerProvider {
         SimulatedClients clients = new SimulatedClients(setup.options().contains(LOST_KEYS));
         Backups backups = new Backups(reader, clients);
         List<ReplicaDisk> disks = new ArrayList<>();
-        List<ReplicaDisk> replaceable = setup.options().contains(NEW_DISKS) ? disks : List.of();
         for (int node = 1; node <= setup.nodes(); node++) {
             NodeFiles files = setup.options().contains(FILES) ? new NodeFiles(sink) : null;
-            disks.add(new ReplicaDisk(setup.config(node), clients, backups, replaceable, files));
+            disks.add(new ReplicaDisk(setup, node, clients, backups, disks, files));
         }
         return node -> disks.get(node - 1);
     }

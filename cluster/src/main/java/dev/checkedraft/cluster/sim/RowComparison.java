@@ -1,6 +1,6 @@
 package dev.checkedraft.cluster.sim;
 
-import dev.checkedraft.cluster.kv.KvStore;
+import dev.checkedraft.host.table.ReplicatedState;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
@@ -14,36 +14,36 @@ public final class RowComparison {
     /** By the index of the last applied entry, the digest of the first node that reached it. */
     private final TreeMap<Long, NodeDigest> digests = new TreeMap<>();
 
-    private final Map<String, KvStore> stores = new HashMap<>();
+    private final Map<String, ReplicatedState> states = new HashMap<>();
 
     private record NodeDigest(String node, long digest) {}
 
     /**
-     * Compares a node's store with that of the first node that had applied the same entries. Call this after each turn
+     * Compares a node's state with that of the first node that had applied the same entries. Call this after each turn
      * of a node. Returns a description of the difference; empty if there is none.
      */
-    public String check(String node, KvStore store) {
-        stores.put(node, store);
-        NodeDigest first = digests.putIfAbsent(store.applied(), new NodeDigest(node, store.digest()));
+    public String check(String node, ReplicatedState state) {
+        states.put(node, state);
+        NodeDigest first = digests.putIfAbsent(state.applied(), new NodeDigest(node, state.rows().digest()));
         if (digests.size() > MAX_DIGESTS) {
             digests.pollFirstEntry();
         }
-        if (first == null || first.digest == store.digest()) {
+        if (first == null || first.digest == state.rows().digest()) {
             return "";
         }
         if (first.node.equals(node)) {
-            return node + " has other keys or sessions after " + store.applied() + " entries than it had before:"
+            return node + " has other keys or sessions after " + state.applied() + " entries than it had before:"
                     + " it has applied entries twice, skipped some, or loaded another state";
         }
-        KvStore other = stores.getOrDefault(first.node, store);
-        return node + " and " + first.node + " have applied " + store.applied() + " entries, and differ: "
-                + difference(store.rows(), other.rows());
+        ReplicatedState other = states.getOrDefault(first.node, state);
+        return node + " and " + first.node + " have applied " + state.applied() + " entries, and differ: "
+                + difference(state.rows().all(), other.rows().all());
     }
 
-    /** Whether a store is known to be equal to that of the first node that had applied the same entries. */
-    public boolean isEqual(KvStore store) {
-        NodeDigest first = digests.get(store.applied());
-        return first != null && first.digest == store.digest();
+    /** Whether a state is known to be equal to that of the first node that had applied the same entries. */
+    public boolean isEqual(ReplicatedState state) {
+        NodeDigest first = digests.get(state.applied());
+        return first != null && first.digest == state.rows().digest();
     }
 
     /** Describes the first row that differs now. The other node may have applied more entries since. */

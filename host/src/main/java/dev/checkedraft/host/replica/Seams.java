@@ -3,6 +3,7 @@ package dev.checkedraft.host.replica;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.table.Sessions;
 import dev.checkedraft.server.ServerBuilder;
+import dev.checkedraft.server.StepObserver;
 
 /** The parts of a replica that the simulator and torture replace. The defaults are those for production. */
 public interface Seams {
@@ -18,6 +19,11 @@ public interface Seams {
 
     /** Changes the settings of the next server, after a tracer has been attached. */
     default void adjust(ServerBuilder builder) {}
+
+    /** The observer of the next server. It must pass all on to the tracer, which does nothing if there is no trace. */
+    default StepObserver observer(StepObserver tracer) {
+        return tracer;
+    }
 
     /** Whether a leader makes sure that it still leads before it answers a read. Anything else is a fault. */
     default boolean confirmsReads() {

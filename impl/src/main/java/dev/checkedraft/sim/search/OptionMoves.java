@@ -16,6 +16,7 @@ import dev.checkedraft.schedule.NodeIds;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Short sequences of decisions that lead to states in which bugs of options and snapshots tend to show: a read from a
@@ -30,10 +31,14 @@ final class OptionMoves {
     private final Rng rng;
     private final int nodes;
 
+    /** Null if only leaders take requests. */
+    private final @Nullable ForwardingMoves forwarding;
+
     OptionMoves(RandomSchedules run) {
         this.run = run;
         this.rng = run.rng;
         this.nodes = run.cluster.setup().nodes();
+        this.forwarding = run.cluster.setup().options().contains(RunPart.NODE) ? new ForwardingMoves(run) : null;
     }
 
     /** Makes a random move. */
@@ -41,6 +46,10 @@ final class OptionMoves {
         int leader = oldestLeader();
         if (run.cluster.setup().options().contains(RunPart.LOST_KEYS) && rng.chance(0.3)) {
             compareKeysAfterRestart(leader);
+            return;
+        }
+        if (forwarding != null && rng.chance(0.4)) {
+            forwarding.move(leader);
             return;
         }
         switch (rng.below(10)) {
@@ -93,7 +102,7 @@ final class OptionMoves {
         if (leader == 0 || nodes < 3) {
             return;
         }
-        int next = successor(leader);
+        int next = run.anyOther(leader);
         int ally = run.anyOther(leader);
         boolean hasAlly = nodes > 4 && ally != next && rng.chance(0.5);
         boolean answersLate = rng.chance(0.5);
@@ -167,7 +176,7 @@ final class OptionMoves {
 
     /** A leader that was cut off has entries that no other node gets, and the next leader has compacted its log. */
     private void returnAfterLeading(int leader) {
-        int next = successor(leader);
+        int next = run.anyOther(leader);
         run.step(new Partition(List.of(leader)));
         for (int k = rng.below(5); k >= 0; k--) {
             run.input(new Propose(leader, "lost"));
@@ -205,14 +214,7 @@ final class OptionMoves {
         if (rng.chance(0.7)) {
             elect(1);
         }
-        for (int tick = 0; tick < CALM_TICKS; tick++) {
-            for (int node = 1; node <= nodes; node++) {
-                if (run.cluster.isUp(node)) {
-                    run.input(new Tick(node));
-                }
-            }
-            run.deliverAll();
-        }
+        run.rounds(CALM_TICKS);
     }
 
     /** Voters change on both sides of a cut, and before and after a snapshot. */
@@ -263,30 +265,12 @@ final class OptionMoves {
     }
 
     private void replicate(int leader, int rounds) {
-        if (run.actsByClock()) {
-            run.exchange(leader, rounds);
-            return;
-        }
         for (int round = 0; round < rounds; round++) {
             if (rng.chance(0.5) || (round == 0 && run.runsServers())) {
                 run.heartbeat(leader);
             }
             others(leader).forEach(follower -> run.appendEntries(leader, follower));
         }
-    }
-
-    /** A node that the others may elect in place of the leader: a voter, if nodes act by their clocks. */
-    private int successor(int leader) {
-        int next = run.anyOther(leader);
-        if (!run.actsByClock()) {
-            return next;
-        }
-        run.exchange(leader, 2);
-        for (List<String> voters : run.cluster.voters(leader)) {
-            int voter = NodeIds.number(voters.get(rng.below(voters.size())));
-            next = voter == leader ? next : voter;
-        }
-        return next;
     }
 
     private IntStream others(int node) {

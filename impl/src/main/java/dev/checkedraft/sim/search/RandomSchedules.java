@@ -276,29 +276,21 @@ public final class RandomSchedules {
     /** Has a node start an election. */
     void startElection(int node) {
         input(new Timeout(node));
-        for (int voter = 1; actsByClock() && voter <= nodes; voter++) {
-            // It may start with a PreVote.
-            if (voter != node && rng.chance(0.8)) {
-                requestVote(node, voter);
-            }
-        }
     }
 
-    /** Has a leader send heartbeats: at once, or after some ticks if nodes act by their clocks. */
+    /** Has a leader send heartbeats. */
     void heartbeat(int leader) {
-        if (!actsByClock()) {
-            input(new Heartbeat(leader));
-            return;
-        }
-        for (int k = 0; k < cluster.setup().heartbeatInterval(); k++) {
-            input(ticks[leader]);
-        }
+        input(new Heartbeat(leader));
     }
 
-    /** In each round, a leader sends heartbeats, and all messages in flight arrive. */
-    void exchange(int leader, int rounds) {
-        for (int round = 0; round < rounds; round++) {
-            heartbeat(leader);
+    /** In each round, all clocks tick, and the messages in flight arrive. */
+    void rounds(int count) {
+        for (int round = 0; round < count; round++) {
+            for (int node = 1; node <= nodes; node++) {
+                if (cluster.isUp(node)) {
+                    input(ticks[node]);
+                }
+            }
             deliverAll();
         }
     }
@@ -308,14 +300,9 @@ public final class RandomSchedules {
         cluster.links().oldestFirst().forEach(this::deliver);
     }
 
-    /** Whether servers send heartbeats and start elections only when their clocks tick. */
-    boolean actsByClock() {
-        return cluster.setup().options().contains(RunPart.NODE);
-    }
-
     /** Whether the nodes are {@code RaftServer}s, which send each entry only once, and check new voters first. */
     boolean runsServers() {
-        return cluster instanceof Simulation && cluster.hasOptions() && !actsByClock();
+        return cluster instanceof Simulation && cluster.hasOptions();
     }
 
     boolean changesVoters() {
@@ -342,11 +329,9 @@ public final class RandomSchedules {
             return;
         }
         input(new ChangeVoters(leader, NodeIds.members(target)));
-        if (actsByClock()) {
-            // The leader first checks that the new voters answer.
-            exchange(leader, 3);
-        } else if (runsServers()) {
-            // So does a server, from its next tick on. The change is then appended, but usually not yet committed.
+        if (runsServers()) {
+            // A server first checks that the new voters answer, from its next tick on. The change is then appended, but
+            // usually not yet committed.
             input(ticks[leader]);
             deliverAll();
             deliverAll();

@@ -48,10 +48,7 @@ public enum RunPart {
     /** The maximum time to settle, in ticks of every clock. An election takes at most 20. */
     private static final int TICKS_TO_SETTLE = 400;
 
-    /**
-     * The option with which a schedule requests nodes of the module {@code cluster}. They act only when their clocks
-     * tick.
-     */
+    /** The option with which a schedule requests nodes of the module {@code cluster}. */
     static final String NODE = "node";
 
     /** The option with which the first of these nodes loses its saved keys whenever it restarts. */
@@ -122,6 +119,9 @@ public enum RunPart {
         boolean losesKeys = hasDiskFaults && !hasFiles && rng.chance(0.5);
         if (hasDiskFaults) {
             options.add(losesKeys ? LOST_KEYS : "new-disks");
+        }
+        if (rng.chance(0.25)) {
+            options.add("empty");
         }
         Setup setup = setup(rng, nodes).voting(voters).doing(options);
         if (losesKeys) {

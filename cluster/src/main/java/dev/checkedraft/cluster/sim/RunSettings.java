@@ -1,0 +1,44 @@
+package dev.checkedraft.cluster.sim;
+
+import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.host.replica.NodeSettings;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import java.util.Random;
+
+/**
+ * The settings that all nodes of a run have, drawn from its seed. The limits are so small that short runs reach them.
+ *
+ * @param maxWaitingBytes how many bytes of writes a leader lets wait for their commit
+ * @param timeoutTicks after how many ticks a request is answered
+ * @param nanosPerLook by how much the clock advances whenever it is read. Above 0, a turn applies only a few entries
+ * @param sharesTurns whether some messages wait for the next input and share its turn, as on a busy node
+ */
+record RunSettings(
+        MemoryLimits limits,
+        int maxWaitingBytes,
+        int timeoutTicks,
+        long nanosPerLook,
+        boolean sharesTurns,
+        boolean hasShortTraces) {
+    /** About as much as an entry of the simulated clients takes. */
+    static final int ENTRY_BYTES = 100;
+
+    static RunSettings of(long seed) {
+        Random random = new Random(SplitMix64.mix(seed));
+        // Few entries are kept, so that many followers need a snapshot. In half of the runs, it has several parts.
+        long keptBytes = random.nextInt(4) * 3L * ENTRY_BYTES;
+        MemoryLimits limits = new MemoryLimits(
+                2 + random.nextInt(8),
+                random.nextBoolean() ? 0 : keptBytes,
+                keptBytes,
+                Long.MAX_VALUE,
+                random.nextBoolean() ? 1024 : 2);
+        return new RunSettings(
+                limits,
+                random.nextInt(3) == 0 ? 2 * ENTRY_BYTES : 1 << 20,
+                random.nextBoolean() ? 12 : 100,
+                random.nextInt(3) * NodeSettings.TICK.toNanos() / 5,
+                random.nextBoolean(),
+                random.nextBoolean());
+    }
+}

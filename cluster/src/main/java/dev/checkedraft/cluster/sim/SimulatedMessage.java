@@ -1,0 +1,62 @@
+package dev.checkedraft.cluster.sim;
+
+import dev.checkedraft.core.InstallSnapshot;
+import dev.checkedraft.core.Message;
+import dev.checkedraft.core.Message.AppendEntries;
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.PeerMessage.NoState;
+import dev.checkedraft.host.message.PeerMessage.Outvoted;
+import dev.checkedraft.host.message.PeerMessage.RaftPacket;
+import dev.checkedraft.host.message.PeerMessage.Reply;
+import dev.checkedraft.host.message.PeerMessage.SnapshotPart;
+import dev.checkedraft.host.message.PeerMessage.StateRequest;
+import dev.checkedraft.server.Packet;
+import dev.checkedraft.sim.Packets;
+import dev.checkedraft.sim.Server;
+import java.util.List;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * A node's message in the simulated network.
+ *
+ * @param content what the server's packet in it says; the message itself if it has none, or only part of a snapshot
+ */
+record SimulatedMessage(PeerMessage message, Object content) implements Server.Carrier {
+    static SimulatedMessage of(PeerMessage message) {
+        Packet packet = message instanceof RaftPacket raft
+                ? raft.packet()
+                : message instanceof SnapshotPart part && part.isLast() ? part.packet() : null;
+        return new SimulatedMessage(message, packet == null ? message : Packets.content(packet));
+    }
+
+    /** The message of the spec, without the entries of a snapshot; null if there is none. */
+    @Nullable
+    Message inSpec() {
+        if (content instanceof InstallSnapshot m) {
+            return new AppendEntries(m.term(), m.from(), m.to(), 0, 0, List.of(), m.leaderCommit());
+        }
+        return content instanceof Message m ? m : null;
+    }
+
+    /** The kind by which schedules refer to it. The host's messages count as those that take the same way. */
+    MessageKind kind() {
+        Message inSpec = inSpec();
+        if (inSpec != null) {
+            return inSpec.kind();
+        } else if (message instanceof RaftPacket) {
+            return Packets.kind(content);
+        } else if (message instanceof StateRequest) {
+            return MessageKind.REQUEST_VOTE;
+        } else if (message instanceof NoState) {
+            return MessageKind.REQUEST_VOTE_RESPONSE;
+        }
+        boolean isFromLeader = message instanceof SnapshotPart || message instanceof Reply || message instanceof Outvoted;
+        return isFromLeader ? MessageKind.APPEND_ENTRIES : MessageKind.APPEND_ENTRIES_RESPONSE;
+    }
+
+    @Override
+    public String toString() {
+        return content.toString();
+    }
+}

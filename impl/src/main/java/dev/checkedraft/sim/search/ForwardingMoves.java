@@ -1,0 +1,119 @@
+package dev.checkedraft.sim.search;
+
+import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.schedule.Decision.Append;
+import dev.checkedraft.schedule.Decision.Compact;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.Decision.HealAll;
+import dev.checkedraft.schedule.Decision.Partition;
+import dev.checkedraft.schedule.Decision.Read;
+import dev.checkedraft.schedule.Decision.Restart;
+import dev.checkedraft.schedule.Decision.Tick;
+import dev.checkedraft.schedule.MessageRef;
+import java.util.List;
+
+/**
+ * Short sequences of decisions for the cluster's nodes: requests that followers forward, while messages are lost or repeated
+ * and leaders change, and restarts at which a disk may be replaced.
+ */
+final class ForwardingMoves {
+    /** The kind of a forwarded request. */
+    private static final MessageKind FORWARD = MessageKind.APPEND_ENTRIES_RESPONSE;
+
+    private final RandomSchedules run;
+    private final Rng rng;
+    private final int nodes;
+
+    ForwardingMoves(RandomSchedules run) {
+        this.run = run;
+        this.rng = run.rng;
+        this.nodes = run.cluster.setup().nodes();
+    }
+
+    /** @param leader 0 if there is none */
+    void move(int leader) {
+        if (leader == 0 || nodes == 1) {
+            request(1 + rng.below(nodes));
+            run.rounds(3);
+            return;
+        }
+        int follower = run.anyOther(leader);
+        switch (rng.below(6)) {
+            case 0, 1 -> {
+                request(follower);
+                exchange(rng.below(5));
+            }
+            case 2 -> repeatRequests(follower, leader);
+            case 3, 4 -> changeLeaderDuringRequest(follower, leader);
+            default -> restartAfterStanding(follower, leader);
+        }
+    }
+
+    private void request(int node) {
+        if (rng.chance(0.3)) {
+            run.input(new Read(node));
+        } else {
+            run.propose(node);
+        }
+    }
+
+    private void exchange(int times) {
+        for (int k = 0; k < times; k++) {
+            run.deliverAll();
+        }
+    }
+
+    /** So many writes arrive that some may be refused. Copies of them follow, before and after the others are applied. */
+    private void repeatRequests(int follower, int leader) {
+        int before = run.cluster.links().count(follower, leader, FORWARD);
+        run.step(new Append(follower, "many" + rng.below(8), 2 + rng.below(3)));
+        int sent = run.cluster.links().count(follower, leader, FORWARD) - before;
+        for (int round = 0; round < 3; round++) {
+            for (int k = 0; k < sent; k++) {
+                run.input(new Deliver(new MessageRef(follower, leader, FORWARD, before + 1 + rng.below(sent))));
+            }
+            exchange(rng.below(3));
+        }
+    }
+
+    /** The leader is cut off while a request is under way. The follower may learn of its fate only from a snapshot. */
+    private void changeLeaderDuringRequest(int follower, int leader) {
+        request(follower);
+        run.deliverLast(follower, leader, FORWARD);
+        boolean isAbsent = rng.chance(0.4);
+        if (isAbsent) {
+            run.step(new Partition(List.of(follower)));
+            run.input(new Compact(leader));
+        }
+        exchange(rng.below(4));
+        if (isAbsent) {
+            run.dropMessagesTo(follower);
+        } else {
+            run.step(new Partition(List.of(leader)));
+        }
+        int next = run.anyOther(leader);
+        run.startElection(next);
+        exchange(4);
+        run.step(new HealAll());
+        run.rounds(2 + rng.below(6));
+    }
+
+    /** A follower reaches a term that no other node knows, and restarts. Then the leader lasts for a while. */
+    private void restartAfterStanding(int follower, int leader) {
+        run.step(new Partition(List.of(follower)));
+        if (rng.chance(0.5)) {
+            run.startElection(follower);
+            for (int other = 1; other <= nodes; other++) {
+                run.dropMessagesTo(other);
+            }
+        }
+        run.step(new Crash(follower));
+        run.step(new Restart(follower));
+        run.step(new HealAll());
+        for (int k = rng.below(10); k > 0; k--) {
+            run.input(new Tick(leader));
+            exchange(2);
+        }
+    }
+}
