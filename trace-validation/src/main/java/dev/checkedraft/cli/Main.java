@@ -46,6 +46,7 @@ public final class Main {
             PlayCommand.class,
             FuzzCommand.class,
             ConformCommand.class,
+            LockstepCommand.class,
             PortCommand.class);
 
     private Main() {}

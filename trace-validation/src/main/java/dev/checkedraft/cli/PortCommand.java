@@ -1,7 +1,10 @@
 package dev.checkedraft.cli;
 
+import dev.checkedraft.lockstep.protocol.BadLineException;
+import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.port.JavaPort;
 import dev.checkedraft.port.PortLines;
+import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -11,8 +14,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 
-/** {@code raft port}: runs the Java core as a port that {@code raft conform} can test. */
+/** {@code raft port}: runs the Java core as a port that {@code raft conform} can test, or the server for {@code raft lockstep}. */
 @Command(
         name = "port",
         description = {
@@ -24,11 +28,37 @@ import picocli.CommandLine.Command;
         },
         mixinStandardHelpOptions = true)
 final class PortCommand implements Callable<Integer> {
+    @Option(
+            names = "--server",
+            description = "run the whole server instead, with the protocol of lockstep (see docs/PORT-THE-SERVER.md)")
+    private boolean server;
+
     @Override
     public Integer call() throws IOException {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         PrintStream out = new PrintStream(new FileOutputStream(FileDescriptor.out), false, StandardCharsets.UTF_8);
-        new PortLines(JavaPort::new).run(in, out);
+        if (server) {
+            serve(in, new PrintStream(new BufferedOutputStream(out), false, StandardCharsets.UTF_8));
+        } else {
+            new PortLines(JavaPort::new).run(in, out);
+        }
         return 0;
+    }
+
+    private static void serve(BufferedReader in, PrintStream out) throws IOException {
+        JavaServer java = new JavaServer();
+        long number = 1;
+        try {
+            for (String input = in.readLine(); input != null; input = in.readLine(), number++) {
+                out.print(java.answer(input) + "\n");
+                if (!in.ready()) {
+                    out.flush();
+                }
+            }
+        } catch (BadLineException e) {
+            throw new IllegalArgumentException("line " + number + ": " + e.getMessage(), e);
+        } finally {
+            out.flush();
+        }
     }
 }

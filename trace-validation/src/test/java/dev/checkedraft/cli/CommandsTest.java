@@ -253,6 +253,7 @@ class CommandsTest {
                 "explore",
                 "play",
                 "conform",
+                "lockstep",
                 "port",
                 "fuzz"
             })

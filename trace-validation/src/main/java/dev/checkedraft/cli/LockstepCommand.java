@@ -1,0 +1,211 @@
+package dev.checkedraft.cli;
+
+import dev.checkedraft.lockstep.Difference;
+import dev.checkedraft.lockstep.DifferenceText;
+import dev.checkedraft.lockstep.LifeFile;
+import dev.checkedraft.lockstep.Lockstep;
+import dev.checkedraft.lockstep.MixedClusters;
+import dev.checkedraft.lockstep.ServerPort;
+import dev.checkedraft.lockstep.protocol.BadLineException;
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.scenario.Violation;
+import dev.checkedraft.port.PortProcess;
+import dev.checkedraft.report.AtomicFile;
+import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.ShellCommand;
+import dev.checkedraft.text.Plurals;
+import dev.checkedraft.text.PrintableText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code raft lockstep}: compares a port of the whole server with the Java server. */
+@Command(
+        name = "lockstep",
+        description = {
+            "Compare a port of the whole server with the Java server, answer by answer.",
+            "The first difference is shortened, printed and saved (see docs/PORT-THE-SERVER.md). Example:",
+            "",
+            "  ${sys:raft.launcher:-./raft} lockstep -- ${sys:raft.launcher:-./raft} port --server"
+        },
+        mixinStandardHelpOptions = true)
+final class LockstepCommand implements Callable<Integer> {
+    private static final Duration SHORTENING = Duration.ofSeconds(15);
+    private static final long DEFAULT_INPUTS = 1_000_000;
+    private static final int DEFAULT_RUNS = 50;
+
+    @Option(
+            names = "--inputs",
+            paramLabel = "N",
+            description = "the number of inputs for a port with all features; default: " + DEFAULT_INPUTS)
+    private @Nullable Long inputs;
+
+    @Option(names = "--seed", paramLabel = "S", description = "the random seed; default: ${DEFAULT-VALUE}")
+    private long seed = 1;
+
+    @Option(names = "--replay", paramLabel = "FILE", description = "give the port only the inputs in FILE")
+    private @Nullable Path replay;
+
+    @Option(
+            names = "--mixed",
+            description = "compare no answers, but run the port in clusters with Java servers: a much weaker check")
+    private boolean mixed;
+
+    @Option(names = "--runs", paramLabel = "N", description = "the number of mixed clusters; default: " + DEFAULT_RUNS)
+    private @Nullable Integer runs;
+
+    @Option(
+            names = "--save",
+            paramLabel = "FILE",
+            description = "where to save the inputs that fail; default: ${DEFAULT-VALUE}")
+    private Path save = Path.of("lockstep-failure.txt");
+
+    @Option(
+            names = "--deadline",
+            paramLabel = "SECONDS",
+            description = "how long the port may take to answer; default: 5, and 30 for the first answer of a process")
+    private double deadline = 5;
+
+    @Parameters(paramLabel = "CMD ARG", arity = "1..*", description = "the command that starts the port")
+    private List<String> command = new ArrayList<>();
+
+    @Override
+    public Integer call() throws IOException {
+        checkUsage();
+        Life given = replay == null ? null : LifeFile.read(replay);
+        if (given == null) {
+            AtomicFile.check(save);
+        }
+        Duration patience = Duration.ofMillis((long) (deadline * 1_000));
+        try (ServerPort port = new ServerPort(() -> PortProcess.start(command), patience)) {
+            Set<Feature> features = port.features();
+            return given != null ? replay(port, given) : mixed ? runMixed(port, features) : compare(port, features);
+        } catch (ServerPort.Failed e) {
+            print(e.lines());
+            return exitCode(e);
+        }
+    }
+
+    private void checkUsage() {
+        if ((mixed ? inputs != null || replay != null : runs != null) || (replay != null && inputs != null)) {
+            throw new WrongUsage("choose one of --inputs, --replay and --mixed; --runs needs --mixed");
+        }
+        if ((inputs != null && (inputs < 1 || inputs > 1e15)) || (runs != null && runs < 1)) {
+            throw new WrongUsage("--inputs and --runs must be at least 1, and --inputs at most 10^15");
+        }
+        if (!(deadline > 0 && deadline < 1e6)) {
+            throw new WrongUsage("--deadline must be more than 0");
+        }
+    }
+
+    private int compare(ServerPort port, Set<Feature> features) throws IOException {
+        long agreed = 0;
+        for (Feature feature : features) {
+            Lockstep.Result result =
+                    Lockstep.check(port, feature, features, inputs == null ? DEFAULT_INPUTS : inputs, seed);
+            Difference difference = result.difference();
+            System.out.printf(
+                    "%-12s%s%s%n",
+                    feature.label(),
+                    difference == null ? "agrees on " : "DIFFERS after ",
+                    Plurals.of(result.inputs(), "inputs"));
+            if (difference != null) {
+                return report(port, difference, feature.withEarlier(features));
+            }
+            agreed += result.inputs();
+        }
+        System.out.println("The port agrees with the Java server on " + Plurals.of(agreed, "inputs") + ".");
+        printUnchecked(features);
+        return ExitCode.OK;
+    }
+
+    private static void printUnchecked(Set<Feature> features) {
+        Set<Feature> unchecked = EnumSet.allOf(Feature.class);
+        unchecked.removeAll(features);
+        if (!unchecked.isEmpty()) {
+            System.out.println("Not checked, since the port does not list them: "
+                    + unchecked.stream().map(Feature::label).collect(Collectors.joining(", ")) + ".");
+        }
+    }
+
+    private int report(ServerPort port, Difference first, Set<Feature> features) throws IOException {
+        long end = System.nanoTime() + SHORTENING.toNanos();
+        Difference shortest = first.shortened(port, features, () -> System.nanoTime() - end > 0);
+        print(DifferenceText.of(shortest));
+        port.close();
+        if (!shortest.breaksProtocol() && Difference.find(port, shortest.life()) == null) {
+            System.out.println("A new process answers these inputs correctly. So the port keeps something from an"
+                    + " earlier open, such as the clock, or is not deterministic.");
+        }
+        AtomicFile.writeString(save, LifeFile.text(shortest.life()));
+        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --replay "
+                + ShellCommand.quoted(save.toString()) + " -- " + ShellCommand.quoted(command));
+        return exitCode(shortest.failure());
+    }
+
+    private static int replay(ServerPort port, Life life) {
+        Difference difference = Difference.find(port, life);
+        if (difference == null) {
+            System.out.println("The port agrees with the Java server on " + Plurals.of(life.size(), "inputs") + ".");
+            return ExitCode.OK;
+        }
+        print(DifferenceText.of(difference));
+        return exitCode(difference.failure());
+    }
+
+    private int runMixed(ServerPort port, Set<Feature> features) throws IOException {
+        if (!features.contains(Feature.REPLICATION)) {
+            throw new WrongUsage("--mixed needs a port that lists the feature replication");
+        }
+        int count = runs == null ? DEFAULT_RUNS : runs;
+        try (MixedClusters clusters = new MixedClusters(port, features)) {
+            for (int run = 0; run < count; run++) {
+                try {
+                    clusters.run(seed + run);
+                } catch (Violation e) {
+                    return reportMixed(clusters, seed + run, List.of("" + e.getMessage()), null);
+                } catch (BadLineException e) {
+                    return reportMixed(clusters, seed + run, List.of("a malformed answer: " + e.getMessage()), null);
+                } catch (ServerPort.Failed e) {
+                    return reportMixed(clusters, seed + run, e.lines(), e);
+                }
+            }
+            System.out.println(
+                    "The port passes in " + Plurals.of(count, "clusters") + " with Java servers, and has answered "
+                            + Plurals.of(clusters.portInputs(), "inputs") + ". Its answers were not compared.");
+        }
+        printUnchecked(features);
+        System.out.println("Mixed clusters check neither storage nor slips, nor what a decoder refuses.");
+        return ExitCode.OK;
+    }
+
+    private int reportMixed(
+            MixedClusters clusters, long runSeed, List<String> lines, ServerPort.@Nullable Failed failure)
+            throws IOException {
+        print(lines);
+        AtomicFile.writeString(save, String.join("\n", clusters.transcript()) + "\n");
+        System.out.println("The inputs and answers of all servers are in " + save + ".");
+        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed
+                + " -- " + ShellCommand.quoted(command));
+        return exitCode(failure);
+    }
+
+    private static int exitCode(ServerPort.@Nullable Failed failure) {
+        return failure != null && failure.kind().isUndecided() ? ExitCode.UNDECIDED : ExitCode.FAILED;
+    }
+
+    private static void print(List<String> lines) {
+        lines.forEach(line -> System.out.println(PrintableText.of(line)));
+    }
+}

@@ -1,0 +1,56 @@
+package dev.checkedraft.lockstep;
+
+import dev.checkedraft.lockstep.protocol.JavaServer;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.text.TextInput;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lives as text, in vectors and in the file of a difference. Each line is {@code input => answer}. */
+public final class LifeFile {
+    private static final String ARROW = " => ";
+    private static final int MOST_BYTES = 1 << 26;
+
+    private LifeFile() {}
+
+    public static String text(Life life) {
+        StringBuilder text = new StringBuilder();
+        for (int k = 0; k < life.size(); k++) {
+            text.append(life.inputs().get(k) + ARROW + life.answers().get(k) + "\n");
+        }
+        return text.toString();
+    }
+
+    /** The input of each line. */
+    static List<String> inputs(Path file) throws IOException {
+        return TextInput.read(file, MOST_BYTES)
+                .lines()
+                .map(line -> line.contains(ARROW) ? line.substring(0, line.indexOf(ARROW)) : line)
+                .toList();
+    }
+
+    /**
+     * Reads the inputs of a file, and lets this version of the Java server answer them. So a line needs no answer.
+     *
+     * @throws IllegalArgumentException if the file is empty, or if the Java server has no answer to a line
+     */
+    public static Life read(Path file) throws IOException {
+        List<String> inputs = inputs(file);
+        if (inputs.isEmpty()) {
+            throw new IllegalArgumentException(file + " is empty: expected an input on each line");
+        }
+        JavaServer java = new JavaServer();
+        List<String> answers = new ArrayList<>();
+        for (String input : inputs) {
+            try {
+                answers.add(Line.withoutComment(java.answer(input)));
+            } catch (RuntimeException e) {
+                throw new IllegalArgumentException(file + ":" + (answers.size() + 1) + ": " + e.getMessage(), e);
+            }
+        }
+        return new Life(inputs, answers);
+    }
+}

@@ -1,0 +1,88 @@
+package dev.checkedraft.lockstep;
+
+import dev.checkedraft.lockstep.protocol.BadLineException;
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.JavaServer;
+import dev.checkedraft.lockstep.scenario.Cluster;
+import dev.checkedraft.lockstep.scenario.Dice;
+import dev.checkedraft.lockstep.scenario.Violation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+
+/**
+ * Runs clusters of Java servers and ports. At each start, a server is the one or the other, so that each also opens the
+ * other's records. No answer is compared with the Java server's: only the checks of the {@link Cluster} count.
+ */
+public final class MixedClusters implements AutoCloseable {
+    private final ServerPort port;
+    private final Set<Feature> features;
+
+    /** One process for each server of a run. */
+    private final List<ServerPort> processes = new ArrayList<>();
+
+    private final List<String> transcript = new ArrayList<>();
+    private long portInputs = 0;
+
+    public MixedClusters(ServerPort port, Set<Feature> features) {
+        this.port = port;
+        this.features = features;
+    }
+
+    /**
+     * Runs one cluster.
+     *
+     * @throws Violation if it gives a wrong answer, or stalls
+     * @throws BadLineException if an answer of the port is malformed
+     * @throws ServerPort.Failed if the port gives no answer
+     */
+    public void run(long seed) {
+        transcript.clear();
+        Map<String, ServerPort> used = new HashMap<>();
+        Dice choice = new Dice(~seed);
+        Cluster.runToRecovery(new Dice(seed), features, id -> {
+            if (choice.oneIn(2)) {
+                return recorded(id + " (Java)", new JavaServer()::answer);
+            }
+            ServerPort process = used.computeIfAbsent(id, first -> process(used.size()));
+            return recorded(id + " (port)", input -> {
+                portInputs++;
+                return process.ask(input);
+            });
+        });
+    }
+
+    private ServerPort process(int number) {
+        if (number == processes.size()) {
+            processes.add(port.another());
+        }
+        return processes.get(number);
+    }
+
+    private UnaryOperator<String> recorded(String server, UnaryOperator<String> answers) {
+        return input -> {
+            transcript.add(server + ": " + input);
+            String answer = answers.apply(input);
+            transcript.set(transcript.size() - 1, server + ": " + input + " => " + answer);
+            return answer;
+        };
+    }
+
+    /** The inputs and answers of all servers in the last run. */
+    public List<String> transcript() {
+        return transcript;
+    }
+
+    /** How many inputs the port has answered in all runs. */
+    public long portInputs() {
+        return portInputs;
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(ServerPort::close);
+    }
+}

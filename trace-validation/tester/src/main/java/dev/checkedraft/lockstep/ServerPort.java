@@ -1,0 +1,136 @@
+package dev.checkedraft.lockstep;
+
+import dev.checkedraft.lockstep.protocol.BadLineException;
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.port.Failure;
+import dev.checkedraft.port.JsonFields;
+import dev.checkedraft.port.Pipe;
+import dev.checkedraft.port.PortException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The process of a port of the server. It is started when it is needed, and again after it has failed. */
+public final class ServerPort implements AutoCloseable {
+    /** Interpreters, JVMs and build tools may take this long for their first answer. */
+    private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
+
+    /** Thrown if the process hangs, ends or writes what is no answer. The message completes "the port ...". */
+    public static final class Failed extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final Failure.Kind kind;
+        private final String stderr;
+
+        private Failed(PortException cause, List<String> stderr) {
+            super(cause.getMessage(), cause);
+            this.kind = cause.kind();
+            this.stderr = String.join("\n", stderr);
+        }
+
+        public Failure.Kind kind() {
+            return kind;
+        }
+
+        /** One line that says what has happened, and then the first and last that the process wrote to stderr. */
+        public List<String> lines() {
+            List<String> lines = new ArrayList<>(List.of("the port " + getMessage()));
+            stderr.lines().forEach(line -> lines.add("  " + line));
+            return lines;
+        }
+    }
+
+    private final Pipe.Launcher launcher;
+    private final Duration deadline;
+    private @Nullable Pipe pipe = null;
+
+    /** @param deadline how long it may take for an answer */
+    public ServerPort(Pipe.Launcher launcher, Duration deadline) {
+        this.launcher = launcher;
+        this.deadline = deadline;
+    }
+
+    /** The same port in a process of its own. */
+    ServerPort another() {
+        return new ServerPort(launcher, deadline);
+    }
+
+    /** Asks the port which features it has. */
+    public Set<Feature> features() {
+        String answer = ask("features");
+        try {
+            return Feature.parse(Line.of(answer).items("features"));
+        } catch (BadLineException e) {
+            throw failed(new PortException(
+                    Failure.Kind.MALFORMED,
+                    "answered features with \"" + JsonFields.shorten(answer) + "\": " + e.getMessage()));
+        }
+    }
+
+    String ask(String input) {
+        return askAll(List.of(input)).get(0);
+    }
+
+    /** Sends inputs together, which must fit into a pipe, and returns their answers. */
+    List<String> askAll(List<String> inputs) {
+        try {
+            Pipe running = pipe;
+            if (running == null) {
+                running = launcher.launch();
+                pipe = running;
+                Duration patience = deadline.compareTo(FIRST_ANSWER) > 0 ? deadline : FIRST_ANSWER;
+                checkIsAnswer("features", running.ask("features", patience));
+            }
+            List<String> answers = running.askAll(inputs, deadline);
+            for (int k = 0; k < answers.size(); k++) {
+                checkIsAnswer(inputs.get(k), answers.get(k));
+            }
+            return answers;
+        } catch (PortException e) {
+            throw failed(e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static void checkIsAnswer(String input, String answer) throws PortException {
+        if (!answer.startsWith("ok ") && !Line.of(answer).isAnswer()) {
+            throw new PortException(
+                    Failure.Kind.MALFORMED,
+                    "answered " + JsonFields.shorten(input) + " with \"" + JsonFields.shorten(answer)
+                            + "\": an answer begins with ok, invalid or broken, and all else belongs on stderr");
+        }
+    }
+
+    private Failed failed(PortException cause) {
+        Pipe running = pipe;
+        pipe = null;
+        try {
+            return new Failed(cause, running == null ? List.of() : running.lastWords());
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static IllegalStateException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new IllegalStateException("interrupted while waiting for the port", cause);
+    }
+
+    /** Ends the process. The next input starts a new one. */
+    @Override
+    public void close() {
+        Pipe running = pipe;
+        pipe = null;
+        if (running != null) {
+            running.close();
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Compares a port of the whole server with the Java server, answer by answer, or runs both in one cluster. Internal. */
+package dev.checkedraft.lockstep;

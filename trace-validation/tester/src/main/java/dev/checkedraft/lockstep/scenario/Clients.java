@@ -1,0 +1,95 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Words;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Makes requests, and checks that their answers are linearizable: all state machines apply the same commands, and no
+ * request takes effect before an index that a client had seen when the request was made.
+ */
+final class Clients {
+    private record Key(String server, int start, long number) {}
+
+    /** @param seen the highest index that a client knew of when the request was made */
+    private record Request(Line input, long seen) {}
+
+    private final Map<Key, Request> open = new HashMap<>();
+    private final Map<Long, Machine> machines = new HashMap<>();
+    private final NavigableMap<Long, String> commands = new TreeMap<>();
+    private final Set<String> applied = new HashSet<>();
+    private final Set<String> refused = new HashSet<>();
+    private final Map<String, Integer> done = new HashMap<>();
+    private long seen = 0;
+    private int values = 0;
+
+    /** How many requests of this input are done. */
+    int done(String input) {
+        return done.getOrDefault(input, 0);
+    }
+
+    /** The index of the last command up to one that is applied; that index itself if there is no such command. */
+    long lastCommandUpTo(long index) {
+        Long last = commands.floorKey(index);
+        return last == null ? index : last;
+    }
+
+    /** Proposes a command that no other request has. */
+    void write(Host host, int padding) {
+        request(host, "propose " + HexFormat.of().toHexDigits((short) ++values) + "ff".repeat(padding));
+    }
+
+    void request(Host host, String input) {
+        Key key = new Key(host.id, host.starts(), Words.number(host.ask(input).field("request")));
+        Request before = open.put(key, new Request(Line.of(input), seen));
+        Violation.unless(before == null, host.id, "gives two requests the same number");
+    }
+
+    void applied(Host host, Machine machine, String command) {
+        Machine first = machines.putIfAbsent(machine.index(), machine);
+        Violation.unless(first == null || first.equals(machine), host.id, "applies other commands than another server");
+        if (first == null) {
+            commands.put(machine.index(), command);
+            Violation.unless(applied.add(command) || command.equals(Words.EMPTY), host.id, "applies a write twice");
+            Violation.unless(!refused.contains(command), host.id, "applies a write that was refused");
+        }
+    }
+
+    /** @param answer as in an Output: request, outcome, index or reason, and leader */
+    void answered(Host host, List<String> answer) {
+        Request request = open.remove(new Key(host.id, host.starts(), Words.number(answer.get(0))));
+        if (request == null) {
+            throw new Violation(host.id + " answers request " + answer.get(0) + ", which is not open");
+        }
+        Line input = request.input();
+        if (answer.get(1).equals("DONE")) {
+            done.merge(input.head(), 1, Integer::sum);
+            checkDone(host, request, Words.number(answer.get(2)));
+        } else if (answer.get(1).equals("REFUSED") && input.head().equals("propose")) {
+            String command = input.argument(0);
+            if (!command.equals(Words.EMPTY)) {
+                refused.add(command);
+                Violation.unless(!applied.contains(command), host.id, "refuses a write that was applied");
+            }
+        }
+    }
+
+    private void checkDone(Host host, Request request, long index) {
+        Line input = request.input();
+        Violation.unless(index <= host.machine().index(), host.id, "answers a request before its index is applied");
+        if (input.head().equals("propose")) {
+            Violation.unless(input.argument(0).equals(commands.get(index)), host.id, "calls a write done that is lost");
+            Violation.unless(index > request.seen(), host.id, "orders a write before one that had ended");
+            seen = Math.max(seen, index);
+        } else if (!input.head().equals("transferLeadership")) {
+            Violation.unless(index >= request.seen(), host.id, "answers " + input.head() + " from a stale state");
+        }
+    }
+}

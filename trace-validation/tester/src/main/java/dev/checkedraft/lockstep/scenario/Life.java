@@ -1,0 +1,83 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.Formats;
+import dev.checkedraft.lockstep.protocol.JavaServer;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Inputs, and the Java server's answers without their comments. Mostly they are those of one server from its start to its
+ * crash. Such a life depends on nothing else, so a port can be given it alone.
+ */
+public record Life(List<String> inputs, List<String> answers) {
+    /** A longer input might not fit into a pipe, so that writing it to a port that hangs would hang, too. */
+    private static final int LONGEST_INPUT = 60_000;
+
+    /** Lets the Java server answer any inputs, up to the first that needs another feature or has no defined answer. */
+    public static Life of(List<String> inputs, Set<Feature> features) {
+        JavaServer java = new JavaServer();
+        Life life = empty();
+        boolean onlyElects = !features.contains(Feature.REPLICATION);
+        for (String input : inputs) {
+            if (onlyElects && isAppendOrResponse(input)) {
+                break;
+            }
+            String answer;
+            try {
+                answer = java.answer(input);
+            } catch (RuntimeException e) {
+                break; // No server runs any more, or forged packets have led it to an undocumented exception.
+            }
+            boolean isRefusedByServer = !answer.startsWith(Line.OK) && !Bytes.isCall(input);
+            if (isRefusedByServer && !features.contains(Feature.SLIPS)) {
+                break;
+            }
+            life.add(input, answer);
+            if (onlyElects && java.leads()) {
+                life.add("role", java.answer("role"));
+                break;
+            }
+        }
+        return life;
+    }
+
+    private static boolean isAppendOrResponse(String input) {
+        return input.startsWith("receive ")
+                && Formats.read(Words.bytes(Line.of(input).argument(0))).name().startsWith("Append");
+    }
+
+    static Life empty() {
+        return new Life(new ArrayList<>(), new ArrayList<>());
+    }
+
+    /** Returns the answer. */
+    String add(String input, String answer) {
+        inputs.add(input);
+        answers.add(Line.withoutComment(answer));
+        return answer;
+    }
+
+    boolean fitsPipe() {
+        return inputs.stream().allMatch(input -> input.length() <= LONGEST_INPUT);
+    }
+
+    public int size() {
+        return inputs.size();
+    }
+
+    /** So many inputs from its beginning. */
+    public Life first(int count) {
+        return new Life(inputs.subList(0, count), answers.subList(0, count));
+    }
+
+    /** The items of a field in all answers, such as all packets that were sent. */
+    List<String> all(String key) {
+        return answers.stream()
+                .flatMap(answer -> Line.of(answer).items(key).stream())
+                .toList();
+    }
+}
