@@ -42,7 +42,8 @@ class ApiTest {
     /** Internal types. Signatures that contain them are internal, too. */
     private static final Pattern INTERNAL = Pattern.compile(
             "\\b(tlc|explore)\\.[A-Z]|explain\\.Reason|replay\\.SpecState|judge\\.UnloggedSends|validate\\.ServerView"
-                    + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place|server\\.StepObserver");
+                    + "|explain\\.SentMessage|drive\\.StepRecord|ConformReport\\.Place|server\\.StepObserver"
+                    + "|host\\.(disk|net|replica)\\.");
 
     /** Methods of every class or every enum. */
     private static final Pattern IMPLICIT = Pattern.compile("boolean equals\\(Object\\)|int hashCode\\(\\)"

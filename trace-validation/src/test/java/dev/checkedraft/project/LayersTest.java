@@ -69,6 +69,7 @@ class LayersTest {
                 "trace-validation/tester",
                 "trace-validation",
                 "testkit",
+                "host",
                 "cluster")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java", "dev"))) {
                 for (Path file : files.filter(path -> path.toString().endsWith(".java"))

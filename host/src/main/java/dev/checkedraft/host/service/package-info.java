@@ -1,2 +1,6 @@
-/** What a replicated service implements, and how its requests fail. */
+/**
+ * What a replicated service implements, and how its requests fail.
+ *
+ * <p>What API.md does not list is internal.
+ */
 package dev.checkedraft.host.service;
