@@ -134,6 +134,10 @@ final class ClusterProcesses implements Closeable {
         if (lease) {
             arguments.add("--lease");
         }
+        if (ids().indexOf(id) % 2 == 1) {
+            // The others redirect their clients to the leader.
+            arguments.add("--forward");
+        }
         if (plant != null) {
             arguments.addAll(List.of("--plant", plant.name()));
         }

@@ -177,11 +177,7 @@ final class ProcessFaults {
         nodes.restoreNetwork();
     }
 
-    /**
-     * Replaces a node's disk while the others are a majority of the voters. Until the node has the state of a leader, it
-     * is down according to its trace. For the spec, that leader must be of a later term: the node's log and vote, which
-     * the spec still has, then no longer matter.
-     */
+    /** Replaces a node's disk while the others are a majority of the voters, and waits until it has a leader's state. */
     private void newDisk(String id) throws IOException, InterruptedException, Violation, TimeoutException {
         counts.add("new disk", "the disk of " + id + " is replaced");
         if (nodes.ids().size() < 3) {
@@ -190,11 +186,6 @@ final class ProcessFaults {
         requestVoters(nodes.ids(), List.of());
         nodes.process(id).kill();
         nodes.replaceDisk(id);
-        for (String other : nodes.ids()) {
-            if (!other.equals(id)) {
-                lead(other);
-            }
-        }
         nodes.start(id);
         if (!nodes.awaitEndOr(id, () -> nodes.isRestored(id))) {
             throw new TimeoutException(id + " has not received the cluster's state in " + Torture.RECOVERY.toSeconds()

@@ -4,8 +4,8 @@ import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.host.replica.Backup;
+import dev.checkedraft.host.table.Sessions;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.sim.ServerProvider;
@@ -37,7 +37,8 @@ abstract sealed class PlantedBackups implements ServerProvider, Backups.Reader {
             database[18] = 1;
             database[19] = 1;
             try {
-                return Backup.read(Files.write(directory.resolve("alone.db"), database), directory);
+                Path alone = Files.write(directory.resolve("alone.db"), database);
+                return Backup.read(alone, directory, SimulatedService.newState(), true);
             } catch (StoreException e) {
                 return super.read(directory); // it is empty, which anybody would notice
             }
@@ -53,9 +54,9 @@ abstract sealed class PlantedBackups implements ServerProvider, Backups.Reader {
 
         @Override
         public Backup read(NodeIdentity owner, Store store) throws StoreException {
-            Backup right = Backup.of(owner, store);
+            Backup right = super.read(owner, store);
             Map<String, String> rows = new HashMap<>(right.rows());
-            rows.keySet().removeAll(KvStore.restored(Map.of()).keySet());
+            rows.remove(Sessions.RESTORED);
             return new Backup(owner, right.term(), right.lastIndex(), right.lastTerm(), rows);
         }
     }

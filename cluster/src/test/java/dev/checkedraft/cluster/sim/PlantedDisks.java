@@ -3,6 +3,7 @@ package dev.checkedraft.cluster.sim;
 import dev.checkedraft.host.disk.Store.Changes;
 import dev.checkedraft.host.disk.Store.Checkpoint;
 import dev.checkedraft.schedule.Setup;
+import dev.checkedraft.server.Save;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.sim.ServerProvider;
 import dev.checkedraft.trace.TraceSink;
@@ -77,10 +78,14 @@ abstract sealed class PlantedDisks implements ServerProvider {
         }
     }
 
-    /** Term and vote are not saved, so a restarted node may vote twice in a term. */
+    /** Term and vote are saved only with entries, so a restarted node may vote twice in a term. */
     public static final class Vote extends PlantedDisks {
         public Vote() {
-            super("no-vote", saved -> new Changes(null, saved.log(), null, saved.checkpoint()));
+            super("no-vote", saved -> {
+                Save save = saved.save();
+                boolean isOnlyVote = save != null && save.entries().isEmpty() && saved.checkpoint() == null;
+                return isOnlyVote ? new Changes(null, null, null) : saved;
+            });
         }
     }
 
@@ -95,24 +100,18 @@ abstract sealed class PlantedDisks implements ServerProvider {
                 Map<String, String> rows = new TreeMap<>(whole.rows());
                 rows.keySet().removeIf(name -> name.startsWith("ses "));
                 return new Changes(
-                        saved.hardState(),
-                        saved.log(),
-                        null,
-                        new Checkpoint(whole.snapshot(), whole.isInstalled(), whole.applied(), rows, rows.size()));
+                        saved.save(), null, new Checkpoint(whole.isInstalled(), whole.applied(), rows, rows.size()));
             });
         }
     }
 
-    /** Only the first of several log changes is saved, so replaced entries reappear or appended ones are lost. */
+    /** A Save with several entries is left out, so that the log has a gap, or ends too early. */
     public static final class Log extends PlantedDisks {
         public Log() {
-            super(
-                    "no-log",
-                    saved -> new Changes(
-                            saved.hardState(),
-                            saved.log().size() > 1 ? saved.log().subList(0, 1) : saved.log(),
-                            null,
-                            saved.checkpoint()));
+            super("no-log", saved -> {
+                Save save = saved.save();
+                return save != null && save.entries().size() > 1 ? new Changes(null, null, saved.checkpoint()) : saved;
+            });
         }
     }
 }

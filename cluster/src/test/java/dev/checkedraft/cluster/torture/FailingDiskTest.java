@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.NodeProcess;
-import dev.checkedraft.host.disk.Store;
-import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.net.HostEnvironment;
 import dev.checkedraft.report.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,10 +50,10 @@ class FailingDiskTest {
     private Node start(Path data) throws StoreException, IOException {
         self = FreePorts.members(1).get(0);
         return Node.start(
-                TestNodes.options("n1", "c", List.of(self), data, 1 << 20, null), log::add, new Node.Environment() {
+                TestNodes.options("n1", "c", List.of(self), data, 1 << 20, null), log::add, new HostEnvironment() {
                     @Override
-                    public Store openStore(Node.Options options) throws StoreException {
-                        return FaultyNode.store(null, options.data(), options.owner());
+                    public Store openStore(Path at, NodeIdentity owner) throws StoreException {
+                        return FaultyNode.store(null, at, owner);
                     }
                 });
     }

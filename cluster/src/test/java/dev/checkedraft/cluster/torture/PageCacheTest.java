@@ -5,13 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.Store.Changes;
 import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.core.DurableState;
-import dev.checkedraft.core.Entry;
-import dev.checkedraft.core.HardState;
-import dev.checkedraft.core.LogChange;
+import dev.checkedraft.server.LogEntry;
+import dev.checkedraft.server.RaftServer;
+import dev.checkedraft.server.Save;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,19 +27,28 @@ class PageCacheTest {
     @TempDir
     Path directory;
 
-    private final List<Entry> log = new ArrayList<>();
+    private final List<String> log = new ArrayList<>();
+
+    /** Saves of a sole voter, whose disk is the store of the moment. */
+    private final RaftServer server = OWNER.server().open(OWNER.server().create(), 0);
 
     private FaultyStore open(String at, boolean syncs) throws StoreException {
         Path data = directory.resolve(at);
         return new FaultyStore(SqliteStore.open(data, OWNER, syncs), data, null);
     }
 
-    /** Saves entries of 40 KB. */
+    /** Saves entries of 40 KB, one at a time. */
     private void save(FaultyStore store, int entries) throws StoreException {
+        if (log.isEmpty()) {
+            store.save(new Changes(OWNER.server().create(), null, null));
+            server.campaign();
+        }
         for (int k = 0; k < entries; k++) {
-            log.add(new Entry(1, "entry".repeat(8_000) + log.size()));
-            List<Entry> last = log.subList(log.size() - 1, log.size());
-            store.save(new Changes(new HardState(1, null), List.of(new LogChange(log.size(), last)), null));
+            log.add("entry".repeat(8_000) + log.size());
+            server.propose(log.get(log.size() - 1).getBytes(StandardCharsets.UTF_8));
+            Save save = server.takeOutput().save();
+            store.save(new Changes(save, null, null));
+            server.saved(save);
         }
     }
 
@@ -53,10 +63,20 @@ class PageCacheTest {
         return left;
     }
 
-    private static DurableState state(Path of) throws StoreException {
+    /** The commands in a directory's database. */
+    private static List<String> commands(Path of) throws StoreException {
         try (SqliteStore store = SqliteStore.open(of, OWNER)) {
-            return store.state();
+            return commands(store);
         }
+    }
+
+    private static List<String> commands(Store store) {
+        Save state = store.state();
+        return (state == null ? List.<LogEntry>of() : state.entries())
+                .stream()
+                        .filter(LogEntry::isCommand)
+                        .map(entry -> new String(entry.bytes(), StandardCharsets.UTF_8))
+                        .toList();
     }
 
     @Test
@@ -67,7 +87,7 @@ class PageCacheTest {
                 save(store, life == 1 ? 110 : 5);
                 PageCache.lose(copyAsKilled("life " + life, "life " + (life + 1)));
             }
-            assertEquals(new DurableState(new HardState(1, null), log), state(directory.resolve("life " + (life + 1))));
+            assertEquals(log, commands(directory.resolve("life " + (life + 1))));
         }
     }
 
@@ -77,21 +97,22 @@ class PageCacheTest {
             save(store, 5);
             PageCache.lose(copyAsKilled("a", "b"));
         }
-        assertEquals(DurableState.INITIAL, state(directory.resolve("b")));
+        assertEquals(List.of(), commands(directory.resolve("b")));
     }
 
     /** Data of a killed process is in the system's cache. The next run relies on it, so it must sync it. */
     @Test
     void restartSyncsExistingData() throws StoreException, IOException {
         try (FaultyStore store = open("a", true)) {
+            save(store, 1);
             Files.createFile(directory.resolve("a").resolve(FaultyStore.FAIL_SYNC));
             assertThrows(StoreException.class, () -> save(store, 1));
             copyAsKilled("a", "b");
         }
         try (FaultyStore store = open("b", true)) {
-            assertEquals(log, store.state().log());
+            assertEquals(log, commands(store));
             PageCache.lose(copyAsKilled("b", "c"));
         }
-        assertEquals(log, state(directory.resolve("c")).log());
+        assertEquals(log, commands(directory.resolve("c")));
     }
 }

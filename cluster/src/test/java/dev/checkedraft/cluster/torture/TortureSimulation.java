@@ -3,26 +3,34 @@ package dev.checkedraft.cluster.torture;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.checkedraft.cluster.KvClient.KvResponse;
+import dev.checkedraft.cluster.kv.CommandResult;
+import dev.checkedraft.cluster.kv.KvStore;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
+import dev.checkedraft.cluster.sim.RowComparison;
+import dev.checkedraft.cluster.torture.Operation.Kind;
+import dev.checkedraft.cluster.torture.ProcessFaults.Violation;
+import dev.checkedraft.core.Voters;
+import dev.checkedraft.explain.Explanation;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.NodeTrace;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
-import dev.checkedraft.cluster.kv.KvWrite;
-import dev.checkedraft.cluster.kv.KvWrite.Op;
-import dev.checkedraft.cluster.kv.CommandResult;
-import dev.checkedraft.cluster.kv.KvStore;
-import dev.checkedraft.cluster.kv.RowComparison;
+import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.replica.Input;
 import dev.checkedraft.host.replica.Metrics;
+import dev.checkedraft.host.replica.NodeFailure;
+import dev.checkedraft.host.replica.NodeSettings;
 import dev.checkedraft.host.replica.Replica;
-import dev.checkedraft.host.snapshot.SnapshotMessage.SnapshotPart;
-import dev.checkedraft.cluster.torture.Operation.Kind;
-import dev.checkedraft.cluster.torture.ProcessFaults.Violation;
-import dev.checkedraft.core.Config;
-import dev.checkedraft.explain.Explanation;
+import dev.checkedraft.host.replica.Seams;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import dev.checkedraft.host.table.Proposal;
+import dev.checkedraft.host.table.Result;
+import dev.checkedraft.host.table.Sessions;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.server.Status;
 import dev.checkedraft.trace.TraceLimits;
 import dev.checkedraft.trace.TraceReader;
 import dev.checkedraft.validate.Merger;
@@ -57,8 +65,8 @@ final class TortureSimulation {
     /** After so many turns without an answer, a client asks another node. */
     private static final int TIMEOUT_TURNS = 60;
 
-    /** How many entries the nodes keep for slow followers: so few that snapshots are sent. */
-    private static final int KEPT = 10;
+    /** The nodes keep so few entries for slow followers that snapshots are sent. */
+    private static final MemoryLimits LIMITS = new MemoryLimits(10, 1_000, 2_000, Long.MAX_VALUE, 1024);
 
     /** How many clients only read. */
     private static final int READERS = 2;
@@ -71,7 +79,6 @@ final class TortureSimulation {
     private final Random random;
     private final Map<String, Replica> nodes = new HashMap<>();
     private final Map<String, Path> data = new HashMap<>();
-    private final Map<String, KvStore> machines = new HashMap<>();
     private final RowComparison rows = new RowComparison();
     private final Map<String, List<Input>> inboxes = new HashMap<>();
     private final List<Client> clients = new ArrayList<>();
@@ -120,8 +127,8 @@ final class TortureSimulation {
                 clients.forEach(Client::act);
                 String id = anyNode();
                 turn(id);
-                KvStore machine = machines.get(id);
-                String differs = machine == null ? "" : rows.check(id, machine);
+                // Planted faults must be found through clients or traces.
+                String differs = plant == null ? rows.check(id, node(id).state()) : "";
                 if (!differs.isEmpty()) {
                     return differs;
                 }
@@ -131,7 +138,7 @@ final class TortureSimulation {
             }
         } catch (StoreException e) {
             return "a node refuses its data: " + e.getMessage();
-        } catch (Violation e) {
+        } catch (Violation | NodeFailure e) {
             return String.valueOf(e.getMessage());
         }
         for (Replica node : nodes.values()) {
@@ -165,7 +172,7 @@ final class TortureSimulation {
     /** Returns the leader, more often than not. */
     private String victim() {
         List<String> leaders = IDS.stream()
-                .filter(id -> node(id).status().role().equals("Leader"))
+                .filter(id -> node(id).server().status().role() == Status.Role.LEADER)
                 .toList();
         return leaders.isEmpty() || random.nextInt(3) == 0 ? anyNode() : leaders.get(random.nextInt(leaders.size()));
     }
@@ -177,27 +184,37 @@ final class TortureSimulation {
     }
 
     private Replica start(String id) throws StoreException {
-        Config config = new Config(id, IDS, 10, 20, 3, 60, random.nextLong());
-        Store store = FaultyNode.store(plant, data(id), new NodeIdentity("c", id, IDS));
-        NodeTrace trace =
-                NodeTrace.open(data(id), config, false, store, new TraceOptions(1 << 20, Long.MAX_VALUE, false));
-        Replica.Parts defaults = Replica.Parts.defaults();
-        Replica.Parts parts =
-                FaultyNode.parts(plant, new Replica.Parts(defaults.machine(), defaults.reads(), KEPT), store);
-        if (plant == null) {
-            // Planted faults must be found through clients or traces.
-            machines.put(id, parts.machine());
-        }
-        return new Replica(config, store, trace, parts, this::send, new Metrics());
+        NodeIdentity owner = new NodeIdentity("c", id, IDS);
+        Store store = FaultyNode.store(plant, data(id), owner);
+        TraceOptions options = new TraceOptions(1 << 20, Long.MAX_VALUE, false);
+        NodeTrace trace = NodeTrace.open(data(id), IDS, Voters.of(IDS), store, options);
+        NodeSettings settings =
+                new NodeSettings(owner, IDS, random.nextLong() >>> 1, TIMEOUT_TURNS, LIMITS, false, false, true);
+        return Replica.start(settings, new KvStore(), new PlantedSeams(), store, trace, this::send, new Metrics());
     }
 
-    private void send(Input.PeerMessage message) {
+    private final class PlantedSeams implements Seams {
+        @Override
+        public long nanoTime() {
+            return 0;
+        }
+
+        @Override
+        public Sessions sessions(Store store) {
+            return FaultyNode.sessions(plant, store, Integer.MAX_VALUE);
+        }
+
+        @Override
+        public boolean confirmsReads() {
+            return plant != PlantedFault.READ_AT_ONCE;
+        }
+    }
+
+    private void send(PeerMessage message) {
         if (!isolated.contains(message.from()) && !isolated.contains(message.to())) {
-            boolean whole = message instanceof Input.SnapshotTransfer of
-                    && of.message() instanceof SnapshotPart part
-                    && part.isLast();
+            boolean whole = message instanceof PeerMessage.SnapshotPart part && part.isLast();
             snapshots += whole ? 1 : 0;
-            inbox(message.to()).addAll(random.nextInt(16) == 0 ? List.of(message, message) : List.of(message));
+            inbox(message.to()).addAll(Collections.nCopies(random.nextInt(16) == 0 ? 2 : 1, new Input.Received(message)));
         }
     }
 
@@ -304,7 +321,6 @@ final class TortureSimulation {
     /** Sends one request at a time, and repeats it until it is answered. */
     private final class Client {
         private final int number;
-        private String asks = anyNode();
         private long session = 0;
         private long seq = 0;
         private String key = "";
@@ -312,10 +328,10 @@ final class TortureSimulation {
         /** The pending operation; null if there is none. */
         private @Nullable Operation open;
 
-        /** The turn in which the request is sent again, to {@code next}. */
+        /** The turn in which the request is sent again, to any node. */
         private int again = 0;
 
-        private String next = asks;
+        private String asks = anyNode();
 
         Client(int number) {
             this.number = number;
@@ -325,7 +341,7 @@ final class TortureSimulation {
             if (open == null) {
                 begin();
             } else if (turn >= again) {
-                asks = next;
+                asks = anyNode();
                 send();
             }
         }
@@ -349,44 +365,30 @@ final class TortureSimulation {
                 return;
             }
             again = turn + TIMEOUT_TURNS;
-            next = anyNode();
             if (now.kind() == Kind.GET) {
-                inbox(asks).add(new Input.Read(key, outcome -> answered(now, outcome)));
+                inbox(asks).add(new Input.Read(key, result -> answered(now, result)));
             } else if (session == 0) {
-                inbox(asks).add(new Input.Write(KvWrite.openSession(), this::sessionOpened));
+                inbox(asks).add(new Input.Write(Proposal.openSession(), this::sessionOpened));
             } else {
                 Op op = Op.valueOf(now.kind().name());
-                inbox(asks)
-                        .add(new Input.Write(
-                                new KvWrite(op, session, seq, key, now.expect(), now.value()),
-                                outcome -> answered(now, outcome)));
+                String command = new KvWrite(op, 0, 0, key, now.expect(), now.value()).encoded();
+                inbox(asks).add(new Input.Write(Proposal.write(session, seq, command), result -> answered(now, result)));
             }
         }
 
-        private void sessionOpened(CommandResult outcome) {
-            if (session == 0 && outcome.status() == 200) {
-                session = answer(outcome).body().path("session").asLong();
+        private void sessionOpened(Result result) {
+            if (session == 0 && result.reason() == null) {
+                session = Long.parseLong(result.text());
                 seq = 1;
                 again = turn;
-            } else if (session == 0) {
-                refused(outcome);
             }
         }
 
-        private void refused(CommandResult outcome) {
-            next = outcome.leader() == null ? anyNode() : outcome.leader();
-            again = turn + 2;
-        }
-
-        private void answered(Operation asked, CommandResult outcome) {
-            if (!asked.equals(open)) {
+        private void answered(Operation asked, Result result) {
+            if (!asked.equals(open) || result.reason() != null) {
                 return;
             }
-            if (outcome.status() != 200 && outcome.status() != 404) {
-                refused(outcome);
-                return;
-            }
-            KvResponse answer = answer(outcome);
+            KvResponse answer = answer(CommandResult.ofReply(result.text()));
             open = null;
             histories.computeIfAbsent(key, name -> new ArrayList<>()).add(asked.answered(answer, ++time));
         }
