@@ -36,6 +36,9 @@ public record Setup(
         List<String> names,
         int voters,
         List<String> options) {
+    /** The option with which a schedule requests nodes of the module {@code cluster}. */
+    public static final String NODE = "node";
+
     public Setup {
         NodeIds.check(nodes);
         if (voters < 0 || voters > nodes) {
@@ -197,14 +200,16 @@ public record Setup(
             return new TraceHeader(NodeIds.names(nodes), observes, about);
         }
         // Optional features may need fields that version 1 does not have, such as a snapshot's length.
+        // A leader that takes a node with an empty disk back appends its voters again, even if they never change.
+        boolean hasVoters = voters > 0 || options.contains(NODE);
         return new TraceHeader(
-                voters == 0 ? TraceHeader.ANY_RAFT : TraceHeader.MEMBERS,
+                hasVoters ? TraceHeader.MEMBERS : TraceHeader.ANY_RAFT,
                 NodeIds.names(nodes),
                 observes,
                 about,
                 Set.of(),
                 null,
                 Map.of(),
-                voters == 0 ? null : new Membership(firstVoters(), true));
+                hasVoters ? new Membership(firstVoters(), true) : null);
     }
 }

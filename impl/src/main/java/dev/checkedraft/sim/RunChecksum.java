@@ -4,6 +4,7 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.ScheduleFile;
 import dev.checkedraft.trace.TraceWriter;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.zip.CRC32;
 import java.util.zip.CheckedOutputStream;
@@ -28,6 +29,10 @@ public final class RunChecksum {
         try (TraceWriter events =
                 TraceWriter.goOn(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum))) {
             skipped = RunOutcome.of(schedule, events).skipped();
+        }
+        if (ServerProvider.of(schedule.setup()) != null) {
+            // Such servers write their own events, or none.
+            checksum.update(Transcript.of(schedule).getBytes(StandardCharsets.UTF_8));
         }
         return String.format(Locale.ROOT, "%08x", (int) (checksum.getValue() + skipped));
     }

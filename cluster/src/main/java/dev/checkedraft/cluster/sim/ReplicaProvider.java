@@ -14,7 +14,7 @@ import java.util.function.IntFunction;
  */
 public final class ReplicaProvider implements ServerProvider {
     /** The option that selects these servers. */
-    public static final String OPTION = "node";
+    public static final String OPTION = Setup.NODE;
 
     static final String FILES = "files";
 

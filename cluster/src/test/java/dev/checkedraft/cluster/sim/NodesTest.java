@@ -1,6 +1,7 @@
 package dev.checkedraft.cluster.sim;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
@@ -9,6 +10,7 @@ import dev.checkedraft.safety.SafetyViolation;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Milestone;
+import dev.checkedraft.sim.RunChecksum;
 import dev.checkedraft.sim.RunOutcome;
 import dev.checkedraft.sim.Transcript;
 import dev.checkedraft.sim.search.RandomSchedules.Plan;
@@ -140,13 +142,21 @@ class NodesTest {
                 plan.ending());
     }
 
+    /** Nodes without files have no events, and all decisions of these two runs apply. */
+    @Test
+    void checksumTellsRunsWithoutEventsApart() {
+        assertNotEquals(
+                RunChecksum.comment(Schedule.parse("nodes 2\nwith node\ntimeout n1\n")),
+                RunChecksum.comment(Schedule.parse("nodes 2\nwith node\ntimeout n2\n")));
+    }
+
     /** The transcript of a failing schedule shows what the nodes did. */
     @Test
     void printsTranscriptOfNodes() {
-        String told = Transcript.of(Schedule.parse("nodes 2\nvoters 1\nwith node\n" + "tick n1\n".repeat(17)));
+        String told = Transcript.of(Schedule.parse("nodes 2\nvoters 1\nwith node\ntimeout n1\n"));
         assertTrue(told.contains("""
-              17  tick n1
-                    -> term 1; Leader; votes n1; appends [1:no-op] at 1; commits up to 1; sends AppendEntries to n2; sends RequestVote to n2
+               1  n1 times out
+                    -> term 1; Leader; votes n1; appends [1:no-op] at 1; commits up to 1; sends RequestVote to n2; sends AppendEntries to n2
             """), told);
     }
 }

@@ -39,14 +39,17 @@ final class ForwardingMoves {
             return;
         }
         int follower = run.anyOther(leader);
-        switch (rng.below(6)) {
+        if (run.cluster.setup().options().contains(RunPart.NEW_DISKS) && rng.chance(0.4)) {
+            restartAfterStanding(follower, leader);
+            return;
+        }
+        switch (rng.below(5)) {
             case 0, 1 -> {
                 request(follower);
                 exchange(rng.below(5));
             }
             case 2 -> repeatRequests(follower, leader);
-            case 3, 4 -> changeLeaderDuringRequest(follower, leader);
-            default -> restartAfterStanding(follower, leader);
+            default -> changeLeaderDuringRequest(follower, leader);
         }
     }
 
@@ -99,10 +102,13 @@ final class ForwardingMoves {
         run.rounds(2 + rng.below(6));
     }
 
-    /** A follower reaches a term that no other node knows, and restarts. Then the leader lasts for a while. */
+    /**
+     * A follower reaches a term that no other node knows, and restarts. If its disk is new then, the leader mostly lasts
+     * until it has a state.
+     */
     private void restartAfterStanding(int follower, int leader) {
         run.step(new Partition(List.of(follower)));
-        if (rng.chance(0.5)) {
+        if (rng.chance(0.7)) {
             run.startElection(follower);
             for (int other = 1; other <= nodes; other++) {
                 run.dropMessagesTo(other);
@@ -111,7 +117,8 @@ final class ForwardingMoves {
         run.step(new Crash(follower));
         run.step(new Restart(follower));
         run.step(new HealAll());
-        for (int k = rng.below(10); k > 0; k--) {
+        for (int k = rng.below(20); k > 0 && run.cluster.currentTerm(follower) == 0; k--) {
+            run.heartbeat(leader);
             run.input(new Tick(leader));
             exchange(2);
         }

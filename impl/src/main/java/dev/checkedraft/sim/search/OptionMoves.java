@@ -13,6 +13,7 @@ import dev.checkedraft.schedule.Decision.Restart;
 import dev.checkedraft.schedule.Decision.Tick;
 import dev.checkedraft.schedule.Decision.Transfer;
 import dev.checkedraft.schedule.NodeIds;
+import dev.checkedraft.schedule.Setup;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -38,7 +39,7 @@ final class OptionMoves {
         this.run = run;
         this.rng = run.rng;
         this.nodes = run.cluster.setup().nodes();
-        this.forwarding = run.cluster.setup().options().contains(RunPart.NODE) ? new ForwardingMoves(run) : null;
+        this.forwarding = run.cluster.setup().options().contains(Setup.NODE) ? new ForwardingMoves(run) : null;
     }
 
     /** Makes a random move. */

@@ -48,11 +48,11 @@ public enum RunPart {
     /** The maximum time to settle, in ticks of every clock. An election takes at most 20. */
     private static final int TICKS_TO_SETTLE = 400;
 
-    /** The option with which a schedule requests nodes of the module {@code cluster}. */
-    static final String NODE = "node";
-
-    /** The option with which the first of these nodes loses its saved keys whenever it restarts. */
+    /** The option with which the first of the cluster's nodes loses its saved keys whenever it restarts. */
     static final String LOST_KEYS = "lost-keys";
+
+    /** The option with which their disks are replaced at most restarts. */
+    static final String NEW_DISKS = "new-disks";
 
     private final int runs;
 
@@ -62,7 +62,7 @@ public enum RunPart {
 
     /** Whether the class path contains the servers that this part runs. */
     public boolean isHere() {
-        return this != NODES || ServerProvider.has(NODE);
+        return this != NODES || ServerProvider.has(Setup.NODE);
     }
 
     /** The default number of runs. */
@@ -109,7 +109,7 @@ public enum RunPart {
 
     private static Plan nodes(Rng rng) {
         int nodes = rng.oneOf(1, 2, 3, 3, 3, 4, 5);
-        List<String> options = new ArrayList<>(List.of(NODE));
+        List<String> options = new ArrayList<>(List.of(Setup.NODE));
         boolean hasFiles = rng.chance(0.1);
         if (hasFiles) {
             options.add("files");
@@ -118,7 +118,7 @@ public enum RunPart {
         boolean hasDiskFaults = voters == 0 && nodes > 2;
         boolean losesKeys = hasDiskFaults && !hasFiles && rng.chance(0.5);
         if (hasDiskFaults) {
-            options.add(losesKeys ? LOST_KEYS : "new-disks");
+            options.add(losesKeys ? LOST_KEYS : NEW_DISKS);
         }
         if (rng.chance(0.25)) {
             options.add("empty");
@@ -268,14 +268,22 @@ public enum RunPart {
                         Milestone.READ, 200,
                         Milestone.VOTERS_CHANGED, 50);
             case NODES ->
-                Map.of(
-                        Milestone.READ, 100,
-                        Milestone.INSTALLED, 50,
-                        Milestone.VOTERS_CHANGED, 50,
-                        Milestone.QUORUM_LOST, 10,
-                        Milestone.DISK_REPLACED, 6,
-                        Milestone.RESTORED, 50,
-                        Milestone.MACHINE_REPAIRED, 20);
+                Map.ofEntries(
+                        Map.entry(Milestone.READ, 100),
+                        Map.entry(Milestone.INSTALLED, 50),
+                        Map.entry(Milestone.VOTERS_CHANGED, 50),
+                        Map.entry(Milestone.QUORUM_LOST, 10),
+                        Map.entry(Milestone.DISK_REPLACED, 6),
+                        Map.entry(Milestone.RESTORED, 50),
+                        Map.entry(Milestone.MACHINE_REPAIRED, 20),
+                        Map.entry(Milestone.TERM_WENT_BACK, 5),
+                        Map.entry(Milestone.NEW_CLUSTER, 50),
+                        Map.entry(Milestone.WRITE_FORWARDED, 300),
+                        Map.entry(Milestone.READ_FORWARDED, 100),
+                        Map.entry(Milestone.WRITE_FORWARDED_AGAIN, 30),
+                        Map.entry(Milestone.WRITE_REFUSED, 300),
+                        Map.entry(Milestone.WRITE_UNDONE, 200),
+                        Map.entry(Milestone.PARTIAL_TURN, 1_000));
         };
     }
 
