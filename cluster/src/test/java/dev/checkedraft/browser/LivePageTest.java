@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;
@@ -34,26 +33,18 @@ class LivePageTest {
     private final List<Node> nodes = new ArrayList<>();
 
     @BeforeEach
-    void start() throws IOException, StoreException {
+    void start() throws IOException {
         members = FreePorts.members(3);
         for (Member member : members) {
             nodes.add(TestNodes.start(
-                    new Node.Options(
-                            member.id(),
-                            "c",
-                            members,
-                            List.of("n1", "n2", "n3"),
-                            directory.resolve(member.id()),
-                            null,
-                            null,
-                            false,
-                            false),
+                    TestNodes.options(
+                            member.id(), "c", members, List.of("n1", "n2", "n3"), directory.resolve(member.id()), null),
                     line -> {}));
         }
     }
 
     @AfterEach
-    void stop() throws StoreException {
+    void stop() throws IOException {
         for (Node node : nodes) {
             node.close();
         }
@@ -72,7 +63,7 @@ class LivePageTest {
     }
 
     @Test
-    void showsRolesLogsMessagesAndFailedNodes() throws IOException, InterruptedException, StoreException {
+    void showsRolesLogsMessagesAndFailedNodes() throws IOException, InterruptedException {
         KvClient client =
                 new KvClient(KvClient.http(), members.stream().map(Member::url).toList(), Duration.ofSeconds(60));
         for (String animal : List.of("cat", "dog", "owl")) {

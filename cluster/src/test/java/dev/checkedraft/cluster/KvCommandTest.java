@@ -2,7 +2,6 @@ package dev.checkedraft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;
@@ -45,7 +44,7 @@ class KvCommandTest {
     }
 
     @Test
-    void explainsWriteWithoutEffect() throws StoreException, IOException {
+    void explainsWriteWithoutEffect() throws IOException {
         Member alone = FreePorts.members(1).get(0);
         Node.Options options = TestNodes.options("n1", "c", List.of(alone), directory, 0, null);
         try (Node node = TestNodes.start(options, line -> {})) {
@@ -55,7 +54,7 @@ class KvCommandTest {
             assertEquals(
                     "raft: a: has another value than expected; nothing was changed",
                     errorOutput(ExitCode.FAILED, "cas", "a", "2", at));
-            assertEquals("n1", node.status().id());
+            assertEquals("n1", node.status().server().id());
         }
     }
 

@@ -4,13 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.host.disk.NodeTrace;
-import dev.checkedraft.host.disk.SqliteStore;
-import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;
+import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.report.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +20,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,25 +34,22 @@ class RestoreCommandTest {
     private final List<Node> nodes = new ArrayList<>();
 
     /** Starts all nodes of a cluster. Returns a client. */
-    private KvClient start(List<Member> members, Path data) throws StoreException {
+    private KvClient start(List<Member> members, Path data) throws IOException {
         for (Member member : members) {
-            Node.Options options = new Node.Options(
+            Node.Options options = TestNodes.options(
                     member.id(),
                     "raft",
                     members,
                     null,
                     data.resolve(member.id()),
-                    new TraceOptions(1 << 20, Long.MAX_VALUE, false),
-                    null,
-                    false,
-                    false);
+                    new TraceOptions(1 << 20, Long.MAX_VALUE, false));
             nodes.add(TestNodes.start(options, line -> {}));
         }
         return new KvClient(KvClient.http(), members.stream().map(Member::url).toList(), Duration.ofMinutes(1));
     }
 
     @AfterEach
-    void stop() throws StoreException {
+    void stop() throws IOException {
         for (Node node : nodes) {
             node.close();
         }
@@ -67,7 +64,44 @@ class RestoreCommandTest {
                 .execute(arguments.toArray(String[]::new));
     }
 
-    private void checkKeys(List<Member> members, Path data) throws IOException, StoreException, InterruptedException {
+    /** Returns the refusal; empty if there is none. */
+    private static String backUp(Path data, Path file) {
+        StringBuilder refusal = new StringBuilder();
+        new CommandLine(new BackupCommand())
+                .setExecutionExceptionHandler(
+                        (e, line, parsed) -> refusal.append(e.getMessage()).length())
+                .execute(data.toString(), file.toString());
+        return refusal.toString();
+    }
+
+    @Test
+    void backupReplacesEarlierOneOnlyIfItIsWhole() throws IOException, InterruptedException {
+        List<Member> alone = FreePorts.members(1);
+        KvClient client = start(alone, directory.resolve("old"));
+        Path node = directory.resolve("old/n1");
+        Path file = Files.createDirectory(directory.resolve("backups")).resolve("last.db");
+        assertEquals(200, client.put("a", "1").status());
+        assertEquals("", backUp(node, file));
+        assertEquals(200, client.put("b", "2").status());
+        assertEquals("", backUp(node, file));
+        assertTrue(backUp(node, node.resolve(SqliteStore.FILE)).contains("outside the directory of a node"));
+        assertTrue(backUp(node, directory).contains("expected the name of a file"));
+        assertTrue(backUp(node, directory.resolve("missing/last.db")).contains("a directory that exists"));
+        assertTrue(backUp(directory, file).contains("expected the database of a node"));
+        assertEquals(200, client.put("later", "3").status());
+        stop();
+        assertEquals("", backUp(node, directory.resolve("stopped.db")));
+        Files.writeString(node.resolve(SqliteStore.FILE), "no database");
+        assertTrue(backUp(node, file).contains("cannot be copied"));
+        try (Stream<Path> files = Files.list(file.getParent())) {
+            assertEquals(List.of(file), files.toList());
+        }
+
+        assertEquals(ExitCode.OK, restore(file, directory.resolve("new")));
+        checkKeys(alone, directory.resolve("new"));
+    }
+
+    private void checkKeys(List<Member> members, Path data) throws IOException, InterruptedException {
         KvClient client = start(members, data);
         assertEquals("1", client.get("a").value());
         assertEquals("2", client.get("b").value());
@@ -82,12 +116,12 @@ class RestoreCommandTest {
     }
 
     @Test
-    void startsClustersFromCopyOfRunningNode() throws StoreException, IOException, InterruptedException, SQLException {
+    void startsClustersFromCopyOfRunningNode() throws IOException, InterruptedException, SQLException {
         List<Member> members = FreePorts.members(3);
         KvClient client = start(members, directory.resolve("old"));
         assertEquals(200, client.put("a", "1").status());
         assertEquals(200, client.put("b", "2").status());
-        String leader = nodes.get(0).status().leader();
+        String leader = nodes.get(0).status().server().leader();
         Path backup = directory.resolve("backup.db");
         try (Connection db = SqliteStore.connect(
                         directory.resolve("old").resolve(leader).resolve(SqliteStore.FILE));

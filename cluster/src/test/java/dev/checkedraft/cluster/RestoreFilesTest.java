@@ -7,17 +7,24 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.cluster.kv.KvStore;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.host.disk.DatabaseFiles;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.cluster.kv.KvWrite;
-import dev.checkedraft.cluster.kv.KvWrite.Op;
-import dev.checkedraft.cluster.kv.CommandResult;
 import dev.checkedraft.host.replica.Input;
 import dev.checkedraft.host.replica.Metrics;
+import dev.checkedraft.host.replica.NodeSettings;
 import dev.checkedraft.host.replica.Replica;
-import dev.checkedraft.core.Config;
+import dev.checkedraft.host.replica.Seams;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import dev.checkedraft.host.table.Proposal;
+import dev.checkedraft.host.table.Result;
+import dev.checkedraft.server.Status;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,35 +54,54 @@ class RestoreFilesTest {
 
     /** The only node of a cluster, without threads. */
     private final class SingleNode implements AutoCloseable {
-        private final Replica.Parts parts = Replica.Parts.defaults();
+
         private final Replica replica;
 
         SingleNode(Path data) throws StoreException {
             List<String> ids = List.of("n1");
-            SqliteStore store = SqliteStore.open(data, new NodeIdentity("raft", "n1", ids), false);
-            replica = new Replica(Config.of("n1", ids, ++starts), store, null, parts, message -> {}, new Metrics());
-            while (!replica.core().isLeader()) {
+            NodeIdentity owner = new NodeIdentity("raft", "n1", ids);
+            NodeSettings settings =
+                    new NodeSettings(owner, ids, ++starts, 100, MemoryLimits.of(1 << 30), false, true, true);
+            Store store = SqliteStore.open(data, owner, false);
+            replica = Replica.start(
+                    settings,
+                    new KvStore(),
+                    new Seams() {
+                        @Override
+                        public long nanoTime() {
+                            return 0;
+                        }
+                    },
+                    store,
+                    null,
+                    message -> {},
+                    new Metrics());
+            while (replica.server().status().role() != Status.Role.LEADER) {
                 replica.turn(List.of(new Input.Tick()));
             }
+            replica.turn(List.of());
         }
 
-        CommandResult write(KvWrite command) throws StoreException {
-            List<CommandResult> answers = new ArrayList<>();
-            replica.turn(List.of(new Input.Write(command, answers::add)));
+        Result write(Proposal proposal) throws StoreException {
+            List<Result> answers = new ArrayList<>();
+            replica.turn(List.of(new Input.Write(proposal, answers::add)));
             return answers.get(0);
         }
 
-        int put(long session, String key) throws StoreException {
-            return write(new KvWrite(Op.PUT, session, session == 0 ? 0 : 1, key, null, "v"))
-                    .status();
+        /** Returns why the write has failed; null if it is done. */
+        @Nullable
+        Reason put(long session, String key) throws StoreException {
+            long seq = session == 0 ? 0 : 1;
+            return write(Proposal.write(session, seq, new KvWrite(Op.PUT, session, seq, key, null, "v").encoded()))
+                    .reason();
         }
 
         long openSession() throws StoreException {
-            return Long.parseLong(write(KvWrite.openSession()).json().replaceAll("\\D", ""));
+            return Long.parseLong(write(Proposal.openSession()).text());
         }
 
         int keys() {
-            return parts.machine().keys();
+            return replica.status().rows();
         }
 
         @Override
@@ -87,12 +114,12 @@ class RestoreFilesTest {
     private Path killedNode() throws StoreException, IOException {
         Path data = directory.resolve("n1");
         try (SingleNode node = new SingleNode(data)) {
-            assertEquals(200, node.put(0, "k0"));
+            assertNull(node.put(0, "k0"));
         }
         Path killed = Files.createDirectory(directory.resolve("killed"));
         try (SingleNode node = new SingleNode(data)) {
             for (int k = 1; k < KEYS; k++) {
-                assertEquals(200, node.put(0, "k" + k));
+                assertNull(node.put(0, "k" + k));
             }
             for (String name : List.of("lock", "raft.db", "raft.db-wal", "raft.db-saves")) {
                 Files.copy(data.resolve(name), killed.resolve(name));
@@ -190,7 +217,7 @@ class RestoreFilesTest {
         Path copy = directory.resolve("backup.db");
         try (SingleNode node = new SingleNode(database.getParent())) {
             for (int night = 1; night <= 12; night++) {
-                assertEquals(200, node.put(0, "night" + night));
+                assertNull(node.put(0, "night" + night));
                 try (SingleNode restored = restored(onlineBackup(database, copy), "night" + night)) {
                     assertEquals(KEYS + night, restored.keys());
                 }
@@ -232,7 +259,7 @@ class RestoreFilesTest {
     /** Copies the node's file with cp after a write, and then backs it up. Only the backup has that write. */
     private void assertTellsCopyFromBackup(SingleNode node, Path database, String key)
             throws StoreException, IOException, SQLException {
-        assertEquals(200, node.put(0, key));
+        assertNull(node.put(0, key));
         assertRefused(Files.copy(database, directory.resolve(key + ".db")), " --as-is");
         try (SingleNode restored = restored(onlineBackup(database, directory.resolve(key + ".backup")), key)) {
             assertEquals(node.keys(), restored.keys());
@@ -284,7 +311,7 @@ class RestoreFilesTest {
     void refusesLogOfAnEarlierCopy(String kind) throws StoreException, IOException, SQLException {
         Path killed = killedNode();
         try (SingleNode node = new SingleNode(directory.resolve("n1"))) {
-            assertEquals(200, node.put(0, "later"));
+            assertNull(node.put(0, "later"));
         }
         Path copy = copy(kind, directory.resolve("n1/raft.db"), directory.resolve("copy.db"));
         Files.copy(killed.resolve("raft.db-wal"), directory.resolve("copy.db-wal"));
@@ -301,11 +328,11 @@ class RestoreFilesTest {
     void refusesPlainCopyBesideNumberOfSavesOfAnEarlierCopy() throws StoreException, IOException {
         Path data = directory.resolve("n1");
         try (SingleNode node = new SingleNode(data)) {
-            assertEquals(200, node.put(0, "copied"));
+            assertNull(node.put(0, "copied"));
         }
         Files.copy(data.resolve("raft.db-saves"), directory.resolve("copy.db-saves"));
         try (SingleNode node = new SingleNode(data)) {
-            assertEquals(200, node.put(0, "later"));
+            assertNull(node.put(0, "later"));
             assertRefused(Files.copy(data.resolve("raft.db"), directory.resolve("copy.db")), " --as-is");
         }
     }
@@ -400,7 +427,7 @@ class RestoreFilesTest {
     @Test
     void refusesDatabaseOfRunningNode() throws StoreException, IOException {
         try (SingleNode node = new SingleNode(directory.resolve("n1"))) {
-            assertEquals(200, node.put(0, "k"));
+            assertNull(node.put(0, "k"));
             assertRefused(directory.resolve("n1/raft.db"), "in use by its node");
         }
     }
@@ -423,15 +450,15 @@ class RestoreFilesTest {
             long session;
             try (SingleNode node = restored(backup, data)) {
                 session = node.openSession();
-                assertEquals(200, node.put(session, "new"));
+                assertNull(node.put(session, "new"));
                 for (long stale : earlier) {
                     assertNotEquals(stale, session);
-                    assertEquals(410, node.put(stale, "old"));
+                    assertEquals(Reason.NO_SESSION, node.put(stale, "old"));
                 }
                 earlier.add(session);
             }
             try (SingleNode restarted = new SingleNode(directory.resolve(data).resolve("n1"))) {
-                assertEquals(200, restarted.put(session, "repeated"));
+                assertNull(restarted.put(session, "repeated"));
                 assertEquals(KEYS + 1, restarted.keys());
             }
         }

@@ -1,6 +1,7 @@
 package dev.checkedraft.cluster.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -8,7 +9,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
 import dev.checkedraft.cluster.KvClient.KvResponse;
-import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,17 +31,14 @@ class ClusterVotersTest {
     private final List<Member> members = FreePorts.members(4);
     private final Map<String, Node> nodes = new HashMap<>();
 
-    private Node start(Member member, List<Member> known, @Nullable List<String> voters) throws StoreException {
-        Node.Options options = new Node.Options(
+    private Node start(Member member, List<Member> known, @Nullable List<String> voters) throws IOException {
+        Node.Options options = TestNodes.options(
                 member.id(),
                 "raft",
                 known,
                 voters,
                 directory.resolve(member.id()),
-                new TraceOptions(1 << 20, Long.MAX_VALUE, false),
-                null,
-                false,
-                false);
+                new TraceOptions(1 << 20, Long.MAX_VALUE, false));
         Node node = TestNodes.start(options, line -> {});
         nodes.put(member.id(), node);
         return node;
@@ -58,14 +56,14 @@ class ClusterVotersTest {
     }
 
     @AfterEach
-    void stop() throws StoreException {
+    void stop() throws IOException {
         for (Node node : nodes.values()) {
             node.close();
         }
     }
 
     @Test
-    void addsRemovesAndReplacesVoters() throws StoreException, IOException, InterruptedException {
+    void addsRemovesAndReplacesVoters() throws IOException, InterruptedException {
         List<String> first = List.of("n1", "n2", "n3");
         for (Member member : members) {
             start(member, members, first);
@@ -89,14 +87,15 @@ class ClusterVotersTest {
         }
         assertEquals("1", client().get("a").value());
         for (Node node : nodes.values()) {
-            assertEquals(List.of(List.of("n1", "n3", "n4")), node.status().voters());
-            assertNotEquals("n2", node.status().leader());
+            assertEquals(Set.of("n1", "n3", "n4"), node.status().server().voters());
+            assertFalse(node.status().server().isJoint());
+            assertNotEquals("n2", node.status().server().leader());
         }
     }
 
     /** The other nodes are restarted with one more node, which then becomes a voter. */
     @Test
-    void addsNodeToExistingCluster() throws StoreException, IOException, InterruptedException {
+    void addsNodeToExistingCluster() throws IOException, InterruptedException {
         List<Member> three = members.subList(0, 3);
         for (Member member : three) {
             start(member, three, null);
@@ -104,12 +103,12 @@ class ClusterVotersTest {
         assertEquals(200, client().put("a", "1").status());
         assertEquals(409, client().changeVoters(List.of("n3"), List.of()).status());
         stop();
-        assertThrows(StoreException.class, () -> start(members.get(0), members, null));
+        assertThrows(IOException.class, () -> start(members.get(0), members, null));
         for (Member member : members) {
             start(member, members, List.of("n1", "n2", "n3"));
         }
         assertEquals(List.of("n1", "n2", "n3", "n4"), voters(client().changeVoters(List.of("n4"), List.of())));
         assertEquals("1", client().get("a").value());
-        assertTrue(nodes.get("n4").status().lastIndex() > 2);
+        assertTrue(nodes.get("n4").status().server().lastIndex() > 2);
     }
 }

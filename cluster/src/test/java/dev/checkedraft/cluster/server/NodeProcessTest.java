@@ -143,4 +143,30 @@ class NodeProcessTest {
         assertTrue(lines.stream().noneMatch(line -> line.startsWith("WARNING: ")), lines::toString);
         assertTrue(nodes.stream().noneMatch(ProcessHandle::isAlive));
     }
+
+    /** The nodes replace their traces by copies with a longer header, which is no change of their disks. */
+    @Test
+    void validatesTracesOfFirstRelease() throws IOException, InterruptedException {
+        TestNodes.unpack("data-of-first-release.zip", data);
+        // These six ports follow each other, unless one was taken.
+        List<Member> ports = FreePorts.members(3);
+        List<String> command = List.of(
+                "cluster",
+                "--validate",
+                "--data",
+                data.toString(),
+                "--peer-port",
+                "" + ports.get(0).peerPort(),
+                "--http-port",
+                "" + ports.get(1).httpPort());
+        NodeProcess cluster = NodeProcess.start(Main.class.getName(), command, lines::add);
+        try {
+            TestNodes.await(
+                    () -> !cluster.isAlive() || lines.stream().anyMatch(line -> line.contains(": leader of term ")));
+        } finally {
+            cluster.signal("TERM");
+        }
+        assertEquals(ExitCode.OK, cluster.await(), lines::toString);
+        assertTrue(lines.stream().anyMatch(line -> line.contains(": accepted, ")), lines::toString);
+    }
 }

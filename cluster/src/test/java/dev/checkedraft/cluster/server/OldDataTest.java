@@ -6,28 +6,24 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
+import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.NodeTrace;
 import dev.checkedraft.host.disk.SqliteStore;
-import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
-import dev.checkedraft.cluster.kv.KvStore;
+import dev.checkedraft.host.net.HostEnvironment;
 import dev.checkedraft.host.replica.Backup;
-import dev.checkedraft.host.replica.PendingReads;
-import dev.checkedraft.host.replica.Replica;
 import dev.checkedraft.host.snapshot.MemoryLimits;
-import dev.checkedraft.host.snapshot.SnapshotMessage;
+import dev.checkedraft.host.table.ReplicatedState;
+import dev.checkedraft.host.table.Sessions;
+import dev.checkedraft.trace.TraceHeader;
 import dev.checkedraft.trace.TraceReader;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -42,17 +38,10 @@ class OldDataTest {
 
     @BeforeEach
     void unpack() throws IOException {
-        try (InputStream packed = OldDataTest.class.getResourceAsStream("data-of-version-2.zip");
-                ZipInputStream files = new ZipInputStream(packed)) {
-            for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
-                Path to = directory.resolve(file.getName());
-                Files.createDirectories(to.resolveSibling(""));
-                Files.copy(files, to);
-            }
-        }
+        TestNodes.unpack("data-of-version-2.zip", directory);
     }
 
-    private Node start(Member member, List<Member> members) throws StoreException {
+    private Node start(Member member, List<Member> members) throws IOException {
         long trace = member.id().equals("n3") ? 0 : 1 << 20;
         return TestNodes.start(
                 TestNodes.options(member.id(), "raft", members, directory.resolve(member.id()), trace, null),
@@ -60,7 +49,7 @@ class OldDataTest {
     }
 
     @Test
-    void readsOldData() throws IOException, InterruptedException, StoreException {
+    void readsOldData() throws IOException, InterruptedException {
         List<Member> members = FreePorts.members(3);
         // The second time, the databases record the members.
         for (int life = 0; life < 2; life++) {
@@ -82,7 +71,11 @@ class OldDataTest {
     @Test
     void readsKilledNodesAsBackups() throws IOException, StoreException {
         for (String node : List.of("n1", "n3")) {
-            Backup backup = Backup.read(directory.resolve(node).resolve(SqliteStore.FILE), directory);
+            Backup backup = Backup.read(
+                    directory.resolve(node).resolve(SqliteStore.FILE),
+                    directory,
+                    new ReplicatedState(new KvStore(), new Sessions()),
+                    false);
             assertEquals("4", backup.rows().get("key dog"));
             assertEquals(List.of(), backup.owner().members());
         }
@@ -97,13 +90,10 @@ class OldDataTest {
             Node.Options options =
                     TestNodes.options(member.id(), "raft", members, directory.resolve(member.id()), 1 << 20, null);
             if (!member.id().equals("n3")) {
-                nodes.add(Node.start(options, line -> {}, new Node.Environment() {
+                nodes.add(Node.start(options, line -> {}, new HostEnvironment() {
                     @Override
-                    public Replica.Parts parts(Store store) {
-                        return new Replica.Parts(
-                                new KvStore(),
-                                new PendingReads(),
-                                new MemoryLimits(2, 0, Long.MAX_VALUE, SnapshotMessage.MAX_ROWS));
+                    public MemoryLimits limits(long memory) {
+                        return new MemoryLimits(2, 0, 0, Long.MAX_VALUE, 1024);
                     }
                 }));
             }
@@ -119,12 +109,13 @@ class OldDataTest {
         for (Member member : members.subList(0, 2)) {
             try (SqliteStore store = SqliteStore.open(
                     directory.resolve(member.id()), new NodeIdentity("raft", member.id(), List.of("n1", "n2", "n3")))) {
-                assertTrue(store.state().log().size() < 10, () -> store.state().toString());
+                assertTrue(
+                        store.state().entries().size() < 10, () -> store.state().toString());
                 assertEquals("4", store.machine().rows().get("key dog"));
             }
             Path trace = directory.resolve(member.id()).resolve(NodeTrace.file(1));
             try (TraceReader reader = TraceReader.open(trace)) {
-                assertEquals(2, reader.header().version());
+                assertEquals(TraceHeader.MEMBERS, reader.header().version());
                 while (reader.next() != null) {}
             }
         }
@@ -132,23 +123,20 @@ class OldDataTest {
 
     /** The header of the old trace has no space for changing voters. */
     @Test
-    void continuesTraceWithChangingVoters() throws IOException, InterruptedException, StoreException {
+    void continuesTraceWithChangingVoters() throws IOException, InterruptedException {
         List<Member> members = FreePorts.members(3);
         List<String> voters = List.of("n1", "n2", "n3");
         for (int life = 0; life < 2; life++) {
             List<Node> nodes = new ArrayList<>();
             for (Member member : members) {
                 nodes.add(TestNodes.start(
-                        new Node.Options(
+                        TestNodes.options(
                                 member.id(),
                                 "raft",
                                 members,
                                 voters,
                                 directory.resolve(member.id()),
-                                member.id().equals("n3") ? null : new TraceOptions(1 << 20, Long.MAX_VALUE, false),
-                                null,
-                                false,
-                                false),
+                                member.id().equals("n3") ? null : new TraceOptions(1 << 20, Long.MAX_VALUE, false)),
                         line -> {}));
             }
             List<String> urls = members.stream().map(Member::url).toList();
@@ -174,11 +162,11 @@ class OldDataTest {
 
     /** Without a trace, a node does not know its members. */
     @Test
-    void derivesMembersFromSiblingDirectories() throws StoreException {
+    void derivesMembersFromSiblingDirectories() throws IOException {
         List<Member> members = FreePorts.members(3);
         Member third = members.get(2);
         String problem = String.valueOf(assertThrows(
-                        StoreException.class, () -> start(third, List.of(third)).close())
+                        IOException.class, () -> start(third, List.of(third)).close())
                 .getMessage());
         assertTrue(problem.contains("expected a node of the cluster n3, found one of n1,n2,n3: "), problem);
         String others = directory.resolve("n1") + " or " + directory.resolve("n2");
@@ -193,7 +181,7 @@ class OldDataTest {
         List<Member> five = FreePorts.members(5);
         for (Member member : five.subList(0, 2)) {
             String problem = String.valueOf(
-                    assertThrows(StoreException.class, () -> start(member, five).close())
+                    assertThrows(IOException.class, () -> start(member, five).close())
                             .getMessage());
             assertTrue(problem.contains("found one of n1,n2,n3: "), problem);
         }

@@ -1,7 +1,6 @@
 package dev.checkedraft.cluster.server;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
-import static java.security.cert.CertPathValidatorException.BasicReason.EXPIRED;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
@@ -10,14 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.cluster.CertsCommand;
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.host.replica.Input;
-import dev.checkedraft.host.replica.Metrics;
-import dev.checkedraft.core.Message;
-import io.netty.channel.embedded.EmbeddedChannel;
+import dev.checkedraft.host.net.Tls;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.ssl.SslProvider;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,13 +21,9 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
-import java.security.cert.CertPath;
-import java.security.cert.CertPathValidatorException;
-import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -43,7 +33,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
-import javax.net.ssl.SSLHandshakeException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -63,7 +52,7 @@ class TlsTest {
     private static List<Member> members = List.of();
 
     @BeforeAll
-    static void start() throws IOException, InterruptedException, StoreException {
+    static void start() throws IOException, InterruptedException {
         members = FreePorts.members(2);
         CertsCommand.make(directory.resolve("tls"), members);
         CertsCommand.make(directory.resolve("foreign"), members);
@@ -75,7 +64,7 @@ class TlsTest {
     }
 
     @AfterAll
-    static void stop() throws StoreException {
+    static void stop() throws IOException {
         for (Node node : NODES) {
             node.close();
         }
@@ -135,7 +124,7 @@ class TlsTest {
         KvClient client = new KvClient(http, urls, Duration.ofSeconds(60));
         client.put("a", "1");
         assertEquals("1", client.get("a").value());
-        assertTrue(NODES.get(0).status().term() < HIGH_TERM);
+        assertTrue(NODES.get(0).status().server().term() < HIGH_TERM);
     }
 
     private static long refused(String reason) throws IOException, InterruptedException {
@@ -152,17 +141,11 @@ class TlsTest {
 
     /** Sends n1 a vote request, and waits until n1 has closed the connection. */
     private static void assertRefused(SSLContext context, String from) throws IOException {
-        byte[] json = new WireFrame(
-                        "c", true, new Input.RaftMessage(new Message.RequestVote(HIGH_TERM, from, "n1", 5, 5), 0))
-                .encoded();
+        byte[] frame = TestNodes.requestForVote("c", from, "n1", HIGH_TERM);
         try (Socket socket = context.getSocketFactory()
                 .createSocket(InetAddress.getLoopbackAddress(), members.get(0).peerPort())) {
             socket.setSoTimeout(60_000);
-            socket.getOutputStream()
-                    .write(ByteBuffer.allocate(4 + json.length)
-                            .putInt(json.length)
-                            .put(json)
-                            .array());
+            socket.getOutputStream().write(frame);
             assertEquals(-1, socket.getInputStream().read());
         } catch (SSLException e) {
             assertTrue(String.valueOf(e.getMessage()).contains("certificate"), e::toString);
@@ -227,7 +210,7 @@ class TlsTest {
 
     /** Certificates expire. If all nodes had to restart for new ones, the cluster would have no quorum meanwhile. */
     @Test
-    void reloadsCertificates() throws IOException, InterruptedException, StoreException {
+    void reloadsCertificates() throws IOException, InterruptedException {
         Path renewed = directory.resolve("renewed");
         Files.createDirectory(renewed);
         for (String from : List.of("tls", "foreign")) {
@@ -258,48 +241,6 @@ class TlsTest {
         members = members.subList(0, 2);
     }
 
-    private SslHandshakeCompletionEvent expired(String owner) throws IOException, CertificateException {
-        CertificateFactory certificates = CertificateFactory.getInstance("X.509");
-        try (InputStream pem = Files.newInputStream(directory.resolve("tls/" + owner + ".pem"))) {
-            CertPath path = certificates.generateCertPath(List.of(certificates.generateCertificate(pem)));
-            return new SslHandshakeCompletionEvent(new SSLException(
-                    "failed", new CertPathValidatorException("validity check failed", null, path, 0, EXPIRED)));
-        }
-    }
-
-    /** Each expired certificate is logged once, whoever else was refused before. */
-    @Test
-    void reportsOwnersOfExpiredCertificates() throws IOException, CertificateException {
-        List<String> log = new ArrayList<>();
-        Metrics metrics = new Metrics();
-        ConnectionGuard guard = new ConnectionGuard(1, 1, () -> 0, metrics, log::add);
-        EmbeddedChannel channel = new EmbeddedChannel();
-        for (int day = 0; day < 2; day++) {
-            guard.handshake(channel, new SslHandshakeCompletionEvent(new SSLHandshakeException("no certificate")));
-            for (String owner : List.of("client", "n1", "n2")) {
-                guard.handshake(channel, expired(owner));
-            }
-        }
-        assertEquals(4, log.size(), log::toString);
-        assertTrue(log.get(0).contains("no certificate"), log::toString);
-        assertTrue(log.get(1).contains("the certificate of client has expired on 20"), log::toString);
-        assertTrue(log.get(3).contains("the certificate of n2 has expired on 20"), log::toString);
-        assertEquals(8, metrics.refusals("certificate"));
-    }
-
-    /** The messages are those that the JDK gave when a node and OpenSSL refused an expired certificate. */
-    @Test
-    void saysThatOwnCertificateIsRefused() {
-        for (String message : List.of(
-                "Received fatal alert: certificate_unknown",
-                "Insufficient buffer remaining for AEAD cipher fragment (2). Needs to be more than tag size (16)")) {
-            String problem = Tls.problem(new SSLHandshakeException(message));
-            assertTrue(problem.startsWith("the other side refuses this node's certificate"), problem);
-        }
-        String other = "Received fatal alert: protocol_version";
-        assertEquals(other, Tls.problem(new SSLHandshakeException(other)));
-    }
-
     /** One node's page sends requests to the others, for which the browser must use its certificate, too. */
     @Test
     void servesPageThatMayQueryOtherNodes() throws IOException, InterruptedException {
@@ -320,7 +261,7 @@ class TlsTest {
      * The node at a peer's address must have that peer's name. With certificates, a node may listen on all addresses.
      */
     @Test
-    void sendsNothingToPeerWithOtherName() throws IOException, InterruptedException, StoreException {
+    void sendsNothingToPeerWithOtherName() throws IOException, InterruptedException {
         Member impostor = members.get(0);
         Member own = FreePorts.members(1).get(0);
         List<Member> wrong = List.of(

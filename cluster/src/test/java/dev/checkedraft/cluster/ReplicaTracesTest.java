@@ -1,9 +1,13 @@
-package dev.checkedraft.host.replica;
+package dev.checkedraft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.cluster.kv.KvStore;
+import dev.checkedraft.cluster.kv.KvWrite;
+import dev.checkedraft.cluster.kv.KvWrite.Op;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.host.disk.MemoryStore;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.NodeTrace;
@@ -12,11 +16,16 @@ import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.host.disk.TraceReset;
-import dev.checkedraft.cluster.kv.KvWrite;
-import dev.checkedraft.cluster.kv.KvWrite.Op;
-import dev.checkedraft.cluster.kv.KvStore;
-import dev.checkedraft.core.Config;
-import dev.checkedraft.core.Voters;
+import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.Transport;
+import dev.checkedraft.host.replica.Input;
+import dev.checkedraft.host.replica.Metrics;
+import dev.checkedraft.host.replica.NodeSettings;
+import dev.checkedraft.host.replica.Replica;
+import dev.checkedraft.host.replica.Seams;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import dev.checkedraft.host.table.Proposal;
+import dev.checkedraft.host.table.Sessions;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
 import dev.checkedraft.trace.TraceAction;
@@ -43,7 +52,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests the node's loop, store, trace and state machine in one thread, with message loss and crashes drawn from a seed.
  */
-class ReplicasTest {
+class ReplicaTracesTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
     @TempDir
@@ -66,12 +75,13 @@ class ReplicasTest {
         final double crashes;
         final Map<Integer, Store> memory = new HashMap<>();
         final List<Replica> replicas = new ArrayList<>();
-        final List<KvStore> machines = new ArrayList<>();
+
         final List<List<Input>> inboxes = new ArrayList<>();
         final List<String> sent = new ArrayList<>();
         final List<String> answers = new ArrayList<>();
         int crashed = 0;
-        int turns = 0;
+        int changes = 0;
+        long turns = 0;
 
         Cluster(long seed, boolean traced, double crashes) throws StoreException {
             this(seed, traced, crashes, false, Long.MAX_VALUE);
@@ -85,7 +95,7 @@ class ReplicasTest {
             this.crashes = crashes;
             for (int k = 0; k < IDS.size(); k++) {
                 inboxes.add(new ArrayList<>());
-                machines.add(new KvStore());
+
                 replicas.add(start(k));
             }
         }
@@ -95,23 +105,38 @@ class ReplicasTest {
         }
 
         private Replica start(int node) throws StoreException {
-            Config config = new Config(IDS.get(node), IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, 42);
+            NodeIdentity owner = new NodeIdentity("raft", IDS.get(node), IDS);
             Store disk = traced
-                    ? SqliteStore.open(data(node), new NodeIdentity("raft", IDS.get(node), IDS))
+                    ? SqliteStore.open(data(node), owner, false)
                     : memory.computeIfAbsent(node, unused -> new MemoryStore());
             Store store = new CrashingStore(disk, random, crashes);
             NodeTrace trace = traced
-                    ? NodeTrace.open(data(node), config, voters, store, new TraceOptions(20_000, maxBytes, false))
+                    ? NodeTrace.open(data(node), IDS, Voters.of(IDS), store, new TraceOptions(20_000, maxBytes, false))
                     : null;
-            KvStore machine = new KvStore(3);
-            machines.set(node, machine);
-            return new Replica(
-                    config,
-                    store,
-                    trace,
-                    new Replica.Parts(machine, new PendingReads(), 20),
-                    transport(),
-                    new Metrics());
+            MemoryLimits limits = new MemoryLimits(20, 500, 2_000, Long.MAX_VALUE, 2);
+            NodeSettings settings =
+                    new NodeSettings(owner, IDS, random.nextLong() >>> 1, 100, limits, voters, true, true);
+            Seams seams = new Seams() {
+                @Override
+                public long nanoTime() {
+                    return turns * NodeSettings.TICK.toNanos() / IDS.size();
+                }
+
+                @Override
+                public Sessions sessions(Store opened) {
+                    return new Sessions(3);
+                }
+            };
+            try {
+                return Replica.start(settings, new KvStore(), seams, store, trace, transport(), new Metrics());
+            } catch (StoreException e) {
+                store.close();
+                if (trace != null) {
+                    trace.close();
+                }
+                assertTrue(e.getMessage().startsWith("crash"), e::toString);
+                return start(node);
+            }
         }
 
         private Transport transport() {
@@ -124,27 +149,22 @@ class ReplicasTest {
                 }
 
                 @Override
-                public void send(Input.PeerMessage message) {
+                public void send(PeerMessage message) {
+                    Input received = new Input.Received(message);
                     if (!isTraced) {
-                        untraced.add(message);
+                        untraced.add(received);
                     }
-                    Cluster.this.send(message);
+                    sent.add(message.toString());
+                    inboxes.get(IDS.indexOf(message.to())).add(received);
                 }
             };
-        }
-
-        private void send(Input.PeerMessage message) {
-            sent.add(message.toString());
-            inboxes.get(IDS.indexOf(message.to())).add(message);
         }
 
         /** Runs a turn of one node with a tick and some of the messages for it. */
         void turn(int node, double loss) throws StoreException {
             List<Input> inputs = new ArrayList<>(List.of(new Input.Tick()));
             turns++;
-            if (voters) {
-                inputs.add(0, new Input.Time(turns / IDS.size()));
-            }
+
             List<Input> inbox = inboxes.get(node);
             Collections.shuffle(inbox, random);
             inbox.removeIf(input -> random.nextDouble() < loss);
@@ -161,20 +181,8 @@ class ReplicasTest {
             }
         }
 
-        /** Runs turns of all nodes until one leads. */
-        int leader() throws StoreException {
-            for (int k = 0; k < 1_000; k++) {
-                int node = k % IDS.size();
-                turn(node, 0);
-                if (replicas.get(node).status().role().equals("Leader")) {
-                    return node;
-                }
-            }
-            throw new AssertionError("no leader");
-        }
-
-        void request(int node, KvWrite command) {
-            inboxes.get(node).add(new Input.Write(command, outcome -> answers.add(outcome.status() + outcome.json())));
+        void request(int node, Proposal proposal) {
+            inboxes.get(node).add(new Input.Write(proposal, result -> answers.add(result.toString())));
         }
 
         void close() throws StoreException {
@@ -187,11 +195,13 @@ class ReplicasTest {
             for (int k = 0; k < turns; k++) {
                 int node = random.nextInt(IDS.size());
                 if (random.nextInt(12) == 0) {
-                    request(node, KvWrite.openSession());
+                    request(node, Proposal.openSession());
                 }
                 if (random.nextInt(4) == 0) {
                     String value = String.valueOf(k);
-                    request(node, new KvWrite(Op.PUT, 0, 0, "k" + random.nextInt(3), null, value));
+                    request(
+                            node,
+                            Proposal.write(new KvWrite(Op.PUT, 0, 0, "k" + random.nextInt(3), null, value).encoded()));
                 }
                 if (random.nextInt(4) == 0) {
                     inboxes.get(node).add(new Input.Read("k0", outcome -> {}));
@@ -201,7 +211,9 @@ class ReplicasTest {
                     Collections.shuffle(others, random);
                     List<String> add = others.subList(0, 1 + random.nextInt(IDS.size()));
                     List<String> remove = others.subList(add.size(), IDS.size());
-                    inboxes.get(node).add(new Input.ChangeVoters(add, remove, outcome -> answers.add(outcome.json())));
+                    inboxes.get(node)
+                            .add(new Input.ChangeVoters(
+                                    add, remove, result -> changes += result.reason() == null ? 1 : 0));
                 }
                 turn(node, 0.05);
             }
@@ -249,12 +261,12 @@ class ReplicasTest {
         // repeated.
         Path second = before.data(1);
         Files.delete(second.resolve(NodeTrace.file(1)));
-        Config config = new Config("n2", IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, 42);
+
         try (Store store = SqliteStore.open(second, new NodeIdentity("raft", "n2", IDS))) {
             assertThrows(
                     StoreException.class,
                     () -> NodeTrace.open(
-                            second, config, false, store, new TraceOptions(20_000, Long.MAX_VALUE, false)));
+                            second, IDS, Voters.of(IDS), store, new TraceOptions(20_000, Long.MAX_VALUE, false)));
         }
         TraceReset.reset("raft", directories, Voters.of(IDS));
         for (int life = 0; life < 2; life++) {
@@ -276,9 +288,7 @@ class ReplicasTest {
     void tracesOfMembershipChangesConform() throws StoreException, IOException {
         Cluster cluster = new Cluster(7, true, 0.02, true, Long.MAX_VALUE);
         cluster.run(3_000);
-        long changes = cluster.answers.stream()
-                .filter(answer -> answer.startsWith("{\"voters\""))
-                .count();
+        int changes = cluster.changes;
         assertTrue(changes > 5 && cluster.crashed > 10, changes + " changes, " + cluster.crashed + " crashes");
         cluster.close();
         Verdict verdict = verdict();
@@ -310,37 +320,5 @@ class ReplicasTest {
         assertTrue(traced.sent.size() > 500, traced.sent.size() + " messages");
         assertEquals(traced.sent, untraced.sent);
         assertEquals(traced.answers, untraced.answers);
-    }
-
-    /**
-     * Otherwise, a leader would send and trace up to {@code AppendSize.MAX_ENTRIES} entries per turn while a node is
-     * down.
-     */
-    @Test
-    void silentNodeGetsHeartbeatsWithoutEntries() throws StoreException {
-        Cluster cluster = new Cluster(6, false, 0);
-        int leader = cluster.leader();
-        int silent = (leader + 1) % IDS.size();
-        int other = (leader + 2) % IDS.size();
-        String to = "to=" + IDS.get(silent);
-        for (int turn = 0; turn < 40; turn++) {
-            if (turn == 20) {
-                cluster.sent.clear();
-            }
-            cluster.request(leader, new KvWrite(Op.PUT, 0, 0, "k", null, String.valueOf(turn)));
-            cluster.turn(leader, 0);
-            cluster.turn(other, 0);
-            cluster.inboxes.get(silent).clear();
-        }
-        List<String> heartbeats =
-                cluster.sent.stream().filter(message -> message.contains(to)).toList();
-        assertTrue(heartbeats.size() > 5, heartbeats::toString);
-        assertTrue(heartbeats.stream().allMatch(message -> message.contains("entries=[]")), heartbeats::toString);
-
-        for (int k = 0; k < 100; k++) {
-            cluster.turn(k % IDS.size(), 0);
-        }
-        assertEquals("39", cluster.machines.get(silent).get("k"));
-        cluster.close();
     }
 }

@@ -9,7 +9,7 @@ import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
-import dev.checkedraft.core.Config;
+import dev.checkedraft.host.message.PeerMessage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,18 +31,19 @@ class IdleClusterTest {
     @TempDir
     Path directory;
 
-    private final Queue<Input.PeerMessage> network = new ArrayDeque<>();
+    private final Queue<PeerMessage> network = new ArrayDeque<>();
 
     private NodeIdentity identity(String id) {
         return new NodeIdentity("idle", id, IDS);
     }
 
     private Replica start(Path data, String id, boolean isShort) throws StoreException {
-        Config config = new Config(id, IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, 7);
-        Store store = SqliteStore.open(data, identity(id));
-        NodeTrace trace =
-                NodeTrace.open(data, config, false, store, new TraceOptions(PART_BYTES, Long.MAX_VALUE, isShort));
-        return new Replica(config, store, trace, Replica.Parts.defaults(), network::add, new Metrics());
+        return TracedNodes.start(
+                data,
+                identity(id),
+                IDS.indexOf(id),
+                new TraceOptions(PART_BYTES, Long.MAX_VALUE, isShort),
+                network::add);
     }
 
     private void run(List<Replica> nodes, int ticks) throws StoreException {
@@ -50,8 +51,8 @@ class IdleClusterTest {
             for (Replica node : nodes) {
                 node.turn(List.of(new Input.Tick()));
             }
-            for (Input.PeerMessage sent = network.poll(); sent != null; sent = network.poll()) {
-                nodes.get(IDS.indexOf(sent.to())).turn(List.of(sent));
+            for (PeerMessage sent = network.poll(); sent != null; sent = network.poll()) {
+                nodes.get(IDS.indexOf(sent.to())).turn(List.of(new Input.Received(sent)));
             }
         }
     }
@@ -91,7 +92,7 @@ class IdleClusterTest {
             assertTrue(bytes[1] < MAX_UNSAVED_BYTES, id + ": " + bytes[1] + " bytes are not saved");
             longest = Math.max(longest, bytes[0]);
             try (Replica restarted = start(killed, id, false)) {
-                assertEquals(1, restarted.status().lastIndex());
+                assertEquals(1, restarted.status().server().lastIndex());
             }
         }
         assertTrue(longest > 5 * MAX_UNSAVED_BYTES, longest + " bytes");

@@ -10,9 +10,7 @@ import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
-import dev.checkedraft.cluster.kv.KvWrite;
-import dev.checkedraft.cluster.kv.KvWrite.Op;
-import dev.checkedraft.core.Config;
+import dev.checkedraft.host.table.Proposal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,25 +24,20 @@ import org.junit.jupiter.api.io.TempDir;
  * steps.
  */
 class TraceAcrossLivesTest {
-    private static final Config ALONE = new Config("n1", List.of("n1"), 10, 20, 3, AppendSize.MAX_ENTRIES, 42);
+    private static final NodeIdentity ALONE = new NodeIdentity("c", "n1", List.of("n1"));
 
     @TempDir
     Path directory;
 
+    private long starts = 0;
+
     private void runNode(boolean traced) throws StoreException {
-        try (Store store = SqliteStore.open(directory, new NodeIdentity("c", "n1", List.of("n1")))) {
-            NodeTrace trace = traced
-                    ? NodeTrace.open(directory, ALONE, false, store, new TraceOptions(1 << 20, Long.MAX_VALUE, false))
-                    : null;
-            Replica replica = new Replica(ALONE, store, trace, Replica.Parts.defaults(), message -> {}, new Metrics());
+        TraceOptions trace = traced ? new TraceOptions(1 << 20, Long.MAX_VALUE, false) : null;
+        try (Replica replica = TracedNodes.start(directory, ALONE, ++starts, trace, message -> {})) {
             for (int k = 0; k < 25; k++) {
                 replica.turn(List.of(new Input.Tick()));
             }
-            KvWrite put = new KvWrite(Op.PUT, 0, 0, "key", null, "value");
-            replica.turn(List.of(new Input.Write(put, outcome -> {})));
-            if (trace != null) {
-                trace.close();
-            }
+            replica.turn(List.of(new Input.Write(Proposal.write("key=value"), result -> {})));
         }
     }
 
@@ -57,7 +50,7 @@ class TraceAcrossLivesTest {
     private byte[] truncateLastTurn() throws IOException, StoreException {
         Path file = directory.resolve(NodeTrace.file(1));
         byte[] whole = Files.readAllBytes(file);
-        try (Store store = SqliteStore.open(directory, new NodeIdentity("c", "n1", List.of("n1")))) {
+        try (Store store = SqliteStore.open(directory, ALONE)) {
             Store.TraceTail tail = store.traceTail();
             assertTrue(tail != null && tail.length() > 0 && tail.position() + tail.length() == whole.length);
             Files.write(file, Arrays.copyOf(whole, (int) tail.position() + tail.length() / 2));

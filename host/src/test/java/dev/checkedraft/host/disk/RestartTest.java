@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.sun.management.ThreadMXBean;
-import dev.checkedraft.host.disk.Store.Changes;
+import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.HardState;
-import dev.checkedraft.core.LogChange;
+import dev.checkedraft.host.disk.Store.Changes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
@@ -40,13 +40,17 @@ class RestartTest {
         return directory.resolve("raft.db-wal");
     }
 
+    private static Changes changes(long term, List<Entry> log) {
+        return new Changes(OWNER.stateOf(new DurableState(new HardState(term, null), log)), null, null);
+    }
+
     private static void saveTerm(SqliteStore store, long term) throws StoreException {
-        store.save(new Changes(new HardState(term, null), List.of(), null));
+        store.save(changes(term, List.of()));
     }
 
     private static long savedTerm(Path directory) throws StoreException {
         try (SqliteStore store = open(directory)) {
-            return store.state().hardState().currentTerm();
+            return store.state().term();
         }
     }
 
@@ -95,7 +99,7 @@ class RestartTest {
     void logShrinksAfterLargeTransaction() throws StoreException, IOException {
         try (SqliteStore store = open(temporary)) {
             List<Entry> entries = Collections.nCopies(3_000, new Entry(1, "v".repeat(4_000)));
-            store.save(new Changes(new HardState(1, null), List.of(new LogChange(1, entries)), null));
+            store.save(changes(1, entries));
             assertTrue(Files.size(log(temporary)) > 12_000_000);
             saveTerm(store, 2);
             assertTrue(Files.size(log(temporary)) < 9_000_000);
@@ -108,7 +112,7 @@ class RestartTest {
         Path killed = killDuringLargeTransaction();
         assertTrue(Files.size(log(killed)) > 900_000);
         try (SqliteStore store = open(killed)) {
-            assertEquals(1, store.state().hardState().currentTerm());
+            assertEquals(1, store.state().term());
             assertTrue(Files.size(log(killed)) < 3 * FRAME);
         }
     }

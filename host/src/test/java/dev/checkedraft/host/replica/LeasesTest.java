@@ -4,27 +4,44 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.cluster.kv.KvWrite;
-import dev.checkedraft.cluster.kv.KvWrite.Op;
-import dev.checkedraft.cluster.kv.CommandResult;
-import dev.checkedraft.core.Config;
+import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.service.StateMachine;
+import dev.checkedraft.host.service.Table;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import dev.checkedraft.host.table.Proposal;
+import dev.checkedraft.server.Status.Role;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /**
  * Tests leases with nodes in one thread, which are suspended for up to two seconds, isolated, restarted, and asked to
- * transfer leadership to a node whose clock is slower. Clients write increasing numbers, and others read them.
+ * transfer leadership to a node whose clock is slower. Clients raise a counter, and others read it.
  */
 class LeasesTest {
     private static final List<String> IDS = List.of("n1", "n2", "n3");
 
-    /** In milliseconds, as in {@code Node}. */
-    private static final int TICK = 50;
+    /** In milliseconds. */
+    private static final long TICK = NodeSettings.TICK.toMillis();
 
-    private record InTransit(Input.PeerMessage message, long arrives) {}
+    private static final class Counter implements StateMachine {
+        @Override
+        public String apply(String command, Table table) {
+            table.put("count", Long.toString(Long.parseLong(query("", table)) + 1));
+            return query("", table);
+        }
+
+        @Override
+        public String query(String question, Table table) {
+            return Objects.requireNonNullElse(table.get("count"), "0");
+        }
+    }
+
+    private record InTransit(PeerMessage message, long arrives) {}
 
     private static final class Simulation {
         final Random random;
@@ -36,11 +53,11 @@ class LeasesTest {
         int isolatedNext = -1;
         long isolationStart = -1;
 
-        /** The last number that was written, and the last one whose write was acknowledged. */
-        long written = 0;
-
+        /** The highest number that a client was told of. */
         long acknowledged = 0;
+        /** The reads that a leader's own clients have made. */
         int reads = 0;
+
         int readsByLease = 0;
         int transfers = 0;
         final List<String> stale = new ArrayList<>();
@@ -69,9 +86,22 @@ class LeasesTest {
             }
 
             Replica started() throws StoreException {
-                Config config = new Config(id, IDS, 10, 20, 3, AppendSize.MAX_ENTRIES, random.nextLong());
-                Replica.Parts parts = Replica.Parts.defaults();
-                return new Replica(config, disk, null, parts, Simulation.this::send, new Metrics());
+                NodeSettings settings = new NodeSettings(
+                        new NodeIdentity("test", id, IDS),
+                        IDS,
+                        random.nextLong() >>> 1,
+                        100,
+                        MemoryLimits.of(1 << 28),
+                        true,
+                        true,
+                        false);
+                Seams clock = new Seams() {
+                    @Override
+                    public long nanoTime() {
+                        return (long) (now * speed * 1e6);
+                    }
+                };
+                return Replica.start(settings, new Counter(), clock, disk, null, Simulation.this::send, new Metrics());
             }
 
             void turn() throws StoreException {
@@ -83,13 +113,13 @@ class LeasesTest {
                     nextTick = clock + TICK;
                 }
                 if (!inputs.isEmpty()) {
-                    inputs.add(0, new Input.Time((long) (clock / TICK)));
+
                     replica.turn(inputs);
                 }
             }
         }
 
-        private void send(Input.PeerMessage message) {
+        private void send(PeerMessage message) {
             int from = IDS.indexOf(message.from());
             int to = IDS.indexOf(message.to());
             if (from != isolated && to != isolated) {
@@ -101,15 +131,13 @@ class LeasesTest {
         void run(long millis) throws StoreException {
             for (; now < millis; now++) {
                 network.removeIf(sent -> sent.arrives <= now
-                        && nodes.get(IDS.indexOf(sent.message.to())).inbox.add(sent.message));
+                        && nodes.get(IDS.indexOf(sent.message.to())).inbox.add(new Input.Received(sent.message)));
                 faults();
                 Node asked = nodes.get(random.nextInt(IDS.size()));
                 if (random.nextInt(10) == 0) {
-                    long value = ++written;
-                    KvWrite put = new KvWrite(Op.PUT, 0, 0, "k", null, String.valueOf(value));
-                    asked.inbox.add(new Input.Write(put, outcome -> {
-                        if (outcome.status() == 200) {
-                            acknowledged = Math.max(acknowledged, value);
+                    asked.inbox.add(new Input.Write(Proposal.write("next"), result -> {
+                        if (result.reason() == null) {
+                            acknowledged = Math.max(acknowledged, Long.parseLong(result.text()));
                         }
                     }));
                 }
@@ -128,19 +156,15 @@ class LeasesTest {
             long least = acknowledged;
             long came = now;
             node.inbox.add(new Input.Read("k", outcome -> {
-                if (outcome.status() == 200 || outcome.status() == 404) {
-                    reads++;
+                if (outcome.reason() == null) {
+                    reads += node.replica.server().status().role() == Role.LEADER ? 1 : 0;
                     readsByLease += now == came ? 1 : 0;
-                    long value = outcome.status() == 404 ? 0 : value(outcome);
+                    long value = Long.parseLong(outcome.text());
                     if (value < least) {
                         stale.add(now + " ms: " + node.id + " answers " + value + ", after " + least);
                     }
                 }
             }));
-        }
-
-        private static long value(CommandResult outcome) {
-            return Long.parseLong(outcome.json().replaceFirst("^.*\"value\":\"(\\d+)\".*$", "$1"));
         }
 
         private void faults() throws StoreException {
@@ -159,7 +183,7 @@ class LeasesTest {
                 isolatedNext = IDS.indexOf(node.id);
                 isolationStart = now + random.nextInt(150);
                 node.inbox.add(
-                        new Input.TransferLeadership("n1", outcome -> transfers += outcome.status() == 200 ? 1 : 0));
+                        new Input.TransferLeadership("n1", outcome -> transfers += outcome.reason() == null ? 1 : 0));
             }
         }
     }

@@ -1,0 +1,189 @@
+package dev.checkedraft.host.net;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.PeerMessage.Forward;
+import dev.checkedraft.host.message.PeerMessage.StateRequest;
+import dev.checkedraft.host.replica.Input;
+import dev.checkedraft.host.replica.Metrics;
+import dev.checkedraft.host.replica.NodeSettings;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import dev.checkedraft.host.table.RequestId;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests the connections between nodes. */
+@Tag("real-time") // sockets
+class PeersTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+
+    private final EventLoopGroup io = new NioEventLoopGroup(1);
+
+    private final AtomicLong clock = new AtomicLong();
+
+    /** Where n2 listens, unless a test says otherwise. */
+    private final ServerSocket peer = new ServerSocket(0, 5, LOOPBACK);
+
+    private final BlockingQueue<Input> inputs = new LinkedBlockingQueue<>();
+
+    PeersTest() throws IOException {
+        peer.setSoTimeout(30_000);
+    }
+
+    private Peers peers(String id, int otherPort) {
+        return peers(id, new InetSocketAddress(LOOPBACK, otherPort), InetAddress::getByName);
+    }
+
+    /** The connections of n1 or n2, which reaches the other at this address. */
+    private Peers peers(String id, InetSocketAddress other, NameLookup.HostResolver names) {
+        Metrics metrics = new Metrics();
+        ConnectionGuard guard = new ConnectionGuard(1, 1, () -> 0, metrics, line -> {});
+        List<String> ids = List.of("n1", "n2");
+        NodeSettings node = new NodeSettings(
+                new NodeIdentity("c", id, ids), ids, 1, 100, MemoryLimits.of(1 << 30), false, true, false);
+        Map<String, InetSocketAddress> members = Map.of(id.equals("n1") ? "n2" : "n1", other);
+        HostOptions options = new HostOptions(node, members, other, Path.of("none"), null, null, line -> {});
+        return new Peers(options, io, guard, metrics, clock::get, new NameLookup(names));
+    }
+
+    /** Returns the port. */
+    private int listen(Peers node) throws InterruptedException {
+        Channel port = node.listen(new InetSocketAddress(LOOPBACK, 0), inputs::add)
+                .sync()
+                .channel();
+        return ((InetSocketAddress) port.localAddress()).getPort();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        peer.close();
+        io.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+    }
+
+    /**
+     * Followers first send each other messages once a leader has failed: if those were lost, the election would fail.
+     */
+    @Test
+    void deliversFirstMessage() throws InterruptedException {
+        Peers sender = peers("n1", listen(peers("n2", peer.getLocalPort())));
+        io.submit(() -> sender.send(message(1))).sync();
+        assertEquals(new Input.Received(message(1)), inputs.poll(30, TimeUnit.SECONDS));
+    }
+
+    /** These wait for the end of the sender's turn, but a new connection is ready only after that. */
+    @Test
+    void deliversFirstMessageIfItIsRequest() throws InterruptedException {
+        Peers sender = peers("n1", listen(peers("n2", peer.getLocalPort())));
+        Forward read = new Forward("n1", "n2", 1, new RequestId(1, 1), 1, false, "question");
+        io.submit(() -> {
+                    sender.send(read);
+                    sender.flush();
+                })
+                .sync();
+        assertEquals(new Input.Received(read), inputs.poll(30, TimeUnit.SECONDS));
+    }
+
+    private static PeerMessage message(long number) {
+        return new StateRequest("n1", "n2", number);
+    }
+
+    private static PeerMessage next(Socket connection) throws IOException, WireFrame.RefusedException {
+        connection.setSoTimeout(30_000);
+        DataInputStream in = new DataInputStream(connection.getInputStream());
+        return WireFrame.parse(Unpooled.wrappedBuffer(in.readNBytes(in.readInt())))
+                .message();
+    }
+
+    /** After packets were lost for a while, a connection looks intact, but carries nothing for as long again. */
+    @Test
+    void replacesConnectionToSilentPeer() throws Exception {
+        Peers sender = peers("n1", peer.getLocalPort());
+        io.submit(() -> sender.send(message(1))).sync();
+        try (Socket first = peer.accept()) {
+            assertEquals(message(1), next(first));
+            clock.addAndGet(Peers.SILENCE_NANOS);
+            io.submit(() -> sender.send(message(2))).sync();
+            assertEquals(message(2), next(first));
+            clock.incrementAndGet();
+            io.submit(() -> sender.send(message(3))).sync();
+            assertEquals(-1, first.getInputStream().read());
+            try (Socket second = peer.accept()) {
+                assertEquals(message(3), next(second));
+            }
+        }
+    }
+
+    /** The peer's messages arrive all the time, but do not show whether it receives any. */
+    @Test
+    void replacesConnectionIfPeerReconnects() throws Exception {
+        PeerMessage question = new StateRequest("n2", "n1", 1);
+        Peers node = peers("n1", peer.getLocalPort());
+        int port = listen(node);
+        io.submit(() -> node.send(message(1))).sync();
+        try (Socket first = peer.accept()) {
+            assertEquals(message(1), next(first));
+            for (int count = 1; count <= 2; count++) {
+                // From now on, the node's messages are lost, although it hears the peer on this connection.
+                try (Socket connection = new Socket(LOOPBACK, port)) {
+                    clock.addAndGet(Peers.SILENCE_NANOS);
+                    write(connection, question);
+                    assertEquals(new Input.Received(question), inputs.poll(30, TimeUnit.SECONDS));
+                }
+            }
+            io.submit(() -> node.send(message(2))).sync();
+            assertEquals(-1, first.getInputStream().read());
+            try (Socket second = peer.accept()) {
+                assertEquals(message(2), next(second));
+            }
+        }
+    }
+
+    private static void write(Socket connection, PeerMessage message) throws IOException {
+        connection
+                .getOutputStream()
+                .write(ByteBufUtil.getBytes(new WireFrame("c", true, message).writeTo(Unpooled.buffer())));
+    }
+
+    /** Otherwise, heartbeats and clients would wait for a name server, too. */
+    @Test
+    void resolvesNamesWithoutBlocking() throws Exception {
+        InetSocketAddress named =
+                InetSocketAddress.createUnresolved("peer.example", listen(peers("n2", peer.getLocalPort())));
+        CountDownLatch answer = new CountDownLatch(1);
+        Peers sender = peers("n1", named, host -> {
+            try {
+                assertTrue(answer.await(60, TimeUnit.SECONDS));
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            return InetAddress.getLoopbackAddress();
+        });
+        io.submit(() -> sender.send(message(1))).sync();
+        assertTrue(io.submit(() -> {}).await(30, TimeUnit.SECONDS));
+        answer.countDown();
+        assertEquals(new Input.Received(message(1)), inputs.poll(30, TimeUnit.SECONDS));
+    }
+}

@@ -1,0 +1,150 @@
+package dev.checkedraft.host.table;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.service.Table;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+class ReplicatedStateTest {
+    private static final int MAX_SESSIONS = 10_000;
+
+    private final ReplicatedState state = state(new Sessions());
+
+    private static ReplicatedState state(Sessions sessions) {
+        return new ReplicatedState(new Assignments(), sessions);
+    }
+
+    private Result apply(Proposal proposal) {
+        return state.apply(state.applied() + 1, proposal);
+    }
+
+    @Test
+    void appliesRepeatedRequestOnce() {
+        assertEquals(Result.done("1"), apply(Proposal.openSession()));
+        Result first = apply(Proposal.write(1, 1, "a=1"));
+        apply(Proposal.write("a=2"));
+        assertEquals(first, apply(Proposal.write(1, 1, "a=1")));
+        assertEquals(Result.done("2"), state.query("a"));
+        assertNull(apply(Proposal.write(1, 2, "a=")).reason());
+        assertEquals(Reason.CONFLICT, apply(Proposal.write(1, 1, "a=1")).reason());
+        assertEquals(Reason.NO_SESSION, apply(Proposal.write(9, 1, "a=1")).reason());
+        assertEquals(0, state.serviceRows());
+    }
+
+    @Test
+    void repeatsRejection() {
+        apply(Proposal.openSession());
+        Result rejected = apply(Proposal.write(1, 1, "a=" + "x".repeat(Table.MAX_LENGTH)));
+        assertEquals(Reason.INVALID, rejected.reason());
+        assertEquals(rejected, apply(Proposal.write(1, 1, "a=fits")));
+        assertEquals(0, state.serviceRows());
+    }
+
+    /** A state that is restored from saved changes behaves like the original, including its sessions. */
+    @Test
+    void restoresStateFromRows() {
+        Random random = new Random(1);
+        Map<String, String> saved = new HashMap<>();
+        ReplicatedState other = state(new Sessions());
+        int dropped = 0;
+        for (int k = 0; k < MAX_SESSIONS + 20_000; k++) {
+            long session = random.nextInt(4) == 0 ? 0 : 1 + random.nextInt(300);
+            String command = "k" + random.nextInt(50) + "=" + (random.nextBoolean() ? "" : "v" + k);
+            Proposal proposal = k < MAX_SESSIONS - 100 || random.nextInt(20) == 0
+                    ? Proposal.openSession()
+                    : Proposal.write(session, session == 0 ? 0 : 1 + random.nextInt(3), command);
+            Result result = apply(proposal);
+            assertEquals(result, other.apply(state.applied(), proposal), "seed 1, entry " + state.applied());
+            dropped += result.reason() == Reason.NO_SESSION ? 1 : 0;
+            if (random.nextInt(3000) == 0) {
+                saved.putAll(state.rows().takeChanges());
+                saved.values().removeIf(Objects::isNull);
+                assertEquals(state.rows().all(), saved);
+                other.load(state.applied(), saved);
+                assertEquals(state.rows().bytes(), other.rows().bytes());
+            }
+        }
+        assertTrue(dropped > 10, dropped + " requests of dropped sessions");
+    }
+
+    /**
+     * Nodes save their rows at different times, restart, and install each other's snapshots. That must not affect which
+     * sessions are dropped.
+     */
+    @Test
+    void dropsSameSessionsOnAllNodes() {
+        Random random = new Random(2);
+        List<ReplicatedState> nodes = new ArrayList<>();
+        for (int k = 0; k < 4; k++) {
+            nodes.add(state(new Sessions(5)));
+        }
+        for (long entry = 1; entry <= 3_000; entry++) {
+            long session = Math.max(1, entry - random.nextInt(30));
+            Proposal proposal = random.nextInt(3) == 0
+                    ? Proposal.openSession()
+                    : Proposal.write(session, 1 + random.nextInt(3), "k" + random.nextInt(5) + "=v" + entry);
+            for (ReplicatedState each : nodes) {
+                each.apply(entry, proposal);
+            }
+            if (random.nextInt(4) == 0) {
+                nodes.get(1).rows().takeChanges();
+            }
+            if (random.nextInt(20) == 0) {
+                nodes.set(2, state(new Sessions(5)));
+                nodes.get(2).load(entry, nodes.get(1).rows().all());
+                nodes.get(3).load(entry, nodes.get(random.nextInt(3)).rows().all());
+            }
+            for (ReplicatedState each : nodes) {
+                assertEquals(nodes.get(0).rows().all(), each.rows().all(), "seed 2, entry " + entry);
+                assertEquals(nodes.get(0).rows().digest(), each.rows().digest(), "seed 2, entry " + entry);
+            }
+        }
+    }
+
+    @Test
+    void dropsLeastRecentlyUsedSession() {
+        for (int k = 0; k < MAX_SESSIONS; k++) {
+            apply(Proposal.openSession());
+        }
+        assertNull(apply(Proposal.write(1, 1, "a=1")).reason());
+        apply(Proposal.openSession());
+        assertNull(apply(Proposal.write(1, 2, "a=1")).reason());
+        assertEquals(Reason.NO_SESSION, apply(Proposal.write(2, 1, "a=1")).reason());
+    }
+
+    @Test
+    void digestIsEqualForEqualRows() {
+        ReplicatedState other = state(new Sessions());
+        long empty = other.rows().digest();
+        apply(Proposal.write("a=b"));
+        long digest = state.rows().digest();
+        other.load(1, Map.of("key ab", ""));
+        assertNotEquals(digest, other.rows().digest());
+        other.load(1, Map.of("key a", "b"));
+        assertEquals(digest, other.rows().digest());
+        apply(Proposal.write("a=c"));
+        assertNotEquals(digest, state.rows().digest());
+        apply(Proposal.write("a="));
+        assertEquals(empty, state.rows().digest());
+    }
+
+    @Test
+    void refusesInvalidRows() {
+        for (Map<String, String> rows :
+                List.of(Map.of("x", "1"), Map.of("ses 1", "1 2"), Map.of("ses x", "1 2 200 {}"))) {
+            assertThrows(
+                    IllegalArgumentException.class, () -> state(new Sessions()).load(1, rows), rows::toString);
+        }
+    }
+}
