@@ -117,7 +117,7 @@ final class ForwardingMoves {
         run.step(new Crash(follower));
         run.step(new Restart(follower));
         run.step(new HealAll());
-        for (int k = rng.below(20); k > 0 && run.cluster.currentTerm(follower) == 0; k--) {
+        for (int k = rng.oneOf(3, 25, 25); k > 0 && run.cluster.currentTerm(follower) == 0; k--) {
             run.heartbeat(leader);
             run.input(new Tick(leader));
             exchange(2);

@@ -51,7 +51,7 @@ public enum RunPart {
     /** The option with which the first of the cluster's nodes loses its saved keys whenever it restarts. */
     static final String LOST_KEYS = "lost-keys";
 
-    /** The option with which their disks are replaced at most restarts. */
+    /** The option with which their disks are replaced at some restarts. */
     static final String NEW_DISKS = "new-disks";
 
     private final int runs;

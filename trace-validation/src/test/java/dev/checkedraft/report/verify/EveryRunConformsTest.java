@@ -102,7 +102,8 @@ class EveryRunConformsTest {
             // These need options, which the core does not have.
             case READ, QUORUM_LOST, TRANSFER, COMPACTED, INSTALLED -> 0;
             // These need the nodes of a cluster.
-            case DISK_REPLACED, MACHINE_REPAIRED, RESTORED -> 0;
+            case DISK_REPLACED, MACHINE_REPAIRED, RESTORED, TERM_WENT_BACK, NEW_CLUSTER, PARTIAL_TURN -> 0;
+            case WRITE_FORWARDED, READ_FORWARDED, WRITE_FORWARDED_AGAIN, WRITE_REFUSED, WRITE_UNDONE -> 0;
             case ELECTION_LOST -> 2;
             case CRASH_BEFORE_PERSISTING, CRASH_BEFORE_SENDING, MAJORITY_REFUSED, TRUNCATION -> 5;
             case CUT, DROP, CRASH -> 20;
