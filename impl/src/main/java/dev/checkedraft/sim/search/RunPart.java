@@ -276,7 +276,7 @@ public enum RunPart {
                         Map.entry(Milestone.DISK_REPLACED, 6),
                         Map.entry(Milestone.RESTORED, 50),
                         Map.entry(Milestone.MACHINE_REPAIRED, 20),
-                        Map.entry(Milestone.TERM_WENT_BACK, 5),
+                        Map.entry(Milestone.TERM_WENT_BACK, 2),
                         Map.entry(Milestone.NEW_CLUSTER, 50),
                         Map.entry(Milestone.WRITE_FORWARDED, 300),
                         Map.entry(Milestone.READ_FORWARDED, 100),
