@@ -1,6 +1,7 @@
 package dev.checkedraft.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -17,6 +18,7 @@ import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.host.disk.TraceReset;
 import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.PeerMessage.RaftPacket;
 import dev.checkedraft.host.message.Transport;
 import dev.checkedraft.host.replica.Input;
 import dev.checkedraft.host.replica.Metrics;
@@ -38,6 +40,7 @@ import java.io.SequenceInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
@@ -79,6 +82,10 @@ class ReplicaTracesTest {
         final List<List<Input>> inboxes = new ArrayList<>();
         final List<String> sent = new ArrayList<>();
         final List<String> answers = new ArrayList<>();
+
+        /** Whether each message arrives in the next turn, in order. */
+        boolean isOrderly = false;
+
         int crashed = 0;
         int changes = 0;
         long turns = 0;
@@ -154,7 +161,12 @@ class ReplicaTracesTest {
                     if (!isTraced) {
                         untraced.add(received);
                     }
-                    sent.add(message.toString());
+                    if (!message.type().equals("AppendEntriesResponse")) {
+                        sent.add(
+                                message instanceof RaftPacket raft
+                                        ? raft + Arrays.toString(raft.packet().encode())
+                                        : message.toString());
+                    }
                     inboxes.get(IDS.indexOf(message.to())).add(received);
                 }
             };
@@ -166,12 +178,15 @@ class ReplicaTracesTest {
             turns++;
 
             List<Input> inbox = inboxes.get(node);
-            Collections.shuffle(inbox, random);
-            inbox.removeIf(input -> random.nextDouble() < loss);
-            for (Input input : inbox.subList(inbox.size() / 3, inbox.size())) {
+            if (!isOrderly) {
+                Collections.shuffle(inbox, random);
+                inbox.removeIf(input -> random.nextDouble() < loss);
+            }
+            List<Input> arriving = inbox.subList(isOrderly ? 0 : inbox.size() / 3, inbox.size());
+            for (Input input : arriving) {
                 inputs.addAll(untraced.contains(input) ? List.of(new Input.Untraced(), input) : List.of(input));
             }
-            inbox.subList(inbox.size() / 3, inbox.size()).clear();
+            arriving.clear();
             try {
                 replicas.get(node).turn(inputs);
             } catch (StoreException e) {
@@ -223,7 +238,10 @@ class ReplicaTracesTest {
     @Test
     void refusesTraceResetAfterMembershipChange() throws StoreException {
         Cluster cluster = new Cluster(7, true, 0.02, true, Long.MAX_VALUE);
-        cluster.run(2_000);
+        while (cluster.replicas.get(0).server().status().voters().size() == IDS.size()) {
+            assertTrue(cluster.turns < 10_000, "the voters have never changed");
+            cluster.run(10);
+        }
         cluster.close();
         Map<String, Path> directories = new LinkedHashMap<>();
         IDS.forEach(id -> directories.put(id, directory.resolve("traced").resolve(id)));
@@ -309,16 +327,19 @@ class ReplicaTracesTest {
         assertTrue(verdict.evidence().events() > 500, () -> verdict.evidence().toString());
     }
 
+    /** Except for responses to entries: a node that traces leaves out those that a later one of the same turn outdoes. */
     @Test
     void tracingDoesNotChangeMessagesOrAnswers() throws StoreException {
         Cluster traced = new Cluster(5, true, 0);
         Cluster untraced = new Cluster(5, false, 0);
+        traced.isOrderly = true;
+        untraced.isOrderly = true;
         traced.run(1_000);
         untraced.run(1_000);
         traced.close();
         untraced.close();
         assertTrue(traced.sent.size() > 500, traced.sent.size() + " messages");
-        assertEquals(traced.sent, untraced.sent);
+        assertIterableEquals(traced.sent, untraced.sent);
         assertEquals(traced.answers, untraced.answers);
     }
 }
