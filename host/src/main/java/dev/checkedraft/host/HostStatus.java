@@ -41,7 +41,7 @@ public final class HostStatus {
         return node.bytes();
     }
 
-    /** From so many {@link #bytes} on, this node as the leader refuses the commands that make the table grow. */
+    /** From so many {@link #bytes} on, commands that this node is given are refused if they make the table grow. */
     public long maxBytes() {
         return maxBytes;
     }

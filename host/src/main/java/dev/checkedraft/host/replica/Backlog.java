@@ -55,6 +55,10 @@ final class Backlog {
         return entries.isEmpty();
     }
 
+    long lastIndex() {
+        return lastIndex;
+    }
+
     /** The index up to which no command waits. */
     long clearUpTo() {
         return entries.isEmpty() ? lastIndex : entries.getFirst().index - 1;

@@ -34,6 +34,10 @@ final class ClientRequests {
         final String text;
         final Consumer<Result> reply;
         int age = 0;
+        long firstTickAt = 0;
+
+        /** Once it is overdue, the index that was committed then. */
+        long lastChance = Long.MAX_VALUE;
 
         /** The term of its attempt; 0 if none is under way. */
         long term = 0;
@@ -72,7 +76,7 @@ final class ClientRequests {
 
     void add(Input.Write write) {
         RequestId id = new RequestId(settings.start(), ++lastNumber);
-        add(new Request(id, true, write.proposal().entry(id), write.reply()));
+        add(new Request(id, true, write.proposal().entry(id, settings.limits().rowBytes()), write.reply()));
     }
 
     void add(Input.Read read) {
@@ -84,13 +88,22 @@ final class ClientRequests {
         due.add(request);
     }
 
-    /** @param isApplying whether committed commands wait. A request may be among them, so that time does not count */
-    void tick(boolean isApplying) {
+    /**
+     * A request that is overdue may be among the commands that are committed, but not applied yet. So it waits for those.
+     *
+     * @param now the time, in nanoseconds. Ticks become longer while a node finds no leader
+     */
+    void tick(long now, long applied, long committed) {
         tick++;
         forwardedCharacters = 0;
         due = new ArrayList<>(open.values());
+        long timeout = settings.timeoutTicks() * NodeSettings.TICK.toNanos();
         for (Request request : due) {
-            if (!isApplying && ++request.age > settings.timeoutTicks()) {
+            request.firstTickAt = request.age++ == 0 ? now : request.firstTickAt;
+            if (request.age > settings.timeoutTicks() || now - request.firstTickAt > timeout) {
+                request.lastChance = Math.min(request.lastChance, committed);
+            }
+            if (applied >= request.lastChance) {
                 finish(request, timedOut(request));
             }
         }

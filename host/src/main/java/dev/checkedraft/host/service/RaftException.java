@@ -2,7 +2,10 @@ package dev.checkedraft.host.service;
 
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Why a request to a host has failed. It has had no effect, and never will, unless the reason is {@code UNKNOWN}. */
+/**
+ * Why a request to a host has failed. This call has had no effect, and never will, unless the reason is {@code UNKNOWN}. That
+ * says nothing about an earlier call for the same write.
+ */
 public final class RaftException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -18,7 +21,7 @@ public final class RaftException extends RuntimeException {
         CONFLICT,
         /** The session was never opened, or has been dropped. An earlier attempt at this write may have taken effect. */
         NO_SESSION,
-        /** The table fills the leader's memory. Commands that do not {@link StateMachine#grows grow} it still work. */
+        /** The table fills its share of the memory. Commands that do not {@link StateMachine#grows grow} it still work. */
         FULL,
         /** The nodes have different rows, and no majority agrees, so no answer can be trusted. */
         DIVERGED,

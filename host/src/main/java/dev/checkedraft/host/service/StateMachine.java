@@ -19,7 +19,10 @@ public interface StateMachine {
     /** Answers a question, in at most as many characters. It cannot change the table. An exception fails this request. */
     String query(String question, Table table);
 
-    /** Whether a command may make the table larger. A leader whose memory is full accepts only the others. */
+    /**
+     * Whether a command may make the table larger, or has a long reply, which a session would keep. Once the memory is full,
+     * only the others are applied. It must depend only on the command.
+     */
     default boolean grows(String command) {
         return true;
     }

@@ -85,14 +85,15 @@ class WireFrameTest {
     private static final List<PeerMessage> MESSAGES = List.of(
             new RaftPacket(VOTE),
             new Forward(
-                    "a", "b", 1, ID, 2, true, Proposal.write(3, 4, "é € 😀 \0").entry(ID)),
+                    "a", "b", 1, ID, 2, true, Proposal.write(3, 4, "é € 😀 \0").entry(ID, 35)),
             new Forward("a", "b", 1, ID, 2, false, ""),
             new Reply("a", "b", 1, ID, Result.done("€")),
             new Reply("a", "b", 1, ID, Result.failed(Reason.FULL, "why")),
             new SnapshotPart("a", "b", 1, 5, SNAPSHOT, 3, List.of(Map.entry("k", "€"), Map.entry("", "")), false),
             new SnapshotPart("a", "b", -1, 5, null, 0, List.of(), true),
             new SnapshotTaken("a", "b", 1, 2),
-            new StateDigest("a", "b", 1, 2, Long.MIN_VALUE),
+            new StateDigest("a", "b", 1, Long.MIN_VALUE),
+            new PeerMessage.DigestRequest("a", "b", 1, 2),
             new Outvoted("a", "b", 1, -1),
             new StateRequest("a", "b", -7),
             new NoState("a", "b", 1, 2));
@@ -162,13 +163,13 @@ class WireFrameTest {
         assertRefused(bytes(new SnapshotPart("c", "b", 1, 5, SNAPSHOT, 0, List.of(), true)), "from this sender");
         assertRefused(bytes(new SnapshotTaken("a", "b", 1, -1)), "not below 0");
         Map<String, String> entries = Map.of(
-                "@5.6 drop",
+                "@5.6.z drop",
                 "write, session or open",
-                "@5.7 write x",
+                "@5.7.z write x",
                 "the entry of this request",
                 "{\"op\":\"session\"}",
                 "the entry of this request",
-                "@5.6 write " + "x".repeat(Table.MAX_LENGTH + 1),
+                "@5.6.z write " + "x".repeat(Table.MAX_LENGTH + 1),
                 "a shorter command");
         entries.forEach(
                 (entry, problem) -> assertRefused(bytes(new Forward("a", "b", 1, ID, 2, true, entry)), problem));

@@ -1,13 +1,16 @@
 package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.service.Table;
 import dev.checkedraft.host.table.Result;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +59,50 @@ class DifferentRowsTest {
         cluster.run(80);
         assertEquals(Map.of(), cluster.failures);
         assertEquals(cluster.node("b").status().digest(), cluster.node(odd).status().digest());
+    }
+
+    /** Its rows are right again after each "clear", and its difference changes with each other command. */
+    private static TestCluster withWrongLeader(boolean repairs) {
+        TestCluster cluster = new TestCluster("abc", id -> new Appender() {
+            @Override
+            public String apply(String command, Table table) {
+                if (command.equals("clear")) {
+                    table.remove("all");
+                    return "";
+                }
+                return super.apply(id.equals("a") ? "wrong" : command, table);
+            }
+        });
+        cluster.repairs = repairs;
+        return cluster.start();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 7, 1000})
+    void onlyTheWrongLeaderLosesItsOfficeWhileWritesGoOn(int clearEvery) {
+        for (boolean repairs : List.of(false, true)) {
+            TestCluster cluster = withWrongLeader(repairs);
+            Random random = new Random(clearEvery);
+            for (int k = 0; k < 200; k++) {
+                cluster.write("b", random.nextInt(clearEvery) == 0 ? "clear" : "x");
+                cluster.passes = message -> !(message instanceof PeerMessage.StateDigest) || random.nextInt(3) > 0;
+                cluster.run(1);
+            }
+            assertEquals(repairs ? Set.of() : Set.of("a"), cluster.failures.keySet());
+            assertNotEquals("a", cluster.leader());
+        }
+    }
+
+    @Test
+    void copyOfDoubtfulRowsDoesNotOutvoteTheRightNode() {
+        TestCluster cluster = withWrongLeader(false);
+        cluster.loseDisk("c");
+        cluster.write("a", "x");
+        cluster.run(30);
+        cluster.start("c", false);
+        cluster.run(100);
+        assertEquals(Map.of(), cluster.failures);
+        assertEquals(Reason.DIVERGED, cluster.await(cluster.read("b", "")).reason());
     }
 
     @Test

@@ -14,6 +14,7 @@ import dev.checkedraft.host.table.Proposal;
 import dev.checkedraft.host.table.Result;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** Requests at any node, and that a write takes effect once however often it is forwarded. */
@@ -139,6 +140,47 @@ class ForwardingTest {
         assertEquals(Result.done(""), shrinking.write("a", "clear").result);
         shrinking.deliver(shrinking.sent.stream().filter(Forward.class::isInstance).findFirst().orElseThrow());
         assertEquals(Result.done(""), shrinking.read("a", "").result);
+    }
+
+    @Test
+    void burstStopsAtTheLimitOnAllNodes() {
+        cluster.limits = new MemoryLimits(100, 0, 0, 1000, 10);
+        List<Request> burst = cluster.start().burst("b", Collections.nCopies(50, "x".repeat(100)));
+        assertEquals(8, burst.stream().filter(write -> write.result.reason() == null).count());
+        assertEquals(Reason.FULL, burst.get(49).result.reason());
+        assertEquals(800, rowAtLeader().length());
+        assertEquals(Map.of(), cluster.failures);
+    }
+
+    @Test
+    void writeThatHasFilledTheTableMayBeRepeated() {
+        cluster.limits = new MemoryLimits(100, 0, 0, 400, 10);
+        cluster.start();
+        long session = Long.parseLong(write("b", Proposal.openSession()).text());
+        assertEquals(Result.done("x"), write("b", Proposal.write(session, 1, "x")));
+        assertEquals(Reason.FULL, write("b", Proposal.write(session, 2, "y")).reason());
+        assertEquals(Result.done("x"), write("b", Proposal.write(session, 1, "x")));
+    }
+
+    @Test
+    void errorInAQueryFailsOnlyItsRead() {
+        TestCluster throwing = new TestCluster("abc", id -> new Appender() {
+            @Override
+            public String query(String question, Table table) {
+                throw new AssertionError(question);
+            }
+        });
+        assertEquals(Reason.INVALID, throwing.start().read("c", "").result.reason());
+    }
+
+    @Test
+    void timeoutGoesByTheClockIfTicksAreLong() {
+        cluster.start().isolate("b");
+        Request read = cluster.read("b", "");
+        cluster.run(1);
+        cluster.now += 5_000_000_000L;
+        cluster.run(1);
+        assertEquals(Reason.BUSY, read.result.reason());
     }
 
     @Test

@@ -3,6 +3,7 @@ package dev.checkedraft.host.replica;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.replica.TestCluster.Request;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.service.Table;
@@ -18,7 +19,7 @@ class SlowApplyTest {
     private TestCluster cluster;
 
     @Test
-    void turnAppliesOnlyForPartOfATickAndFurtherWritesAreRefused() {
+    void turnAppliesOnlyForPartOfATickAndFurtherWritesAreRefused() throws StoreException {
         cluster = new TestCluster("a", id -> new Appender() {
             @Override
             public String apply(String command, Table table) {
@@ -34,6 +35,8 @@ class SlowApplyTest {
         assertEquals(Reason.BUSY, cluster.write("a", "y").result.reason());
         assertEquals(Result.done("x".repeat(1500)), cluster.await(read));
         assertTrue(burst.stream().allMatch(write -> write.result.reason() == null));
+        // A restart would apply commands again for at most a second.
+        assertTrue(cluster.node("a").state().applied() - cluster.store("a").machine().applied() <= 200);
     }
 
     @Test

@@ -48,16 +48,16 @@ class ProposalTest {
     @Test
     void keepsFormatOfEntries() {
         RequestId id = new RequestId(71, 12);
-        assertEquals("@1z.12 write a b", Proposal.write("a b").entry(id));
-        assertEquals("@1z.12 session 3 4 a b", Proposal.write(3, 4, "a b").entry(id));
-        assertEquals("@1z.12 open", Proposal.openSession().entry(id));
+        assertEquals("@1z.12.10 write a b", Proposal.write("a b").entry(id, 36));
+        assertEquals("@1z.12.10 session 3 4 a b", Proposal.write(3, 4, "a b").entry(id, 36));
+        assertEquals("@1z.12.10 open", Proposal.openSession().entry(id, 36));
     }
 
     @Test
     void readsEntriesOfEarlierVersions() {
         assertEquals(Proposal.openSession(), Proposal.parse("{\"op\":\"session\"}"));
         assertEquals(
-                new Proposal(null, 1L << 52, 0, null),
+                new Proposal(null, Long.MAX_VALUE, 1L << 52, 0, null),
                 Proposal.parse("{\"op\":\"session\",\"number\":4503599627370496}"));
         String inSession = "{\"op\":\"cas\",\"session\":3,\"seq\":4,\"key\":\"a\"}";
         assertEquals(Proposal.write(3, 4, inSession), Proposal.parse(inSession));
@@ -72,8 +72,8 @@ class ProposalTest {
             RequestId id = new RequestId(random.nextLong() >>> 1, random.nextLong() >>> 1);
             long session = random.nextBoolean() ? 0 : random.nextLong(1, Long.MAX_VALUE);
             long seq = session == 0 ? 0 : random.nextLong(1, Long.MAX_VALUE);
-            Proposal write = new Proposal(id, session, seq, text(random));
-            assertEquals(write, Proposal.parse(write.entry(id)), "seed " + seed);
+            Proposal write = new Proposal(id, 36, session, seq, text(random));
+            assertEquals(write, Proposal.parse(write.entry(id, 36)), "seed " + seed);
         }
     }
 
@@ -91,7 +91,7 @@ class ProposalTest {
                 throw new AssertionError("seed " + seed, e);
             }
             if (read.id() != null) {
-                assertEquals(read, Proposal.parse(read.entry(read.id())), "seed " + seed);
+                assertEquals(read, Proposal.parse(read.entry(read.id(), read.maxBytes())), "seed " + seed);
             }
         }
         assertTrue(refused > 1_000, refused + " refused");
