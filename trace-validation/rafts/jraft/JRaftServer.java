@@ -1,5 +1,7 @@
 package jraft;
 
+import com.alipay.sofa.jraft.Status;
+import com.alipay.sofa.jraft.closure.ReadIndexClosure;
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
@@ -9,8 +11,11 @@ import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
@@ -19,15 +24,18 @@ import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.existing.RaftServer;
 import dev.checkedraft.trace.StateFields;
+import dev.checkedraft.trace.TraceAction;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -47,8 +55,17 @@ final class JRaftServer implements RaftServer {
     /** The server that the current thread is starting, for the classes that sofa-jraft's service loader creates. */
     private static final ThreadLocal<@Nullable JRaftServer> STARTING = new ThreadLocal<>();
 
-    /** A request with its sender. The number makes each request unique, since each has its own response. */
-    private record Request(PeerId from, Message message, int number) {}
+    /**
+     * A request with its sender.
+     *
+     * @param number makes each request unique, since each has its own response
+     * @param read the last read that the sender had received; null if there was none
+     */
+    private record Request(
+            PeerId from,
+            Message message,
+            int number,
+            @Nullable String read) {}
 
     private record Response(PeerId from, Message message, Request to) {}
 
@@ -81,6 +98,13 @@ final class JRaftServer implements RaftServer {
     /** AppendEntries to send at the end of the step, in a fixed order: several threads create them concurrently. */
     private final List<Outgoing> appends = new ArrayList<>();
 
+    /** Each reports a read that the node has answered in this step. They run after its state is reported. */
+    private final List<Runnable> readAnswers = new ArrayList<>();
+
+    /** The reads that have arrived, from clients or from followers. */
+    private final Set<String> reads = new HashSet<>();
+
+    private @Nullable String lastRead = null;
     private int calls = 0;
     private int requests;
     private boolean answered = true;
@@ -111,7 +135,7 @@ final class JRaftServer implements RaftServer {
 
     @Override
     public List<String> abilities() {
-        return List.of("transfer");
+        return List.of("transfer", "reads", "follower-reads");
     }
 
     @Override
@@ -160,8 +184,60 @@ final class JRaftServer implements RaftServer {
     }
 
     @Override
+    public void read(String name) {
+        startRead(name);
+        // Without a timeout, which would follow the machine's clock.
+        ReadIndexClosure closure = new ReadIndexClosure(-1) {
+            @Override
+            public void run(Status status, long index, byte[] context) {
+                if (status.isOk()) {
+                    afterStep(() -> did.read(TraceAction.ANSWER_READ, name));
+                }
+            }
+        };
+        step(0, () -> node.readIndex(new byte[0], closure));
+    }
+
+    /** A follower asks for the index of a read. Such a request is dropped if it arrives again, or at a follower. */
+    private void handleRead(Request request, ReadIndexRequest message, String name) {
+        if (!node.isLeader() || reads.contains(name)) {
+            return;
+        }
+        startRead(name);
+        RpcResponseClosureAdapter<ReadIndexResponse> closure = new RpcResponseClosureAdapter<>() {
+            @Override
+            public void run(Status status) {
+                ReadIndexResponse response = getResponse();
+                if (response != null && response.getSuccess()) {
+                    afterStep(() -> {
+                        did.read(TraceAction.ANSWER_READ, name, response.getIndex());
+                        did.sent(new Response(self, response, request), name(request.from));
+                    });
+                }
+            }
+        };
+        step(0, () -> node.handleReadIndexRequest(message, closure));
+    }
+
+    private void startRead(String name) {
+        synchronized (lock) {
+            did.read(TraceAction.START_READ, name);
+            reads.add(name);
+            lastRead = name;
+        }
+    }
+
+    private void afterStep(Runnable readAnswer) {
+        synchronized (lock) {
+            readAnswers.add(readAnswer);
+        }
+    }
+
+    @Override
     public void receive(Object message) {
-        if (message instanceof Request request) {
+        if (message instanceof Request request && request.message instanceof ReadIndexRequest read) {
+            handleRead(request, read, Objects.requireNonNull(request.read));
+        } else if (message instanceof Request request) {
             handle(request);
         } else if (message instanceof Response response) {
             heard.put(name(response.from), time.now());
@@ -188,6 +264,10 @@ final class JRaftServer implements RaftServer {
                 closure.sendResponse(response);
             }
         });
+        String read = request.read;
+        if (read != null && request.message instanceof AppendEntriesRequest) {
+            did.read(TraceAction.CONFIRM_READ, read);
+        }
     }
 
     /** Completes a call with its response, or with a failure after the timeout. */
@@ -247,6 +327,10 @@ final class JRaftServer implements RaftServer {
             appends.clear();
         }
         did.stepped(state());
+        synchronized (lock) {
+            readAnswers.forEach(Runnable::run);
+            readAnswers.clear();
+        }
     }
 
     /** Whether the node has sent its response and the expected calls, which threads outside of the queues may do. */
@@ -284,7 +368,7 @@ final class JRaftServer implements RaftServer {
         Request request;
         synchronized (lock) {
             calls++;
-            request = new Request(self, copy(message), requests++);
+            request = new Request(self, copy(message), requests++, lastRead);
             pendingCalls.put(request, callback);
             if (is == null) {
                 did.sent(request, name(peer));

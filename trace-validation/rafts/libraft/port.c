@@ -168,7 +168,8 @@ static int transmit(struct raft_io *i, struct raft_io_send *request, const struc
     }
     SAY("}");
     request->cb = cb;
-    done[pending].append = NULL, done[pending++].send = request;
+    if (cb != NULL) /* TimeoutNow has none */
+        done[pending].append = NULL, done[pending++].send = request;
     return 0;
 }
 
@@ -221,6 +222,15 @@ static void propose(char *value)
     struct raft_apply *request = raft_calloc(1, sizeof *request);
     if (raft_apply(&raft, request, &b, 1, proposed) != 0)
         raft_free(request), raft_free(b.base);
+}
+
+static void transferred(struct raft_transfer *request) { raft_free(request); }
+
+static void transfer(raft_id to)
+{
+    struct raft_transfer *request = raft_calloc(1, sizeof *request);
+    if (raft_transfer(&raft, request, to, transferred) != 0)
+        raft_free(request);
 }
 
 static long number(const char *line, const char *field) { return strtol(strstr(line, field) + strlen(field), NULL, 10); }
@@ -295,7 +305,7 @@ int main(void)
         bool starts = strncmp(line, "{\"start\"", 8) == 0;
         used = 0;
         if (starts && strstr(line, "\"disk\"") == NULL) {
-            SAY("{\"protocol\":3,\"reuse\":true,\"with\":[\"prevote\"]}\n");
+            SAY("{\"protocol\":3,\"reuse\":true,\"with\":[\"prevote\",\"transfer\"]}\n");
         } else {
             SAY("{\"did\":[{}");
             if (starts)
@@ -304,6 +314,8 @@ int main(void)
                 now++, on_tick(&io);
             else if ((at = strstr(line, "{\"message\":\"")) != NULL)
                 receive(at + strlen("{\"message\":\""));
+            else if (strncmp(line, "{\"transfer\"", 11) == 0)
+                transfer((raft_id)number(line, "\"to\":\"n"));
             else if ((at = strstr(line, "\"value\":\"")) != NULL)
                 propose(at + strlen("\"value\":\""));
             for (unsigned k = 0; k < pending; k++) {
