@@ -25,7 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Checks that files and commands from earlier versions still work. The folder {@code earlier-versions} has a port and a
  * runner of vectors for the first version of the protocol; its folder {@code released} has those for the first release.
- * A folder that is named after a commit has schedules, each with the trace that this commit wrote, and a transcript.
+ * A folder that is named after a commit has schedules, each with the trace that this commit wrote, a transcript, and a
+ * coverage file.
  */
 class ReleasedFormatsTest {
     private static final Path FIRST_VERSION =
@@ -96,14 +97,16 @@ class ReleasedFormatsTest {
         assertTrue(out.matches("(\\d+) of \\1 vectors pass\\s+"), out);
     }
 
-    /** The file was written by a released version, whose Raft.tla had other branches. */
-    @Test
-    void addsToReleasedCoverageFile() throws IOException {
+    /** Each file was written by a released version. The Raft.tla of the first had other branches. */
+    @ParameterizedTest
+    @ValueSource(strings = {"released", "f811af07", "45564793"})
+    void addsToReleasedCoverageFile(String version) throws IOException {
         Path trace = Files.writeString(dir.resolve("t.ndjson"), """
             {"format":"checked-raft-trace","version":1,"servers":["a","b","c"],"observes":[]}
             {"event":"Restart","node":"a"}
             """);
-        Path coverage = Files.copy(FIRST_VERSION.resolve("released/coverage.json"), dir.resolve("coverage.json"));
+        Path coverage =
+                Files.copy(FIRST_VERSION.resolve(version).resolve("coverage.json"), dir.resolve("coverage.json"));
         Evidence before = Evidence.parse(Files.readString(coverage));
         CommandRun run = raft("validate", "--coverage", coverage.toString(), trace.toString());
         assertEquals(0, run.exit(), run.err());
