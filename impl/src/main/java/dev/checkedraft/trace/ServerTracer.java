@@ -2,14 +2,14 @@ package dev.checkedraft.trace;
 
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.server.ServerBuilder;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes the trace of a {@link dev.checkedraft.server.RaftServer}, from one start to the next. {@link #attach} it before
- * the start, and call {@link #saved} for each Output. Events wait until then, so that the trace has no step that a crash
- * undoes. Use it on the server's thread.
+ * Writes the trace of a {@link dev.checkedraft.server.RaftServer}. That changes nothing that the server sends or saves.
+ * Use {@link #traceTo} for real processes. {@link #attach} is for a simulation, in which all servers write one trace.
  */
 public final class ServerTracer {
     private final HeldEvents events;
@@ -35,7 +35,32 @@ public final class ServerTracer {
                 new Membership(Voters.of(firstVoters), true));
     }
 
-    /** Traces the server that this builder starts next. Attach a new tracer before each start. */
+    /**
+     * Traces the server that this builder opens, starts or lets rejoin next. Call it before each start, from the first on,
+     * with the same header and file. The trace goes on wherever the process was killed. Validate the files of all servers
+     * together, with {@code raft validate --merge}.
+     *
+     * <p>The start and {@code takeOutput} write the file, and one beside it whose name ends in {@code .marks}. Neither is
+     * synced, so a power cut may damage them. If they cannot be written, the server throws an {@link
+     * java.io.UncheckedIOException} from then on: stop it. A command of more than 64 bytes is written as a digest.
+     *
+     * <p>The start throws an {@link IllegalArgumentException} if the file has another header, is another server's, or lacks
+     * the earlier starts.
+     */
+    public static void traceTo(ServerBuilder builder, TraceHeader header, Path file) {
+        for (String server : header.servers()) {
+            if (!TraceHeader.isServerName(server)) {
+                throw new IllegalArgumentException("expected " + TraceHeader.SERVER_NAME + ", found " + server);
+            }
+        }
+        builder.observer(new FileTracer(header, file));
+    }
+
+    /**
+     * Traces the server that this builder starts next, with {@code start}. Attach a new tracer before each start, and call
+     * {@link #saved} for each Output, on the server's thread. Events wait until then. So a process that is killed between
+     * its sync and that call leaves a trace that is rejected.
+     */
     public static ServerTracer attach(ServerBuilder builder, TraceHeader header, TraceSink sink) {
         HeldEvents events = new HeldEvents(header.servers(), sink);
         builder.observer(events);

@@ -143,7 +143,7 @@ final class ReportWords {
     }
 
     private void countReplay() {
-        Checked checked = Checked.of(judgement.verdict().evidence());
+        Checked checked = Checked.of(judgement.verdict().evidence(), judgement.isMerged());
         fields.put("checked", checked.fields());
         details += "\n  " + String.join("\n  ", checked.lines());
         String start = judgement.uncheckedStart();

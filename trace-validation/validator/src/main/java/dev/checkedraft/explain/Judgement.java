@@ -16,6 +16,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param stopped where and why a validation that went on has ended early; null if it has not, or the verdict says so
  * @param rules null if the replay alone has decided
  * @param uncheckedStart what the replay alone cannot confirm of the initial states; null if there is nothing
+ * @param isMerged whether the run is in several files
  */
 public record Judgement(
         Verdict verdict,
@@ -24,7 +25,8 @@ public record Judgement(
         @Nullable RuleVerdict rules,
         @Nullable String uncheckedStart,
         Acceptance acceptance,
-        Outcome outcome) {
+        Outcome outcome,
+        boolean isMerged) {
     /** The violations of rules, also those that are accepted. */
     public List<RuleVerdict.Violation> violations() {
         return rules == null ? List.of() : rules.violations();

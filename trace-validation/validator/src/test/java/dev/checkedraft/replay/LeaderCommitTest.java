@@ -23,8 +23,8 @@ import util.ToolIO;
 import util.UniqueString;
 
 /**
- * Checks that {@code LeaderCommitByMatch}, which replaces {@code LeaderCommit} of Raft.tla in replays, has the same
- * values.
+ * Checks that {@code LeaderCommitByMatch} and {@code MemberLeaderCommit}, which replace {@code LeaderCommit} of Raft.tla
+ * and of RaftMembership.tla in replays, have the same values.
  */
 class LeaderCommitTest {
     /**
@@ -33,7 +33,7 @@ class LeaderCommitTest {
      */
     private static final String MODULE = """
         ---- MODULE SameCommit ----
-        EXTENDS RaftTrace
+        EXTENDS RaftTraceMembers
         Logs(term) ==
             {entries \\in UNION {[1..n -> [term : 1..term, value : {"v"}]] : n \\in 0..3} :
                  \\A k \\in 2..Len(entries) : entries[k - 1].term <= entries[k].term}
@@ -41,13 +41,24 @@ class LeaderCommitTest {
             \\A term \\in 1..3 : \\A entries \\in Logs(term) :
                 commitIndex["n1"] <= Len(entries) =>
                     \\A match \\in [Server -> 0..Len(entries)] :
-                        LeaderCommit("n1", term, entries, match) = LeaderCommitByMatch("n1", term, entries, match)
+                        /\\ LeaderCommit("n1", term, entries, match) = LeaderCommitByMatch("n1", term, entries, match)
+                        /\\ Membership!LeaderCommit("n1", term, entries, match) = MemberLeaderCommit("n1", term, entries, match)
         SameInit ==
             /\\ commitIndex \\in {[j \\in Server |-> index] : index \\in 0..3}
             /\\ currentTerm = 0 /\\ votedFor = 0 /\\ log = 0 /\\ role = 0 /\\ votesGranted = 0 /\\ votesRefused = 0
             /\\ matchIndex = 0 /\\ messages = 0 /\\ event = 0 /\\ stored = 0
         ====
         """;
+
+    private record Cluster(String servers, String voters) {}
+
+    /** The leader n1 is the only voter, one of several, none, or in joint consensus. */
+    private static final List<Cluster> CLUSTERS = List.of(
+            new Cluster("n1", "{n1}"),
+            new Cluster("n1, n2", "{n1}"),
+            new Cluster("n1, n2, n3", "{n1, n2, n3}"),
+            new Cluster("n1, n2, n3", "{n2, n3}"),
+            new Cluster("n1, n2, n3, n4", "{n1, n2, n3}, {n3, n4}"));
 
     @TempDir
     Path dir;
@@ -66,20 +77,24 @@ class LeaderCommitTest {
                 .start();
         String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertEquals(0, process.waitFor(), out);
-        assertEquals("the same in 16 states", out.strip());
+        assertEquals("the same in 20 states", out.strip());
     }
 
-    /** Compares both definitions, with one to four servers. */
+    private static String quoted(String names) {
+        return names.replaceAll("n\\d", "\"$0\"");
+    }
+
+    /** Compares the definitions, with one to four servers. */
     public static void main(String[] args) throws IOException {
         Path dir = Path.of(args[0]);
         Files.writeString(dir.resolve("SameCommit.tla"), MODULE);
-        for (String module : List.of("Raft", "AnyRaft", "RaftTrace")) {
+        for (String module : List.of("Raft", "AnyRaft", "RaftMembership", "RaftTrace", "RaftTraceMembers")) {
             Files.write(dir.resolve(module + ".tla"), SpecEvaluator.source(module));
         }
         ToolIO.setMode(ToolIO.TOOL);
         int same = 0;
-        for (String servers :
-                List.of("\"n1\"", "\"n1\", \"n2\"", "\"n1\", \"n2\", \"n3\"", "\"n1\", \"n2\", \"n3\", \"n4\"")) {
+        for (Cluster cluster : CLUSTERS) {
+            String servers = quoted(cluster.servers());
             Files.writeString(
                     dir.resolve("SameCommit.cfg"),
                     "CONSTANTS\n Server = {" + servers
@@ -87,7 +102,7 @@ class LeaderCommitTest {
                             + " Value = {}\n"
                             + " NoOp = \"\"\n"
                             + " Nil = \"\"\n"
-                            + " Initial = {}\n"
+                            + " Initial = {" + quoted(cluster.voters()) + "}\n"
                             + " Configurations = {}\n"
                             + " OnAppend = TRUE\n"
                             + "INIT SameInit\n"

@@ -85,7 +85,7 @@ final class AnsweredReads {
         }
         String whyNot = Checked.FULLY;
         if (!isOrdered) {
-            whyNot = "merged traces do not show what was committed when they arrived";
+            whyNot = Checked.MERGED;
         } else if (read == null) {
             whyNot = "the trace lacks their arrival";
         } else if (why == null && !commits.shows(event)) {

@@ -30,6 +30,12 @@ public final class Checked {
     /** Stands in place of a reason for what was checked. */
     public static final String FULLY = "";
 
+    /** The reason for all reads of several files. */
+    public static final String MERGED = "merged traces do not show what was committed when they arrived";
+
+    private static final String NOT_FOUND_SAFE = "safety was not found to hold after their events";
+    private static final String NOT_SHOWN = "the trace does not show when they arrived or what their answers include";
+
     /** The counts by reason. */
     private final Map<Subject, Map<String, Long>> counts = new EnumMap<>(Subject.class);
 
@@ -41,14 +47,25 @@ public final class Checked {
     }
 
     /** What the replay of a trace has checked. */
-    public static Checked of(Evidence evidence) {
+    public static Checked of(Evidence evidence, boolean isMerged) {
         Checked all = new Checked();
         for (Subject subject : Subject.values()) {
             Evidence.Share share = evidence.shares().getOrDefault(subject.key, new Evidence.Share(0, 0));
             all.count(subject, share.checked(), FULLY);
-            all.count(subject, share.of() - share.checked(), "safety was not found to hold after their events");
+            all.count(
+                    subject,
+                    share.of() - share.checked(),
+                    subject == Subject.READS ? whyNotReads(evidence, share, isMerged) : NOT_FOUND_SAFE);
         }
         return all;
+    }
+
+    private static String whyNotReads(Evidence evidence, Evidence.Share reads, boolean isMerged) {
+        if (isMerged) {
+            return MERGED;
+        }
+        boolean areOnlyUnchecked = evidence.safe() + reads.of() - reads.checked() == evidence.events();
+        return areOnlyUnchecked ? NOT_SHOWN : NOT_FOUND_SAFE + ", or " + NOT_SHOWN;
     }
 
     public void add(Checked other) {

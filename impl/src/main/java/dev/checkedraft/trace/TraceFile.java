@@ -1,0 +1,126 @@
+package dev.checkedraft.trace;
+
+import java.io.ByteArrayOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+
+/**
+ * One server's trace, which goes on after the process was killed at any moment.
+ *
+ * <p>Lines are written before their Save is, so a kill never leaves a Save without its lines. It may leave lines without their
+ * Save. So a second file has <i>marks</i>: each says from which byte on the trace holds only if a certain Save is durable.
+ * The next start cuts off what has not come true. No file is synced or kept open.
+ */
+final class TraceFile implements TraceSink {
+    /** The number of a Save, and a position in the trace. */
+    private static final int MARK_BYTES = 2 * Long.BYTES;
+
+    private final Path trace;
+    private final Path marks;
+    private final ByteArrayOutputStream newLines = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream newMarks = new ByteArrayOutputStream();
+    private final TraceWriter writer = TraceWriter.goOn(newLines);
+    private long size = 0;
+
+    TraceFile(Path trace) {
+        this.trace = trace;
+        marks = trace.resolveSibling(trace.getFileName() + ".marks");
+    }
+
+    /**
+     * Begins the trace, or cuts it back to what has come true. Returns whether it has events.
+     *
+     * @param save the number of the last Save that counts as durable
+     * @throws IllegalArgumentException if the file has another header
+     */
+    boolean open(TraceHeader header, long save) throws IOException {
+        ByteArrayOutputStream line = new ByteArrayOutputStream();
+        new TraceWriter(line, header).close();
+        byte[] expected = line.toByteArray();
+        try (RandomAccessFile file = new RandomAccessFile(trace.toFile(), "rw")) {
+            byte[] found = new byte[(int) Math.min(expected.length, file.length())];
+            file.readFully(found);
+            if (!Arrays.equals(found, Arrays.copyOf(expected, found.length))) {
+                throw new IllegalArgumentException(trace + ":1: expected this server's trace, with the header of this"
+                        + " start: give each server a file of its own, and the same header in each start");
+            }
+            file.write(expected, found.length, expected.length - found.length);
+            long end = Math.min(file.length(), firstMarkAfter(save));
+            size = endOfLastLine(file, expected.length, end);
+            file.setLength(size);
+        }
+        Files.deleteIfExists(marks);
+        return size > expected.length;
+    }
+
+    /** The position of the first mark of a later Save. A kill may have torn the last mark, before its lines were written. */
+    private long firstMarkAfter(long save) throws IOException {
+        ByteBuffer all = ByteBuffer.wrap(Files.exists(marks) ? Files.readAllBytes(marks) : new byte[0]);
+        while (all.remaining() >= MARK_BYTES) {
+            long needed = all.getLong();
+            long position = all.getLong();
+            if (needed > save) {
+                return position;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private static long endOfLastLine(RandomAccessFile file, long least, long most) throws IOException {
+        for (long end = most; end > least; end--) {
+            file.seek(end - 1);
+            if (file.read() == '\n') {
+                return end;
+            }
+        }
+        return least;
+    }
+
+    @Override
+    public void accept(TraceEvent event) {
+        writer.accept(event);
+    }
+
+    /** The events from now on hold only if this Save becomes durable. */
+    void mark(long save) {
+        writer.flush();
+        newMarks.writeBytes(ByteBuffer.allocate(MARK_BYTES)
+                .putLong(save)
+                .putLong(size + newLines.size())
+                .array());
+    }
+
+    /** All marked Saves are durable. If a start lacks one all the same, the trace then shows that. */
+    void removeMarks() throws IOException {
+        newMarks.reset();
+        Files.deleteIfExists(marks);
+    }
+
+    /** Hands the new marks to the operating system, and then the new lines. */
+    void write() throws IOException {
+        writer.flush();
+        size += newLines.size();
+        append(newMarks, marks);
+        append(newLines, trace);
+    }
+
+    private static void append(ByteArrayOutputStream bytes, Path file) throws IOException {
+        if (bytes.size() > 0) {
+            try (OutputStream out = new FileOutputStream(file.toFile(), true)) {
+                bytes.writeTo(out);
+            }
+            bytes.reset();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return trace.toString();
+    }
+}
