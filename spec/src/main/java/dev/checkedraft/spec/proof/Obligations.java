@@ -350,13 +350,20 @@ final class Obligations {
      */
     private void defined(boolean ofSteps, Translator translator, List<String> uses) {
         Definedness definedness = new Definedness(translator, plan.total());
+        // Quorums stay closed: the axioms on the sizes of sets would be tried on every three sets that they count.
+        List<String> counting = plan.closed().stream()
+                .filter(name -> spec.tree.knows(name) && Nodes.uses(spec.tree.definition(name), List.of("Cardinality")))
+                .toList();
         for (Claim claim : plan.claims()) {
             if ((claim.sort() == Sort.STEP) == ofSteps && (chosen.test(DEFINED) || chosen.test(claim.name()))) {
                 Place at = Place.inState(DEFINED, translator, uses).with(claim.name());
                 List<Term> defined = temporal(claim.name()).parts().stream()
                         .map(part -> definedness.ofWhole(part.node(), part.env()))
                         .toList();
-                showTogether(at, defined, assuming(translator, List.of(), uses));
+                Consumer<Query> hiding = query -> counting.stream()
+                        .filter(name -> !claim.opens().contains(name))
+                        .forEach(query::hide);
+                showTogether(at, defined, assuming(translator, List.of(), uses).andThen(hiding));
             }
         }
         definedness.ofTotal().forEach((operator, defined) -> {

@@ -25,7 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param assumptions the assumptions on constants that every proof uses
  * @param kinds the operators that give the type of each variable
  * @param named the operators that keep their own symbols in SMT-LIB, instead of being expanded
- * @param closed the operators whose definitions no proof uses, unless it opens them
+ * @param closed the operators whose definitions no proof of a claim uses, unless it opens them
  * @param unreachable the claims that show that some arm of every CASE applies, and that the impossible paths are so
  * @param impossible the paths that no step takes, such as "Restart where role[i] = Leader"
  * @param defined the claims that show that no formula has a value that TLA+ leaves unspecified

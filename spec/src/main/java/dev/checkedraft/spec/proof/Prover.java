@@ -38,7 +38,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param seed the seed for Z3's random choices
  */
 public record Prover(int threads, int limit, int seed) {
-    /** More than ten times the effort of the hardest obligation. */
+    /** A few obligations of RaftSnapshots and RaftCode take up to about a quarter of this, and all others less than a tenth. */
     public static final int LIMIT = 10_000_000;
 
     /**

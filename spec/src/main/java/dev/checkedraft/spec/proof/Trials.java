@@ -8,13 +8,9 @@ import dev.checkedraft.spec.proof.translation.ActionPath;
 import dev.checkedraft.spec.proof.translation.Definedness;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
 import org.checkerframework.checker.nullness.qual.Nullable;
-import tla2sany.semantic.OpDefNode;
-import tla2sany.semantic.SemanticNode;
 
 /**
  * Generates the obligations that a claim would have with another entry in the plan. They serve searches and reports only:
@@ -87,18 +83,9 @@ final class Trials {
     /** Those of the facts that do not use a closed operator. A plan closes those that lead the solver astray. */
     List<String> withoutClosed(List<String> facts) {
         return facts.stream()
-                .filter(fact -> !usesClosed(spec.tree.definition(fact), new HashSet<>()))
+                .filter(fact ->
+                        !Nodes.uses(spec.tree.definition(fact), known.plan().closed()))
                 .toList();
-    }
-
-    private boolean usesClosed(SemanticNode node, Set<Integer> seen) {
-        if (!seen.add(node.getUid())) {
-            return false;
-        }
-        OpDefNode definition = Nodes.ownDefinition(node);
-        return known.plan().closed().contains(Nodes.operator(node))
-                || (definition != null && usesClosed(definition, seen))
-                || Nodes.children(node).stream().anyMatch(child -> usesClosed(child, seen));
     }
 
     private List<Claim> earlier(String name) {

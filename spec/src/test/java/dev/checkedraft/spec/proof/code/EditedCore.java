@@ -32,7 +32,7 @@ record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> ed
     /** Most obligations are the same after an edit. These are the texts of those that have been proved. */
     private static final Set<String> PROVED = ConcurrentHashMap.newKeySet();
 
-    /** Enough for the unchanged core, so that an open obligation is found before another runs into the full limit. */
+    /** Enough for nearly all of the unchanged core, so that an open obligation is found before another runs into the full limit. */
     private static final Prover QUICK = new Prover(1, Prover.LIMIT / 8, 0);
 
     /** So many obligations are tried before the first failure is looked for. */
