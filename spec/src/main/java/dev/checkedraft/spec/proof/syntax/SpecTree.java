@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -143,7 +142,7 @@ public final class SpecTree {
                 "^(?:a\\*b|(?:Print|PrintT|Assert|TLCGet|TLCSet)\\(([\\w, ]+)\\)) *==", Pattern.MULTILINE);
 
         /** The standard modules that have been extracted, by the names of their files. */
-        private static final Map<String, Path> STANDARD = new ConcurrentHashMap<>();
+        private static final Map<String, Path> STANDARD = new HashMap<>();
 
         private final List<Path> folders;
 
@@ -164,7 +163,7 @@ public final class SpecTree {
                     return own.toFile();
                 }
             }
-            Path standard = isModule ? STANDARD.computeIfAbsent(file, InFolder::standard) : null;
+            Path standard = isModule ? standard(file) : null;
             return standard == null ? super.resolve(name, isModule) : new TLAFile(standard.toString(), true, this);
         }
 
@@ -172,7 +171,11 @@ public final class SpecTree {
          * A standard module, extracted to a directory used by this JVM alone; null if there is none with this name.
          * SANY's own copies are in a directory that all JVMs share and delete at exit.
          */
-        private static @Nullable Path standard(String file) {
+        private static synchronized @Nullable Path standard(String file) {
+            Path extracted = STANDARD.get(file);
+            if (extracted != null) {
+                return extracted;
+            }
             try (InputStream in =
                     SimpleFilenameToStream.class.getResourceAsStream("/tla2sany/StandardModules/" + file)) {
                 if (in == null) {
@@ -183,6 +186,7 @@ public final class SpecTree {
                 Path copy = directory.resolve(file);
                 Files.writeString(copy, withAllParameters(new String(in.readAllBytes(), StandardCharsets.UTF_8)));
                 copy.toFile().deleteOnExit();
+                STANDARD.put(file, copy);
                 return copy;
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
