@@ -21,7 +21,10 @@ final class BackupCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "DIR", description = "the directory of one node")
     private Path directory = Path.of("");
 
-    @Parameters(index = "1", paramLabel = "FILE", description = "the backup; an earlier one is replaced once this is whole")
+    @Parameters(
+            index = "1",
+            paramLabel = "FILE",
+            description = "the backup; an earlier one is replaced once this is whole")
     private Path file = Path.of("");
 
     @Override

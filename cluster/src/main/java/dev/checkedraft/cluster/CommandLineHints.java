@@ -40,7 +40,8 @@ final class CommandLineHints {
         } catch (IllegalArgumentException e) {
             String command = ShellCommand.raft() + " certs " + ShellCommand.quoted(directory.toString());
             throw new IllegalArgumentException(
-                    String.valueOf(e.getMessage()).replace(Hints.MAKE_CERTIFICATES, "create test certificates with " + command),
+                    String.valueOf(e.getMessage())
+                            .replace(Hints.MAKE_CERTIFICATES, "create test certificates with " + command),
                     e);
         }
     }

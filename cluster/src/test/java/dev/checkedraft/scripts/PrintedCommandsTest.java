@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
-import dev.checkedraft.host.disk.DiskFiles;
 import dev.checkedraft.cluster.server.Member;
+import dev.checkedraft.host.disk.DiskFiles;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.verify.CheckedRun;
 import dev.checkedraft.report.verify.FailingRun;

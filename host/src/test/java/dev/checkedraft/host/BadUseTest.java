@@ -45,7 +45,10 @@ class BadUseTest {
     }
 
     private static Throwable causeOf(CompletableFuture<?> future) {
-        return assertThrows(CompletionException.class, () -> future.orTimeout(1, TimeUnit.MINUTES).join()).getCause();
+        return assertThrows(
+                        CompletionException.class,
+                        () -> future.orTimeout(1, TimeUnit.MINUTES).join())
+                .getCause();
     }
 
     @Test
@@ -55,7 +58,9 @@ class BadUseTest {
             HostBuilder second = hosts.builder("a").listenOn("127.0.0.1:" + Hosts.freePort());
             assertSays("in use by another node", assertThrows(IOException.class, () -> second.start(new Tally())));
             Path database = data.resolve("a/raft.db");
-            assertThrows(IOException.class, () -> RaftHost.restore(database, data.resolve("new"), List.of("a"), new Tally()));
+            assertThrows(
+                    IOException.class,
+                    () -> RaftHost.restore(database, data.resolve("new"), List.of("a"), new Tally()));
             try (NodeJvm other = NodeJvm.of(data, "", TallyNode.class.getName(), "a")) {
                 assertTrue(other.readLine().contains("in use by another node"));
             }
@@ -87,7 +92,9 @@ class BadUseTest {
         }
         try (Hosts hosts = new Hosts(data, "a")) {
             long more = Long.parseLong(hosts.startAll(new Tally()).read("count").join()) - Long.parseLong(done);
-            assertTrue(!done.equals("0") && (more == 0 || more == 1), done + " were done, and " + more + " more are there");
+            assertTrue(
+                    !done.equals("0") && (more == 0 || more == 1),
+                    done + " were done, and " + more + " more are there");
         }
     }
 
@@ -161,12 +168,15 @@ class BadUseTest {
         try (Hosts hosts = new Hosts(data, "a")) {
             RaftHost host = hosts.startAll(new Tally());
             for (byte[] bytes : garbage) {
-                try (Socket socket = new Socket("127.0.0.1", Integer.parseInt(hosts.members.get("a").split(":", 2)[1]))) {
+                try (Socket socket = new Socket(
+                        "127.0.0.1", Integer.parseInt(hosts.members.get("a").split(":", 2)[1]))) {
                     socket.getOutputStream().write(bytes);
                     assertEquals(-1, socket.getInputStream().read());
                 }
             }
-            assertEquals(Set.of("frame", "size", "version"), host.metrics().refusals().keySet());
+            assertEquals(
+                    Set.of("frame", "size", "version"),
+                    host.metrics().refusals().keySet());
             assertEquals(3, hosts.log.size(), hosts.log.toString());
             assertEquals("1", host.write("x").join());
         }
@@ -198,7 +208,8 @@ class BadUseTest {
             RaftHost host = hosts.startAll(machine);
             host.write("").join();
             long bytes = host.status().bytes();
-            for (String command : List.of("long row", "half a pair", "many rows", "much text", "\udc00", "x".repeat(65_537))) {
+            for (String command :
+                    List.of("long row", "half a pair", "many rows", "much text", "\udc00", "x".repeat(65_537))) {
                 assertEquals(Reason.INVALID, reason(host.write(command)));
             }
             assertEquals(Reason.INVALID, reason(host.read("write")));

@@ -37,11 +37,13 @@ final class Hosts implements AutoCloseable {
     }
 
     /** Below the ephemeral ports, since an outgoing connection could take one of those before the node listens. */
-    private static final AtomicInteger NEXT_PORT = new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 90) * 100);
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(10_000 + (int) (ProcessHandle.current().pid() % 90) * 100);
 
     static int freePort() {
         while (true) {
-            try (ServerSocket socket = new ServerSocket(NEXT_PORT.incrementAndGet(), 1, InetAddress.getLoopbackAddress())) {
+            try (ServerSocket socket =
+                    new ServerSocket(NEXT_PORT.incrementAndGet(), 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException e) {
                 // The port is in use.
@@ -74,7 +76,10 @@ final class Hosts implements AutoCloseable {
     /** Waits until a node leads, and has answered a read. */
     RaftHost leader() {
         await(() -> running.values().stream().anyMatch(Hosts::leads));
-        return running.values().stream().filter(host -> host.status().isLeader()).findFirst().orElseThrow();
+        return running.values().stream()
+                .filter(host -> host.status().isLeader())
+                .findFirst()
+                .orElseThrow();
     }
 
     private static boolean leads(RaftHost host) {
@@ -83,7 +88,10 @@ final class Hosts implements AutoCloseable {
 
     RaftHost follower() {
         RaftHost leader = leader();
-        return running.values().stream().filter(host -> host != leader).findFirst().orElseThrow();
+        return running.values().stream()
+                .filter(host -> host != leader)
+                .findFirst()
+                .orElseThrow();
     }
 
     static void await(BooleanSupplier holds) {

@@ -56,7 +56,8 @@ class RaftHostTest {
 
     @Test
     void anyTextSurvivesARestartAndAnEmptyDirectoryWithOtherAddresses() throws Exception {
-        List<String> texts = List.of("", "voters a", "\0", "\u0100", "\ud83d\ude00", "@1.1 open", "\u20ac".repeat(65_000));
+        List<String> texts =
+                List.of("", "voters a", "\0", "\u0100", "\ud83d\ude00", "@1.1 open", "\u20ac".repeat(65_000));
         StateMachine keeper = new Tally() {
             @Override
             void also(String command, Table table) {
@@ -71,11 +72,14 @@ class RaftHostTest {
         try (Hosts hosts = new Hosts(data, "abc")) {
             hosts.startAll(keeper);
             await(() -> hosts.log.stream().anyMatch(line -> line.startsWith("c: has received the cluster's state")));
-            await(() -> hosts.host("c").status().isLeader() || reason(hosts.leader().transferLeadership("c")) == null);
+            await(() ->
+                    hosts.host("c").status().isLeader() || reason(hosts.leader().transferLeadership("c")) == null);
             for (int k = 0; k < texts.size(); k++) {
-                assertEquals(texts.get(k), hosts.host("c").read("text " + (k + 1)).join());
+                assertEquals(
+                        texts.get(k), hosts.host("c").read("text " + (k + 1)).join());
             }
-            assertEquals(Set.of("a", "b", "c"), hosts.host("c").status().server().voters());
+            assertEquals(
+                    Set.of("a", "b", "c"), hosts.host("c").status().server().voters());
         }
     }
 
@@ -85,10 +89,12 @@ class RaftHostTest {
             hosts.startAll(new Tally()).write("x").join();
         }
         try (Hosts hosts = new Hosts(data, "ab")) {
-            IOException forgotten = assertThrows(IOException.class, () -> hosts.builder("a").start(new Tally()));
+            IOException forgotten =
+                    assertThrows(IOException.class, () -> hosts.builder("a").start(new Tally()));
             assertTrue(forgotten.getMessage().contains("firstVoters"), forgotten.getMessage());
             List<HostStatus> changes = new CopyOnWriteArrayList<>();
-            RaftHost b = hosts.start(hosts.builder("b").firstVoters(List.of("a")).onLeaderChange(changes::add), new Tally());
+            RaftHost b =
+                    hosts.start(hosts.builder("b").firstVoters(List.of("a")).onLeaderChange(changes::add), new Tally());
             RaftHost a = hosts.start(hosts.builder("a").firstVoters(List.of("a")), new Tally());
             await(() -> b.status().server().leader() != null);
             assertEquals(Reason.NOT_LEADER, reason(b.changeVoters(List.of("b"), List.of())));
@@ -116,7 +122,8 @@ class RaftHostTest {
             assertEquals("1", leader.write(session, 1, "x").join());
             assertEquals("2", leader.write(session, 2, "x").join());
         }
-        assertThrows(IOException.class, () -> RaftHost.restore(backup, data.resolve("restored"), List.of("x"), new Tally()));
+        assertThrows(
+                IOException.class, () -> RaftHost.restore(backup, data.resolve("restored"), List.of("x"), new Tally()));
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("nothing"), backup));
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("a"), data.resolve("a/raft.db")));
     }
@@ -129,8 +136,14 @@ class RaftHostTest {
             for (int k = 0; k < 8; k++) {
                 CompletableFuture<?> unused = host.write("x").thenRunAsync(released::join, Runnable::run);
             }
-            assertThrows(CompletionException.class, () -> host.write("x").thenApply(reply -> 1 / (reply.length() - 1)).join());
-            assertEquals("11", host.write("x").thenApply(reply -> host.write("x").join()).join());
+            assertThrows(
+                    CompletionException.class,
+                    () -> host.write("x")
+                            .thenApply(reply -> 1 / (reply.length() - 1))
+                            .join());
+            assertEquals(
+                    "11",
+                    host.write("x").thenApply(reply -> host.write("x").join()).join());
             released.complete(true);
             host.write("x").thenRun(() -> assertDoesNotThrow(host::close)).join();
             host.stopped().join();

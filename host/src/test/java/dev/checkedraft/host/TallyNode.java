@@ -11,7 +11,9 @@ final class TallyNode {
 
     public static void main(String[] args) {
         Map<String, String> members = Map.of(args[0], "127.0.0.1:" + Hosts.freePort());
-        try (RaftHost host = RaftHost.builder(args[0], members, Path.of(args[0])).log(line -> {}).start(new Tally())) {
+        try (RaftHost host = RaftHost.builder(args[0], members, Path.of(args[0]))
+                .log(line -> {})
+                .start(new Tally())) {
             try {
                 while (true) {
                     System.out.println(host.write("x".repeat(60_000)).join());

@@ -74,7 +74,8 @@ final class HostRequests {
                 case CONFLICT -> CommandResult.error(409, why);
                 case NO_SESSION -> CommandResult.error(410, why + ": open one with {\"op\":\"session\"}");
                 case FULL ->
-                    CommandResult.error(507, "no memory for more values: delete keys, or restart all nodes with more memory");
+                    CommandResult.error(
+                            507, "no memory for more values: delete keys, or restart all nodes with more memory");
                 case BUSY, DIVERGED, STOPPED -> CommandResult.error(503, why);
             };
         });

@@ -19,7 +19,8 @@ final class MetricsText {
     private final Map<String, LongAdder> answered = new ConcurrentHashMap<>();
 
     void answered(int status) {
-        answered.computeIfAbsent(String.valueOf(status), name -> new LongAdder()).increment();
+        answered.computeIfAbsent(String.valueOf(status), name -> new LongAdder())
+                .increment();
     }
 
     /** @param diskBytes the size of the node's files, in bytes */

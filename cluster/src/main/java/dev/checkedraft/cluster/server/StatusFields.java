@@ -61,7 +61,8 @@ final class StatusFields {
         if (voters != null) {
             fields.put("voters", voters.sets());
         } else {
-            String command = Proposal.parse(new String(entry.bytes(), StandardCharsets.UTF_8)).command();
+            String command = Proposal.parse(new String(entry.bytes(), StandardCharsets.UTF_8))
+                    .command();
             fields.put("value", command == null ? KvWrite.openSession().encoded() : command);
         }
         return fields;

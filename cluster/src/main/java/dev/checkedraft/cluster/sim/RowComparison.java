@@ -24,7 +24,8 @@ public final class RowComparison {
      */
     public String check(String node, ReplicatedState state) {
         states.put(node, state);
-        NodeDigest first = digests.putIfAbsent(state.applied(), new NodeDigest(node, state.rows().digest()));
+        NodeDigest first = digests.putIfAbsent(
+                state.applied(), new NodeDigest(node, state.rows().digest()));
         if (digests.size() > MAX_DIGESTS) {
             digests.pollFirstEntry();
         }

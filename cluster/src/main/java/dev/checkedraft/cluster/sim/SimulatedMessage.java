@@ -51,7 +51,10 @@ record SimulatedMessage(PeerMessage message, Object content) implements Server.C
         } else if (message instanceof NoState) {
             return MessageKind.REQUEST_VOTE_RESPONSE;
         }
-        boolean isFromLeader = message instanceof SnapshotPart || message instanceof Reply || message instanceof Outvoted || message instanceof PeerMessage.DigestRequest;
+        boolean isFromLeader = message instanceof SnapshotPart
+                || message instanceof Reply
+                || message instanceof Outvoted
+                || message instanceof PeerMessage.DigestRequest;
         return isFromLeader ? MessageKind.APPEND_ENTRIES : MessageKind.APPEND_ENTRIES_RESPONSE;
     }
 

@@ -214,7 +214,8 @@ final class TortureSimulation {
         if (!isolated.contains(message.from()) && !isolated.contains(message.to())) {
             boolean whole = message instanceof PeerMessage.SnapshotPart part && part.isLast();
             snapshots += whole ? 1 : 0;
-            inbox(message.to()).addAll(Collections.nCopies(random.nextInt(16) == 0 ? 2 : 1, new Input.Received(message)));
+            inbox(message.to())
+                    .addAll(Collections.nCopies(random.nextInt(16) == 0 ? 2 : 1, new Input.Received(message)));
         }
     }
 
@@ -372,7 +373,8 @@ final class TortureSimulation {
             } else {
                 Op op = Op.valueOf(now.kind().name());
                 String command = new KvWrite(op, 0, 0, key, now.expect(), now.value()).encoded();
-                inbox(asks).add(new Input.Write(Proposal.write(session, seq, command), result -> answered(now, result)));
+                inbox(asks)
+                        .add(new Input.Write(Proposal.write(session, seq, command), result -> answered(now, result)));
             }
         }
 

@@ -44,7 +44,8 @@ final class Backlog {
             bytes = 0;
         }
         output.commands().forEach(command -> {
-            Committed committed = new Committed(command.index(), new String(command.bytes(), StandardCharsets.UTF_8), tick);
+            Committed committed =
+                    new Committed(command.index(), new String(command.bytes(), StandardCharsets.UTF_8), tick);
             entries.addLast(committed);
             bytes += committed.bytes();
         });

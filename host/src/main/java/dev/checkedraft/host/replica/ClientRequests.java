@@ -124,14 +124,14 @@ final class ClientRequests {
         List<Request> requests = due;
         due = new ArrayList<>();
         for (Request request : requests) {
-            boolean isLost = request.isWrite
-                    ? request.term < appliedTerm && !request.mayBeInSnapshot
-                    : request.term != term;
+            boolean isLost =
+                    request.isWrite ? request.term < appliedTerm && !request.mayBeInSnapshot : request.term != term;
             if (isLost) {
                 request.term = 0;
             }
             boolean isDue = request.term == 0 || (request.term == term && tick >= request.resendAt);
-            boolean hasRoom = forwardedCharacters < MAX_CHARACTERS_PER_TICK || settings.id().equals(leader);
+            boolean hasRoom = forwardedCharacters < MAX_CHARACTERS_PER_TICK
+                    || settings.id().equals(leader);
             if (leader != null && isDue && hasRoom && open.containsKey(request.id.number())) {
                 forward(request, leader, term);
             }
@@ -144,7 +144,8 @@ final class ClientRequests {
         request.term = term;
         forwardedCharacters += leader.equals(settings.id()) ? 0 : request.text.length();
         long oldestOpen = open.keySet().iterator().next();
-        forwards.accept(new Forward(settings.id(), leader, term, request.id, oldestOpen, request.isWrite, request.text));
+        forwards.accept(
+                new Forward(settings.id(), leader, term, request.id, oldestOpen, request.isWrite, request.text));
     }
 
     /** A refusal says nothing about another attempt than its own. */

@@ -96,12 +96,14 @@ final class DifferentRows {
     }
 
     private void beginRound(Set<String> voters) {
-        DigestRound round = new DigestRound(++lastNumber, state.applied(), settings.id(), state.rows().digest(), voters);
+        DigestRound round = new DigestRound(
+                ++lastNumber, state.applied(), settings.id(), state.rows().digest(), voters);
         rounds.addFirst(round);
         if (rounds.size() > MAX_ROUNDS) {
             rounds.removeLast();
         }
-        settings.peers().forEach(peer -> transport.send(new DigestRequest(settings.id(), peer, round.number, round.index)));
+        settings.peers()
+                .forEach(peer -> transport.send(new DigestRequest(settings.id(), peer, round.number, round.index)));
     }
 
     void handle(StateDigest digest) {
@@ -158,7 +160,9 @@ final class DifferentRows {
     /** Why this leader refuses all requests; null if it does not. The newest round may still lack the digest that decides. */
     @Nullable
     Result refusal() {
-        return settings.repairs() || doubt(rounds.stream()) == null || doubt(rounds.stream().skip(1)) == null
+        return settings.repairs()
+                        || doubt(rounds.stream()) == null
+                        || doubt(rounds.stream().skip(1)) == null
                 ? null
                 : Result.failed(Reason.DIVERGED, "the nodes have different rows, and no majority agrees: " + CAUSES);
     }

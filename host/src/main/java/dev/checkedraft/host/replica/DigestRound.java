@@ -60,6 +60,10 @@ final class DigestRound {
     }
 
     private boolean hasMajority(long digest) {
-        return 2 * voters.stream().filter(voter -> Objects.equals(digests.get(voter), digest)).count() > voters.size();
+        return 2
+                        * voters.stream()
+                                .filter(voter -> Objects.equals(digests.get(voter), digest))
+                                .count()
+                > voters.size();
     }
 }

@@ -10,7 +10,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param text the reply, or what is wrong
  * @param leader the node to ask instead; null if there is none
  */
-public record Result(@Nullable Reason reason, String text, @Nullable String leader) {
+public record Result(
+        @Nullable Reason reason, String text, @Nullable String leader) {
     public static Result done(String reply) {
         return new Result(null, reply, null);
     }

@@ -62,8 +62,8 @@ final class ServiceTable implements Table {
         String row = PREFIX.concat(name);
         boolean isFirst = !before.containsKey(row);
         if ((isFirst && before.size() == MAX_CHANGED_ROWS) || writtenCharacters > MAX_WRITTEN_CHARACTERS) {
-            throw new Rejection("expected a command that changes at most " + MAX_CHANGED_ROWS + " rows and writes at most "
-                    + MAX_WRITTEN_CHARACTERS + " characters: split it");
+            throw new Rejection("expected a command that changes at most " + MAX_CHANGED_ROWS
+                    + " rows and writes at most " + MAX_WRITTEN_CHARACTERS + " characters: split it");
         }
         String old = rows.set(row, text);
         if (isFirst) {

@@ -32,7 +32,8 @@ public final class Texts {
     /** The message of an exception, made fit to be kept. */
     public static String message(@Nullable String message) {
         String text = String.valueOf(message);
-        byte[] bytes = text.substring(0, Math.min(text.length(), Table.MAX_LENGTH)).getBytes(StandardCharsets.UTF_8);
+        byte[] bytes =
+                text.substring(0, Math.min(text.length(), Table.MAX_LENGTH)).getBytes(StandardCharsets.UTF_8);
         return new String(bytes, StandardCharsets.UTF_8);
     }
 }

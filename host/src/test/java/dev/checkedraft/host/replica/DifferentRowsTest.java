@@ -58,7 +58,8 @@ class DifferentRowsTest {
         cluster.start(odd, false);
         cluster.run(80);
         assertEquals(Map.of(), cluster.failures);
-        assertEquals(cluster.node("b").status().digest(), cluster.node(odd).status().digest());
+        assertEquals(
+                cluster.node("b").status().digest(), cluster.node(odd).status().digest());
     }
 
     /** Its rows are right again after each "clear", and its difference changes with each other command. */

@@ -138,7 +138,10 @@ class ForwardingTest {
         shrinking.start().write("a", "x");
         assertEquals(Reason.FULL, shrinking.write("b", "y").result.reason());
         assertEquals(Result.done(""), shrinking.write("a", "clear").result);
-        shrinking.deliver(shrinking.sent.stream().filter(Forward.class::isInstance).findFirst().orElseThrow());
+        shrinking.deliver(shrinking.sent.stream()
+                .filter(Forward.class::isInstance)
+                .findFirst()
+                .orElseThrow());
         assertEquals(Result.done(""), shrinking.read("a", "").result);
     }
 
@@ -146,7 +149,8 @@ class ForwardingTest {
     void burstStopsAtTheLimitOnAllNodes() {
         cluster.limits = new MemoryLimits(100, 0, 0, 1000, 10);
         List<Request> burst = cluster.start().burst("b", Collections.nCopies(50, "x".repeat(100)));
-        assertEquals(8, burst.stream().filter(write -> write.result.reason() == null).count());
+        assertEquals(
+                8, burst.stream().filter(write -> write.result.reason() == null).count());
         assertEquals(Reason.FULL, burst.get(49).result.reason());
         assertEquals(800, rowAtLeader().length());
         assertEquals(Map.of(), cluster.failures);
@@ -223,12 +227,16 @@ class ForwardingTest {
         long session = Long.parseLong(write("b", Proposal.openSession()).text());
         assertEquals(Result.done("x"), write("b", Proposal.write(session, 1, "x")));
         assertEquals(Result.done("x"), write("c", Proposal.write(session, 1, "x")));
-        assertEquals(Reason.INVALID, write("c", Proposal.write(session, 2, "no")).reason());
+        assertEquals(
+                Reason.INVALID, write("c", Proposal.write(session, 2, "no")).reason());
         cluster.run(2);
         List.of("a", "b", "c").forEach(id -> cluster.start(id, false));
         assertEquals(Result.failed(Reason.INVALID, "never"), write("a", Proposal.write(session, 2, "y")));
-        assertEquals(Reason.CONFLICT, write("a", Proposal.write(session, 1, "x")).reason());
-        assertEquals(Reason.NO_SESSION, write("a", Proposal.write(session + 1, 1, "x")).reason());
+        assertEquals(
+                Reason.CONFLICT, write("a", Proposal.write(session, 1, "x")).reason());
+        assertEquals(
+                Reason.NO_SESSION,
+                write("a", Proposal.write(session + 1, 1, "x")).reason());
         assertEquals("x", rowAtLeader());
     }
 

@@ -36,7 +36,9 @@ class SlowApplyTest {
         assertEquals(Result.done("x".repeat(1500)), cluster.await(read));
         assertTrue(burst.stream().allMatch(write -> write.result.reason() == null));
         // A restart would apply commands again for at most a second.
-        assertTrue(cluster.node("a").state().applied() - cluster.store("a").machine().applied() <= 200);
+        assertTrue(cluster.node("a").state().applied()
+                        - cluster.store("a").machine().applied()
+                <= 200);
     }
 
     @Test

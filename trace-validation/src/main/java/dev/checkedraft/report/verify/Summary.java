@@ -32,7 +32,8 @@ public final class Summary {
     private boolean isPartMissing = false;
     private final List<String> failures = new ArrayList<>();
     private final List<String> pictures = new ArrayList<>();
-    private final TextTable models = new TextTable("Model", "States generated", "Distinct", "Depth", "Seconds", "Result");
+    private final TextTable models =
+            new TextTable("Model", "States generated", "Distinct", "Depth", "Seconds", "Result");
     private final StringBuilder proofs = new StringBuilder();
     private final TextTable explorations = new TextTable(
             "Servers",
@@ -44,8 +45,8 @@ public final class Summary {
             "Steps of a server",
             "Seconds",
             "Result");
-    private final TextTable parts =
-            new TextTable("Part", "Runs", "First seed", "Events replayed", "Diverged or unsafe", "Seconds", "Slowest run");
+    private final TextTable parts = new TextTable(
+            "Part", "Runs", "First seed", "Events replayed", "Diverged or unsafe", "Seconds", "Slowest run");
     private final TextTable milestones = new TextTable("Situation", "Times");
     private @Nullable Evidence evidence;
 
