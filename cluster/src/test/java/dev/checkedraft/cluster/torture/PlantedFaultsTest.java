@@ -54,9 +54,9 @@ class PlantedFaultsTest {
     @ParameterizedTest
     @CsvSource({
         "LATE_COMMIT, has lost saved data",
-        "VOTE_APART, Restart: votedFor: spec",
+        "VOTE_APART, has lost saved data",
         "NO_SYNC, has lost saved data",
-        "READ_AT_ONCE, ReadsAreCurrent does not hold",
+        "READ_AT_ONCE, is not linearizable",
         "SESSIONS_LOST, is not linearizable",
         "ANY_DATA, takes the data of",
         "ANY_MEMBERS, takes the data of a cluster of three"

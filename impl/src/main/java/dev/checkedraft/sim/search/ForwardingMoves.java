@@ -78,6 +78,13 @@ final class ForwardingMoves {
             }
             exchange(rng.below(3));
         }
+        if (sent > 0 && rng.chance(0.5)) {
+            // The next request tells the leader which it may forget.
+            exchange(3);
+            run.propose(follower);
+            run.deliverLast(follower, leader, FORWARD);
+            run.input(new Deliver(new MessageRef(follower, leader, FORWARD, before + 1)));
+        }
     }
 
     /** The leader is cut off while a request is under way. The follower may learn of its fate only from a snapshot. */
