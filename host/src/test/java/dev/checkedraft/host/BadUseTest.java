@@ -169,7 +169,7 @@ class BadUseTest {
             RaftHost host = hosts.startAll(new Tally());
             for (byte[] bytes : garbage) {
                 try (Socket socket = new Socket(
-                        "127.0.0.1", Integer.parseInt(hosts.members.get("a").split(":", 2)[1]))) {
+                        InetAddress.getLoopbackAddress(), Integer.parseInt(hosts.members.get("a").split(":", 2)[1]))) {
                     socket.getOutputStream().write(bytes);
                     assertEquals(-1, socket.getInputStream().read());
                 }

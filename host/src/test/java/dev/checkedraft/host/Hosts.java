@@ -31,7 +31,7 @@ final class Hosts implements AutoCloseable {
 
     Hosts(Path data, String letters) {
         this.data = data;
-        for (String id : letters.split("")) {
+        for (String id : List.of(letters.split(""))) {
             members.put(id, "127.0.0.1:" + freePort());
         }
     }

@@ -44,10 +44,10 @@ class PageExampleTest {
         try {
             long count = 0;
             for (String killed : List.of("abc", "a", "b", "c", "abc")) {
-                for (String id : killed.split("")) {
+                for (String id : List.of(killed.split(""))) {
                     Optional.ofNullable(nodes.remove(id)).ifPresent(NodeJvm::close);
                 }
-                for (String id : killed.split("")) {
+                for (String id : List.of(killed.split(""))) {
                     nodes.put(id, NodeJvm.of(directory, "", "Counter.java", id));
                 }
                 for (NodeJvm node : nodes.values()) {

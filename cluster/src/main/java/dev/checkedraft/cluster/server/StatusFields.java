@@ -27,12 +27,13 @@ final class StatusFields {
         };
     }
 
-    static Map<String, Object> of(NodeStatus node, Set<String> nodes) {
+    static Map<String, Object> of(NodeStatus node, List<Member> nodes) {
         Status server = node.server();
         Set<String> next = server.isJoint() ? server.nextVoters() : null;
         List<String> voters = List.copyOf(server.voters());
         Map<String, Long> matchIndex = new TreeMap<>();
         nodes.stream()
+                .map(Member::id)
                 .filter(peer -> !peer.equals(server.id()))
                 .forEach(peer -> matchIndex.put(peer, server.matchIndexes().getOrDefault(peer, 0L)));
         Map<String, Object> fields = new LinkedHashMap<>();

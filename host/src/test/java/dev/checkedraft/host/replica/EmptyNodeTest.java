@@ -48,7 +48,7 @@ class EmptyNodeTest {
     }
 
     private void checkAllWritten(String letters, String run) {
-        for (String id : letters.split("")) {
+        for (String id : List.of(letters.split(""))) {
             written.forEach(key ->
                     assertEquals(Result.done(key), cluster.node(id).state().query(key), id + run));
         }
@@ -142,7 +142,7 @@ class EmptyNodeTest {
         write(3);
         cluster.loseDisk("e");
         start("e");
-        for (String id : "abcdabcd".split("")) {
+        for (String id : List.of("abcdabcd".split(""))) {
             cluster.passes = message -> message instanceof StateRequest || message instanceof NoState;
             cluster.loseDisk(id);
             start(id);
@@ -188,7 +188,7 @@ class EmptyNodeTest {
             cluster.passes = message -> random.nextInt(5) > 0;
             String replaced = "a";
             for (int step = 0; step < 20; step++) {
-                String id = all.split("")[random.nextInt(all.length())];
+                String id = String.valueOf(all.charAt(random.nextInt(all.length())));
                 if (cluster.status(replaced).lastIndex() > 0 && random.nextBoolean()) {
                     replaced = id;
                     cluster.loseDisk(id);
