@@ -37,10 +37,10 @@ final class LeaseClock {
         return now;
     }
 
-    /** Reads the clock without remembering the time. A broken clock gives a time at which no lease holds. */
+    /** Reads the clock without remembering the time. Returns -1 if it is broken. */
     long peek() {
         long now = leases == null ? 0 : leases.clock().getAsLong() - origin;
-        return isBroken || now < last || now >= Decoder.LIMIT ? 2 * Decoder.LIMIT : now;
+        return isBroken || now < last || now >= Decoder.LIMIT ? -1 : now;
     }
 
     long lastRead() {
