@@ -9,6 +9,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Compares one feature of a port with the Java server. */
 public final class Lockstep {
     /**
+     * How a feature has fared.
+     *
      * @param inputs the number of inputs in the lives that agree
      * @param difference the first one; null if there is none
      */

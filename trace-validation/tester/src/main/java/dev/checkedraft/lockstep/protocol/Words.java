@@ -84,7 +84,7 @@ public final class Words {
                 bytes.writeBytes(bytes(word.substring(next + 1, next + 3)));
                 next += 3;
             } else {
-                throw new BadLineException("a name with %xx for each special byte", word);
+                throw new BadLineException("a name whose special bytes are escaped", word);
             }
         }
         return bytes.toByteArray();

@@ -10,6 +10,8 @@ import java.util.function.Function;
 
 /** Makes the lives that check one feature, without end. The same seed gives the same lives. */
 public final class Scenarios {
+    private static final int RIVALRIES_PER_RUN = 6;
+
     private final Feature focus;
     private final Set<Feature> features;
     private final Dice dice;
@@ -25,12 +27,13 @@ public final class Scenarios {
     public static int share(Feature feature) {
         return switch (feature) {
             case CODEC, STORAGE -> 1;
-            case ELECTIONS, READS -> 2;
+            case READS -> 2;
             case REPLICATION, LEASES -> 6;
             case START -> 7;
-            case TRANSFER -> 10;
-            case SNAPSHOTS, VOTERS, REJOIN -> 15;
-            case SLIPS -> 20;
+            case ELECTIONS -> 8;
+            case TRANSFER -> 9;
+            case SNAPSHOTS, VOTERS, REJOIN -> 14;
+            case SLIPS -> 18;
         };
     }
 
@@ -38,7 +41,7 @@ public final class Scenarios {
     public List<Life> next() {
         List<Life> lives = switch (focus) {
             case CODEC -> decoding(runWithRareKinds());
-            case ELECTIONS -> changed(run(features, focus), Life::inputs);
+            case ELECTIONS -> electing();
             case STORAGE -> storing(runWithRareKinds());
             case SLIPS -> withSlips(run(features, anyFeature()));
             case START -> starting(run(features, dice.oneOf(Feature.REPLICATION, Feature.SNAPSHOTS, anyFeature())));
@@ -54,6 +57,14 @@ public final class Scenarios {
     /** Bytes may have all that a server writes, whatever else the port lacks. */
     private List<Life> runWithRareKinds() {
         return run(EnumSet.range(Feature.CODEC, Feature.REJOIN), dice.oneOf(Feature.SNAPSHOTS, anyFeature()));
+    }
+
+    private List<Life> electing() {
+        List<Life> lives = new ArrayList<>(changed(run(features, focus), Life::inputs));
+        for (int k = 0; k < RIVALRIES_PER_RUN; k++) {
+            lives.add(Life.of(Rivals.play(dice), features));
+        }
+        return lives;
     }
 
     private List<Life> decoding(List<Life> lives) {
