@@ -1,0 +1,126 @@
+use super::Raft;
+use crate::Name;
+use std::collections::BTreeMap;
+
+/// A leader's question whether the recipient is still in its term, or the response to that.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Confirm {
+    pub round: u64,
+    pub stamp: u64,
+    pub promise: u64,
+}
+
+/// Once it is confirmed, the reads that arrived before it began may return the state at `index` or later.
+pub struct Round {
+    term: u64,
+    number: u64,
+    pub index: u64,
+}
+
+/// The last round that a server has confirmed in a term, and when its promise ends by this server's clock.
+#[derive(Clone, Copy, Default)]
+struct Heard {
+    term: u64,
+    round: u64,
+    until: u64,
+}
+
+/// Takes every decision on which reads and leases depend.
+#[derive(Default)]
+pub struct Guard {
+    heard: BTreeMap<Name, Heard>,
+    round: u64,
+    released_term: u64,
+    /// The term of the leader that has this server's promise; 0 for a promise from before a restart.
+    promised_term: u64,
+    promised_until: u64,
+}
+
+impl Guard {
+    /// Keeps the promises from before a restart.
+    pub fn resume(until: u64) -> Guard {
+        Guard { promised_until: until, ..Guard::default() }
+    }
+
+    // Promises and votes
+
+    pub fn is_bound(&self, now: u64) -> bool {
+        now < self.promised_until
+    }
+
+    /// Whether this server may vote in a term, also for itself. If so, its promise has ended.
+    pub fn begins_vote(&mut self, term: u64, released: bool, now: u64) -> bool {
+        let may_vote = !self.is_bound(now) || (released && self.promised_term > 0 && term == self.promised_term + 1);
+        if may_vote {
+            self.promised_until = 0;
+        }
+        may_vote
+    }
+
+    /// Responds to the leader of the server's term. It promises nothing while an earlier leader has its promise.
+    pub fn confirm(&mut self, term: u64, m: Confirm, longest: u64, now: u64) -> Confirm {
+        let is_free = !self.is_bound(now) || self.promised_term == term;
+        let promise = if is_free { m.promise.min(longest) } else { 0 };
+        if promise > 0 {
+            self.promised_term = term;
+            self.promised_until = self.promised_until.max(now + promise);
+        }
+        Confirm { promise, ..m }
+    }
+
+    // The leader's side
+
+    pub fn ask(&self, raft: &Raft, promise: u64, now: u64) -> Option<Confirm> {
+        raft.is_leader().then_some(Confirm { round: self.round, stamp: now, promise })
+    }
+
+    pub fn confirmed(&mut self, raft: &Raft, term: u64, from: &Name, m: Confirm) {
+        if raft.is_leader() && term == raft.term() && m.round <= self.round {
+            let before = self.heard_from(raft, from);
+            let heard = Heard { term, round: before.round.max(m.round), until: before.until.max(m.stamp + m.promise) };
+            self.heard.insert(from.clone(), heard);
+        }
+    }
+
+    pub fn begin(&mut self, raft: &Raft) -> Option<Round> {
+        knows_committed(raft).then(|| {
+            self.round += 1;
+            Round { term: raft.term(), number: self.round, index: raft.commit_index() }
+        })
+    }
+
+    pub fn is_confirmed(&self, raft: &Raft, round: &Round) -> bool {
+        raft.is_leader() && round.term == raft.term() && self.has_quorum(raft, round.number, |heard| heard.round)
+    }
+
+    pub fn holds_lease(&self, raft: &Raft, drift: u64, now: u64) -> bool {
+        // A promise must outlast this moment. Rounding the clocks down takes one more unit.
+        let needed = now + drift + 2;
+        knows_committed(raft) && self.released_term != raft.term() && self.has_quorum(raft, needed, |heard| heard.until)
+    }
+
+    /// Gives up a leader's lease for the rest of its term.
+    pub fn release(&mut self, raft: &Raft) {
+        if raft.is_leader() {
+            self.released_term = raft.term();
+        }
+    }
+
+    pub fn released_term(&self) -> u64 {
+        self.released_term
+    }
+
+    /// Whether a quorum has reached a value, which this server itself has.
+    fn has_quorum(&self, raft: &Raft, needed: u64, value: impl Fn(Heard) -> u64) -> bool {
+        let reached = |voter: &Name| if voter == raft.id() { needed } else { value(self.heard_from(raft, voter)) };
+        raft.voters().quorum_index(reached) >= needed
+    }
+
+    fn heard_from(&self, raft: &Raft, server: &Name) -> Heard {
+        self.heard.get(server).copied().filter(|heard| heard.term == raft.term()).unwrap_or_default()
+    }
+}
+
+fn knows_committed(raft: &Raft) -> bool {
+    raft.is_leader() && raft.log().term_at(raft.commit_index()) == raft.term()
+}

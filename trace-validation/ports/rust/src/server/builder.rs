@@ -1,0 +1,161 @@
+use super::{Owner, Prefix, Save, Server, StoredSnapshot};
+use crate::core::Entry;
+use crate::{require, Name, Names, Result, LIMIT};
+use std::sync::Arc;
+
+const MIB: u64 = 1 << 20;
+const LONGEST_LEASE: u64 = 3_600_000_000_000;
+
+/// A clock, the length of a promise, and the drift allowed during one, all in nanoseconds.
+#[derive(Clone)]
+pub struct Leases {
+    /// It never goes back, and runs on while the process or machine is paused. It may wrap around.
+    pub clock: Arc<dyn Fn() -> u64 + Send + Sync>,
+    pub duration: u64,
+    pub drift: u64,
+}
+
+/// The settings of a [`Server`]. They mean what those of Java's `ServerBuilder` do, and have its defaults.
+#[derive(Clone)]
+pub struct Builder {
+    pub id: Name,
+    pub first_voters: Names,
+    pub cluster_name: Option<Name>,
+    pub heartbeat_interval: u64,
+    pub min_election_timeout: u64,
+    pub max_election_timeout: u64,
+    /// By default 50 of the longest election timeouts.
+    pub request_timeout: Option<u64>,
+    pub seed: u64,
+    pub max_packet_bytes: u64,
+    pub max_bytes_in_flight: u64,
+    pub max_waiting_bytes: u64,
+    pub max_kept_bytes: u64,
+    pub tail_bytes: u64,
+    pub leases: Option<Leases>,
+}
+
+impl Builder {
+    pub fn new(id: Name, first_voters: Names) -> Builder {
+        Builder {
+            id,
+            first_voters,
+            cluster_name: None,
+            heartbeat_interval: 3,
+            min_election_timeout: 10,
+            max_election_timeout: 20,
+            request_timeout: None,
+            seed: 0,
+            max_packet_bytes: MIB,
+            max_bytes_in_flight: 8 * MIB,
+            max_waiting_bytes: 16 * MIB,
+            max_kept_bytes: 64 * MIB,
+            tail_bytes: 4 * MIB,
+            leases: None,
+        }
+    }
+
+    /// The first state of a server whose name is new in its cluster. Make it durable, and open it.
+    pub fn create(&self) -> Result<Save> {
+        self.first(Prefix::of(0, 0, &self.first_voters), None)
+    }
+
+    /// The first state of a new cluster that begins with a backup. It has one first voter, and a new name.
+    pub fn create_from(&self, index: u64, snapshot: Name) -> Result<Save> {
+        let is_alone = self.first_voters.iter().eq([&self.id]);
+        require(is_alone && self.cluster_name.is_some(), "a backup needs a cluster name, and one first voter")?;
+        require((1..=LIMIT / 2).contains(&index), "the snapshot's index is out of range")?;
+        self.first(Prefix::of(index, 1, &self.first_voters), Some(snapshot))
+    }
+
+    /// Starts a server from its whole durable state, and the index that its state machine has reached.
+    pub fn open(&self, state: &Save, applied_index: u64) -> Result<Server> {
+        self.server(state, applied_index, None)
+    }
+
+    /// Starts a server that has nothing saved, whatever it may have had. Give each such start a new UUID as its name.
+    pub fn rejoin(&self, start: Name) -> Result<Server> {
+        let promise = self.leases.as_ref().map_or(0, |leases| leases.duration);
+        self.server(&Save { number: 0, has_rejoined: true, promise, ..self.create()? }, 0, Some(start))
+    }
+
+    pub(super) fn owner(&self) -> Owner {
+        Owner { id: self.id.clone(), cluster_name: self.cluster_name.clone(), first_voters: self.first_voters.clone() }
+    }
+
+    pub(super) fn request_ticks(&self) -> u64 {
+        self.request_timeout.unwrap_or(50 * self.max_election_timeout)
+    }
+
+    pub(super) fn kept_tail_bytes(&self) -> u64 {
+        self.tail_bytes.min(self.max_kept_bytes)
+    }
+
+    /// For how long a follower waits for an Append that a later one has overtaken.
+    pub(super) fn reorder_ticks(&self) -> u64 {
+        self.heartbeat_interval.min(self.min_election_timeout / 3).max(1)
+    }
+
+    /// As in Java: SplitMix64 over the seed, the name's UTF-16 code units and the term.
+    pub(super) fn election_timeout(&self, term: u64) -> u64 {
+        let values = self.id.as_str().encode_utf16().map(u64::from).chain([term]);
+        let mixed = values.fold(split_mix(self.seed), |mixed, value| split_mix(mixed ^ value));
+        self.min_election_timeout + mixed % (self.max_election_timeout - self.min_election_timeout + 1)
+    }
+
+    fn first(&self, prefix: Prefix, name: Option<Name>) -> Result<Save> {
+        self.check_ranges()?;
+        Ok(Save {
+            number: 1,
+            owner: self.owner(),
+            has_rejoined: false,
+            snapshot: StoredSnapshot { index: prefix.index(), last_command: prefix.index(), name },
+            term: prefix.snapshot.term,
+            voted_for: None,
+            promise: 0,
+            from: prefix.index() + 1,
+            entries: Vec::new(),
+            prefix,
+        })
+    }
+
+    fn server(&self, state: &Save, applied_index: u64, rejoin_start: Option<Name>) -> Result<Server> {
+        self.check_ranges()?;
+        require(self.heartbeat_interval < self.min_election_timeout, "heartbeats are too rare")?;
+        require(state.from == state.first_index(), "expected the whole state")?;
+        require(state.owner == self.owner(), "the state is another server's")?;
+        require(Entry::are_ordered(state.prefix.snapshot.term, &state.entries, state.term), "the terms fall")?;
+        require(applied_index <= state.last_index(), "the state machine is ahead of the log")?;
+        require(state.promise == 0 || self.leases.is_some(), "a server that has made promises needs a clock")?;
+        let snapshot = &state.snapshot;
+        let equals_snapshot = applied_index >= snapshot.last_command;
+        require(equals_snapshot || snapshot.name.is_some(), "the state machine has lost what it had reached")?;
+        let reached = if equals_snapshot { applied_index.max(snapshot.index) } else { applied_index };
+        Ok(Server::new(self.clone(), state, reached, rejoin_start))
+    }
+
+    fn check_ranges(&self) -> Result<()> {
+        let ranges = [
+            (self.heartbeat_interval, 1..=MIB),
+            (self.min_election_timeout, 2..=MIB),
+            (self.max_election_timeout, self.min_election_timeout.saturating_add(1)..=2 * MIB),
+            (self.request_timeout.unwrap_or(1), 1..=i32::MAX as u64),
+            (self.max_packet_bytes, 1..=1024 * MIB),
+            (self.max_bytes_in_flight, 1..=LIMIT),
+            (self.max_waiting_bytes, 32..=1024 * MIB),
+            (self.max_kept_bytes, 0..=LIMIT),
+            (self.tail_bytes, 0..=LIMIT),
+        ];
+        require(!self.first_voters.is_empty(), "expected one voter or more")?;
+        require(ranges.iter().all(|(value, range)| range.contains(value)), "a setting is out of its range")?;
+        let (duration, drift) = self.leases.as_ref().map_or((0, 0), |leases| (leases.duration, leases.drift));
+        require((drift < duration || drift == 0) && duration <= LONGEST_LEASE, "expected drift < duration <= one hour")
+    }
+}
+
+fn split_mix(state: u64) -> u64 {
+    let z = state.wrapping_add(0x9e37_79b9_7f4a_7c15);
+    let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
+    let z = (z ^ (z >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
+    z ^ (z >> 31)
+}

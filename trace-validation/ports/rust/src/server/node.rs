@@ -1,0 +1,191 @@
+use super::configurations::Configurations;
+use super::gate::Gate;
+use super::lease_clock::LeaseClock;
+use super::log_sizes::LogSizes;
+use super::outbox::Outbox;
+use super::saves::Saves;
+use super::snapshots::Snapshots;
+use super::{Body, Builder, Command, Outcome, Packet, Prefix, Save};
+use crate::core::{Guard, Log, Payload, Raft, Voters};
+use crate::{Name, Result};
+
+/// The core, with all that its steps feed: Java's `GuardedNode`. The server's other parts borrow it for each call.
+pub struct Node {
+    pub settings: Builder,
+    /// Change it only through [`Node::step`].
+    pub raft: Raft,
+    pub guard: Guard,
+    pub clock: LeaseClock,
+    pub saves: Saves,
+    pub gate: Gate,
+    pub outbox: Outbox,
+    pub snapshots: Snapshots,
+    pub configurations: Configurations,
+    pub sizes: LogSizes,
+    /// The last index that the core has handed out to be applied. It never falls.
+    handed_out: u64,
+}
+
+impl Node {
+    pub fn new(settings: Builder, state: &Save, applied_index: u64) -> Node {
+        let log = Log::new(state.prefix.snapshot.clone(), &state.entries);
+        let mut outbox = Outbox::new(&state.owner, applied_index);
+        let mut node = Node {
+            raft: Raft::restart(settings.id.clone(), state.term, state.voted_for.clone(), log),
+            guard: Guard::resume(state.promise),
+            clock: LeaseClock::new(settings.leases.clone(), state.promise),
+            saves: Saves::new(state),
+            gate: Gate::new(settings.max_election_timeout, state),
+            snapshots: Snapshots::new(state, &mut outbox),
+            outbox,
+            configurations: Configurations::new(&state.prefix),
+            sizes: LogSizes::new(state.prefix.index()),
+            handed_out: applied_index.max(state.snapshot.index),
+            settings,
+        };
+        node.configurations.log_changed(state.from, &state.entries);
+        node.sizes.log_changed(state.from, &state.entries);
+        node.save_promise();
+        node
+    }
+
+    // Steps of the core
+
+    /// Lets the core take a step, and passes on what that asks for.
+    pub fn step<T>(&mut self, step: impl FnOnce(&mut Raft) -> T) -> T {
+        let result = self.step_without_commit(step);
+        self.commit();
+        result
+    }
+
+    pub fn step_without_commit<T>(&mut self, step: impl FnOnce(&mut Raft) -> T) -> T {
+        let (term, voted_for, last_index) = (self.term(), self.raft.voted_for().cloned(), self.last_index());
+        let result = step(&mut self.raft);
+        if term != self.term() || voted_for.as_ref() != self.raft.voted_for() {
+            self.save_with_fence();
+        }
+        if let Some(from) = self.raft.take_log_change() {
+            self.log_changed(from, last_index);
+        }
+        self.hand_out();
+        result
+    }
+
+    /// To remove entries is a fence, and so is a leader's own no-op or voters.
+    fn log_changed(&mut self, from: u64, last_index_before: u64) {
+        let entries = self.raft.log().between(from - 1, self.last_index());
+        self.configurations.log_changed(from, entries);
+        self.sizes.log_changed(from, entries);
+        self.saves.log_changed(from);
+        if from <= last_index_before || (self.raft.is_leader() && !entries[0].is_command()) {
+            self.fence();
+        }
+    }
+
+    fn hand_out(&mut self) {
+        self.handed_out = self.handed_out.max(self.raft.log().snapshot().index);
+        while self.handed_out < self.raft.commit_index() {
+            self.handed_out += 1;
+            if let Payload::Command(bytes) = &self.raft.log().at(self.handed_out).payload {
+                self.outbox.commands.push(Command { index: self.handed_out, bytes: bytes.clone() });
+            }
+        }
+    }
+
+    /// Raises [`Node::commit_index`] as far as the core and the disk allow.
+    pub fn commit(&mut self) {
+        if self.gate.is_open() {
+            self.outbox.commit(self.handed_out.min(self.gate.saved_index));
+        }
+    }
+
+    pub fn append(&mut self, payload: Payload) {
+        self.step(|raft| raft.append(payload));
+    }
+
+    pub fn step_down(&mut self) {
+        self.raft.step_down();
+        self.fence();
+    }
+
+    /// Sends a packet in the current term.
+    pub fn send(&mut self, to: &Name, body: Body) -> &Packet {
+        self.outbox.send(self.raft.term(), to, body)
+    }
+
+    // Leases
+
+    /// Also notices a clock that has gone back, and that promises from before the restart have ended.
+    pub fn read_clock(&mut self) -> Result<u64> {
+        let now = self.clock.now()?;
+        self.save_promise();
+        Ok(now)
+    }
+
+    pub fn holds_lease(&self, now: u64) -> bool {
+        self.clock.has_leases() && self.gate.is_open() && self.guard.holds_lease(&self.raft, self.clock.drift(), now)
+    }
+
+    /// Answers a read at once if this server holds a lease. Returns whether it does.
+    pub fn read_by_lease(&mut self, request: u64) -> Result<bool> {
+        if !self.clock.has_leases() {
+            return Ok(false);
+        }
+        let now = self.read_clock()?;
+        let holds_lease = self.holds_lease(now);
+        if holds_lease {
+            self.outbox.answer_as_leader(request, Outcome::Done(self.commit_index()));
+        }
+        Ok(holds_lease)
+    }
+
+    /// Gives up the lease, and asks a server to stand. A leader that has left office must have given it up before.
+    pub fn send_timeout_now(&mut self, successor: &Name) {
+        self.guard.release(&self.raft);
+        if self.guard.released_term() == self.term() {
+            self.send(successor, Body::TimeoutNow);
+        }
+    }
+
+    // The state
+
+    pub fn id(&self) -> &Name {
+        self.raft.id()
+    }
+
+    pub fn term(&self) -> u64 {
+        self.raft.term()
+    }
+
+    pub fn last_index(&self) -> u64 {
+        self.raft.log().last_index()
+    }
+
+    /// The index up to which entries are committed, and on this server's disk. The server goes by no other.
+    pub fn commit_index(&self) -> u64 {
+        self.outbox.commit_index
+    }
+
+    pub fn has_committed_in_term(&self) -> bool {
+        self.raft.log().term_at(self.commit_index()) == self.term()
+    }
+
+    /// Whether the entry of this term and index is committed, and on this server's disk.
+    pub fn is_committed(&self, term: u64, index: u64) -> bool {
+        let log = self.raft.log();
+        let committed = log.snapshot().index + 1..=self.commit_index().min(self.raft.commit_index());
+        committed.contains(&index) && log.term_at(index) == term
+    }
+
+    pub fn prefix_at(&self, index: u64) -> Prefix {
+        self.configurations.prefix_at(index, self.raft.log().term_at(index))
+    }
+
+    pub fn voters(&self) -> &Voters {
+        self.raft.voters()
+    }
+
+    pub fn is_voter(&self) -> bool {
+        self.voters().include(self.id())
+    }
+}

@@ -1,0 +1,125 @@
+use crate::codec::Encoder;
+use crate::core::{Entry, Snapshot, Voters};
+use crate::{require, Error, Name, Names, Result};
+
+/// Which server of which cluster.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Owner {
+    pub id: Name,
+    pub cluster_name: Option<Name>,
+    pub first_voters: Names,
+}
+
+impl Owner {
+    /// The checksum by which servers notice that they were set up differently.
+    pub fn cluster(&self) -> u32 {
+        Encoder::new(0).name_or_empty(self.cluster_name.as_ref()).names(&self.first_voters).checksum()
+    }
+}
+
+/// What a server must know of the log up to an index, once it no longer has those entries.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Prefix {
+    pub snapshot: Snapshot,
+    /// The snapshot's voters or, in joint consensus, the new ones.
+    pub target: Names,
+}
+
+impl Prefix {
+    pub fn new(snapshot: Snapshot, target: Names) -> Result<Prefix> {
+        require(snapshot.voters.sets().contains(&target), "a snapshot's voters do not lead to its target")?;
+        Ok(Prefix { snapshot, target })
+    }
+
+    /// A prefix in which the voters have never changed.
+    pub fn of(index: u64, term: u64, first_voters: &Names) -> Prefix {
+        Prefix { snapshot: Snapshot { index, term, voters: Voters::of(first_voters) }, target: first_voters.clone() }
+    }
+
+    pub fn index(&self) -> u64 {
+        self.snapshot.index
+    }
+}
+
+/// A snapshot of the state machine, which the caller has made or received.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StoredSnapshot {
+    pub index: u64,
+    /// No entry after this index and up to `index` is a command.
+    pub last_command: u64,
+    /// None if the state machine itself stands for it.
+    pub name: Option<Name>,
+}
+
+/// One atomic write of a server: a header that replaces the last, and the new end of the log.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Save {
+    pub(crate) number: u64,
+    pub(crate) owner: Owner,
+    pub(crate) has_rejoined: bool,
+    pub(crate) prefix: Prefix,
+    pub(crate) snapshot: StoredSnapshot,
+    pub(crate) term: u64,
+    pub(crate) voted_for: Option<Name>,
+    pub(crate) promise: u64,
+    pub(crate) from: u64,
+    pub(crate) entries: Vec<Entry>,
+}
+
+impl Save {
+    /// Adds up all records that were saved and not deleted, in their order, to the whole state.
+    pub fn sum<T: AsRef<[u8]>>(records: &[T]) -> Result<Save> {
+        let mut saves = records.iter().map(|record| Save::decode(record.as_ref()));
+        let first = saves.next().ok_or(Error::Invalid("expected one record or more"))?;
+        let mut sum = saves.try_fold(first?, |sum, next| sum.followed_by(next?))?;
+        let first_index = sum.first_index();
+        require(sum.from <= first_index, "a record is missing")?;
+        sum.entries.drain(..(first_index - sum.from) as usize);
+        sum.from = first_index;
+        Ok(sum)
+    }
+
+    /// A gap is no error in itself: the records after the last one must have the whole state.
+    fn followed_by(mut self, next: Save) -> Result<Save> {
+        require(next.number > self.number, "expected each record once, in their order")?;
+        require(next.owner == self.owner, "the records are of two servers")?;
+        let continues = next.number == self.number + 1 && (self.from..=self.last_index() + 1).contains(&next.from);
+        if !continues || next.from == next.first_index() {
+            return Ok(next);
+        }
+        self.entries.truncate((next.from - self.from) as usize);
+        self.entries.extend(next.entries);
+        Ok(Save { from: self.from, entries: self.entries, ..next })
+    }
+
+    /// Once this Save is durable, each row below this index may go, and each earlier record that ends below it.
+    pub fn first_index(&self) -> u64 {
+        self.prefix.index() + 1
+    }
+
+    /// The index of its first entry.
+    pub fn from(&self) -> u64 {
+        self.from
+    }
+
+    pub fn last_index(&self) -> u64 {
+        self.from + self.entries.len() as u64 - 1
+    }
+
+    /// The term of the entry at [`Save::last_index`]. Only a whole state is sure to have it; 0 otherwise.
+    pub fn last_term(&self) -> u64 {
+        match self.entries.last() {
+            Some(entry) => entry.term,
+            None if self.prefix.index() == self.last_index() => self.prefix.snapshot.term,
+            None => 0,
+        }
+    }
+
+    pub fn snapshot_index(&self) -> u64 {
+        self.snapshot.index
+    }
+
+    pub fn snapshot(&self) -> Option<&Name> {
+        self.snapshot.name.as_ref()
+    }
+}

@@ -1,0 +1,27 @@
+//! Runs the server's vectors, for each feature that the adapter lists. It needs no JVM.
+
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Command, Stdio};
+
+#[test]
+fn adapter_answers_as_the_vectors_say() -> std::io::Result<()> {
+    let mut adapter =
+        Command::new(env!("CARGO_BIN_EXE_adapter")).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?;
+    let mut inputs = adapter.stdin.take().expect("it is piped");
+    let mut answers = BufReader::new(adapter.stdout.take().expect("it is piped")).lines();
+    let mut ask = |input: &str| {
+        inputs.write_all(format!("{input}\n").as_bytes())?;
+        answers.next().expect("the adapter has ended")
+    };
+    let features = ask("features")?;
+    for feature in features.trim_start_matches("ok features=").split(',') {
+        let file = format!("../../vectors/server/{feature}.txt");
+        for (number, line) in (1..).zip(std::fs::read_to_string(&file)?.lines()) {
+            let (input, expected) = line.split_once(" => ").expect("a line has an input and an answer");
+            assert_eq!(ask(input)?.split(" # ").next(), Some(expected), "{file}:{number}: {input}");
+        }
+    }
+    drop(inputs);
+    assert!(adapter.wait()?.success());
+    Ok(())
+}
