@@ -169,7 +169,8 @@ class BadUseTest {
             RaftHost host = hosts.startAll(new Tally());
             for (byte[] bytes : garbage) {
                 try (Socket socket = new Socket(
-                        InetAddress.getLoopbackAddress(), Integer.parseInt(hosts.members.get("a").split(":", 2)[1]))) {
+                        InetAddress.getLoopbackAddress(),
+                        Integer.parseInt(hosts.members.get("a").split(":", 2)[1]))) {
                     socket.getOutputStream().write(bytes);
                     assertEquals(-1, socket.getInputStream().read());
                 }
