@@ -72,10 +72,11 @@ final class CommandText implements TraceSink {
     }
 
     private @Nullable Map<String, Object> message(@Nullable Map<String, Object> msg) {
-        if (msg == null || !(msg.get("entries") instanceof List<?> list) || list.isEmpty()) {
+        List<Entry> entries =
+                ReportedMessage.of(TraceMessage.APPEND_ENTRIES, msg).entries();
+        if (msg == null || entries.isEmpty()) {
             return msg;
         }
-        List<Entry> entries = list.stream().map(Entry.class::cast).toList();
         List<Entry> texts = texts(entries);
         return with(msg, "entries", texts != null ? texts : size(0, entries));
     }
