@@ -52,6 +52,7 @@ public final class TurnTracer extends ServerEvents {
      * <p>It leaves out an acknowledgement that was lowered to what the disk had, since {@code Raft.tla} has no such message.
      * The whole acknowledgement follows in the same turn.
      */
+    @SuppressWarnings("ReferenceEquality") // an earlier acknowledgement may be equal, and be in the trace
     public List<Packet> packets(Output output) {
         List<Packet> packets = new ArrayList<>();
         for (Packet packet : output.packets()) {
