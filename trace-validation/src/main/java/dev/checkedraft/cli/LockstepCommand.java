@@ -1,10 +1,10 @@
 package dev.checkedraft.cli;
 
-import dev.checkedraft.lockstep.Difference;
 import dev.checkedraft.lockstep.DifferenceText;
 import dev.checkedraft.lockstep.LifeFile;
 import dev.checkedraft.lockstep.Lockstep;
 import dev.checkedraft.lockstep.MixedClusters;
+import dev.checkedraft.lockstep.PortDifference;
 import dev.checkedraft.lockstep.ServerPort;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
@@ -114,7 +114,7 @@ final class LockstepCommand implements Callable<Integer> {
         for (Feature feature : features) {
             Lockstep.Result result =
                     Lockstep.check(port, feature, features, inputs == null ? DEFAULT_INPUTS : inputs, seed);
-            Difference difference = result.difference();
+            PortDifference difference = result.difference();
             System.out.printf(
                     "%-12s%s%s%n",
                     feature.label(),
@@ -139,12 +139,12 @@ final class LockstepCommand implements Callable<Integer> {
         }
     }
 
-    private int report(ServerPort port, Difference first, Set<Feature> features) throws IOException {
+    private int report(ServerPort port, PortDifference first, Set<Feature> features) throws IOException {
         long end = System.nanoTime() + SHORTENING.toNanos();
-        Difference shortest = first.shortened(port, features, () -> System.nanoTime() - end > 0);
+        PortDifference shortest = first.shortened(port, features, () -> System.nanoTime() - end > 0);
         print(DifferenceText.of(shortest));
         port.close();
-        if (!shortest.breaksProtocol() && Difference.find(port, shortest.life()) == null) {
+        if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.life()) == null) {
             System.out.println("A new process answers these inputs correctly. So the port keeps something from an"
                     + " earlier open, such as the clock, or is not deterministic.");
         }
@@ -155,7 +155,7 @@ final class LockstepCommand implements Callable<Integer> {
     }
 
     private static int replay(ServerPort port, Life life) {
-        Difference difference = Difference.find(port, life);
+        PortDifference difference = PortDifference.find(port, life);
         if (difference == null) {
             System.out.println("The port agrees with the Java server on " + Plurals.of(life.size(), "inputs") + ".");
             return ExitCode.OK;

@@ -14,7 +14,7 @@ public final class Lockstep {
      * @param inputs the number of inputs in the lives that agree
      * @param difference the first one; null if there is none
      */
-    public record Result(long inputs, @Nullable Difference difference) {}
+    public record Result(long inputs, @Nullable PortDifference difference) {}
 
     private Lockstep() {}
 
@@ -28,7 +28,7 @@ public final class Lockstep {
         long inputs = 0;
         while (inputs * 100 < allInputs * Scenarios.share(feature)) {
             for (Life life : scenarios.next()) {
-                Difference difference = Difference.find(port, life);
+                PortDifference difference = PortDifference.find(port, life);
                 if (difference != null) {
                     return new Result(inputs, difference);
                 }

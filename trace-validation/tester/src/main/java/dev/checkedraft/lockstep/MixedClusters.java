@@ -3,8 +3,8 @@ package dev.checkedraft.lockstep;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.JavaServer;
-import dev.checkedraft.lockstep.scenario.Cluster;
 import dev.checkedraft.lockstep.scenario.Dice;
+import dev.checkedraft.lockstep.scenario.ScenarioCluster;
 import dev.checkedraft.lockstep.scenario.Violation;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Runs clusters of Java servers and ports. At each start, a server is the one or the other, so that each also opens the
- * other's records. No answer is compared with the Java server's: only the checks of the {@link Cluster} count.
+ * other's records. No answer is compared with the Java server's: only the checks of the {@link ScenarioCluster} count.
  */
 public final class MixedClusters implements AutoCloseable {
     private final ServerPort port;
@@ -43,7 +43,7 @@ public final class MixedClusters implements AutoCloseable {
         transcript.clear();
         Map<String, ServerPort> used = new HashMap<>();
         Dice choice = new Dice(~seed);
-        Cluster.runToRecovery(new Dice(seed), features, id -> {
+        ScenarioCluster.runToRecovery(new Dice(seed), features, id -> {
             if (choice.oneIn(2)) {
                 return recorded(id + " (Java)", new JavaServer()::answer);
             }

@@ -22,7 +22,7 @@ final class Clients {
     private record Request(Line input, long seen) {}
 
     private final Map<Key, Request> open = new HashMap<>();
-    private final Map<Long, Machine> machines = new HashMap<>();
+    private final Map<Long, ChecksumMachine> machines = new HashMap<>();
     private final NavigableMap<Long, String> commands = new TreeMap<>();
     private final Set<String> applied = new HashSet<>();
     private final Set<String> refused = new HashSet<>();
@@ -52,8 +52,8 @@ final class Clients {
         Violation.unless(before == null, host.id, "gives two requests the same number");
     }
 
-    void applied(Host host, Machine machine, String command) {
-        Machine first = machines.putIfAbsent(machine.index(), machine);
+    void applied(Host host, ChecksumMachine machine, String command) {
+        ChecksumMachine first = machines.putIfAbsent(machine.index(), machine);
         Violation.unless(first == null || first.equals(machine), host.id, "applies other commands than another server");
         if (first == null) {
             commands.put(machine.index(), command);

@@ -2,7 +2,7 @@ package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Feature;
 
-/** What happens to a {@link Cluster} before it runs on for a while, with the feature that this needs. */
+/** What happens to a {@link ScenarioCluster} before it runs on for a while, with the feature that this needs. */
 enum Fault {
     /** Links, disks and paused servers work again, and crashed ones restart. */
     HEAL(Feature.ELECTIONS),

@@ -26,16 +26,16 @@ final class Host {
     /** Whether it neither reports copies of snapshots, nor makes the snapshots that its server wants. */
     boolean isForgetful = false;
 
-    private final Setup setup;
+    private final ScenarioSetup setup;
     private final Dice dice;
-    private final Cluster.Servers servers;
-    private final Network network;
+    private final ScenarioCluster.Servers servers;
+    private final PacketNetwork network;
     private final Clients clients;
     private final boolean isMachineDurable;
     private final double clockRate;
-    private final Map<String, Machine> snapshots = new HashMap<>();
+    private final Map<String, ChecksumMachine> snapshots = new HashMap<>();
     private Disk disk = new Disk();
-    private Machine machine = Machine.EMPTY;
+    private ChecksumMachine machine = ChecksumMachine.EMPTY;
     private boolean isOpened;
     private int starts = 0;
     private int names = 0;
@@ -54,7 +54,13 @@ final class Host {
 
     private long toldClock = 0;
 
-    Host(String id, Setup setup, Dice dice, Cluster.Servers servers, Network network, Clients clients) {
+    Host(
+            String id,
+            ScenarioSetup setup,
+            Dice dice,
+            ScenarioCluster.Servers servers,
+            PacketNetwork network,
+            Clients clients) {
         this.id = id;
         this.setup = setup;
         this.dice = dice;
@@ -88,7 +94,8 @@ final class Host {
 
     private void create() {
         boolean hasBackup = setup.backupIndex > 0 && setup.firstVoters.contains(id);
-        String backup = hasBackup ? " " + setup.backupIndex + " " + store(new Machine(setup.backupIndex, 0)) : "";
+        String backup =
+                hasBackup ? " " + setup.backupIndex + " " + store(new ChecksumMachine(setup.backupIndex, 0)) : "";
         byte[] state = Words.bytes(
                 ask("create " + owner() + backup + setup.clusterName()).field("bytes"));
         for (Field field : Formats.read(state).parts()) {
@@ -122,7 +129,7 @@ final class Host {
         status = NO_STATUS;
         isPaused = false;
         isDiskHanging = false;
-        machine = isMachineDurable ? machine : Machine.EMPTY;
+        machine = isMachineDurable ? machine : ChecksumMachine.EMPTY;
     }
 
     /** Crashes right after the next record is durable. */
@@ -141,7 +148,7 @@ final class Host {
         crash();
         disk = new Disk();
         snapshots.clear();
-        machine = Machine.EMPTY;
+        machine = ChecksumMachine.EMPTY;
         isOpened = true;
     }
 
@@ -175,7 +182,7 @@ final class Host {
     }
 
     void receive(Parcel parcel) {
-        Machine data = parcel.snapshot();
+        ChecksumMachine data = parcel.snapshot();
         ask(data == null ? "receive " + parcel.packet() : "receiveSnapshot " + parcel.packet() + " " + store(data));
     }
 
@@ -190,7 +197,7 @@ final class Host {
         ask("compact " + machine.index() + (needsNoCopy ? "" : " " + store(machine)));
     }
 
-    private String store(Machine state) {
+    private String store(ChecksumMachine state) {
         String name = "s" + ++names;
         snapshots.put(name, state);
         return name;
@@ -265,14 +272,15 @@ final class Host {
             throw new Violation(id + " sends a packet that the Java server refuses: " + e.getMessage());
         }
         String name = packet.snapshot();
-        Machine data = name == null ? null : snapshot(Words.ofName(name));
+        ChecksumMachine data = name == null ? null : snapshot(Words.ofName(name));
         network.send(new Parcel(word, packet.type(), this, starts, Words.ofName(packet.to()), data));
     }
 
     private void apply(Line output) {
         for (String restore : output.items("restore")) {
             List<String> parts = Words.parts(restore, 2);
-            reach(new Machine(Words.number(parts.get(0)), snapshot(parts.get(1)).checksum()));
+            reach(new ChecksumMachine(
+                    Words.number(parts.get(0)), snapshot(parts.get(1)).checksum()));
         }
         for (String command : output.items("commands")) {
             List<String> parts = Words.parts(command, 2);
@@ -281,16 +289,16 @@ final class Host {
             reach(machine.applied(index, parts.get(1)));
             clients.applied(this, machine, parts.get(1));
         }
-        reach(new Machine(Words.number(output.field("applied")), machine.checksum()));
+        reach(new ChecksumMachine(Words.number(output.field("applied")), machine.checksum()));
     }
 
-    private void reach(Machine next) {
+    private void reach(ChecksumMachine next) {
         Violation.unless(next.index() >= machine.index(), id, "takes its state machine back");
         machine = next;
     }
 
-    private Machine snapshot(String name) {
-        Machine data = snapshots.get(name);
+    private ChecksumMachine snapshot(String name) {
+        ChecksumMachine data = snapshots.get(name);
         if (data == null) {
             throw new Violation(id + " needs the snapshot " + name + ", which it was not given or has called unused");
         }
@@ -320,7 +328,7 @@ final class Host {
         return starts;
     }
 
-    Machine machine() {
+    ChecksumMachine machine() {
         return machine;
     }
 

@@ -16,4 +16,4 @@ record Parcel(
         Host from,
         int start,
         String to,
-        @Nullable Machine snapshot) {}
+        @Nullable ChecksumMachine snapshot) {}

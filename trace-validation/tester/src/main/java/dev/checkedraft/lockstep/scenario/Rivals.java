@@ -128,7 +128,7 @@ final class Rivals {
     }
 
     private void receive(long term, int kind, String fields) {
-        String from = dice.oneIn(12) ? Setup.ABSENT : dice.among(voters.subList(1, voters.size()));
+        String from = dice.oneIn(12) ? ScenarioSetup.ABSENT : dice.among(voters.subList(1, voters.size()));
         String packet = "01" + number(cluster) + number(term) + names(List.of(from, "a")) + number(kind) + fields;
         give("receive " + Words.hex(sealed(packet)));
     }

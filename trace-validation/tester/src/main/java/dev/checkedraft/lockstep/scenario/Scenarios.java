@@ -99,7 +99,7 @@ public final class Scenarios {
             used.remove(Feature.LEASES);
         }
         List<Life> lives = new ArrayList<>();
-        Cluster.runHarshly(dice, used, mostFaults, id -> {
+        ScenarioCluster.runHarshly(dice, used, mostFaults, id -> {
             JavaServer server = new JavaServer();
             Life life = Life.empty();
             lives.add(life);

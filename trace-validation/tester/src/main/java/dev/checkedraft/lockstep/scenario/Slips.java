@@ -51,7 +51,7 @@ final class Slips {
 
     private final Dice dice;
     private final List<String> inputs = new ArrayList<>();
-    private final List<String> servers = new ArrayList<>(List.of(Setup.ABSENT));
+    private final List<String> servers = new ArrayList<>(List.of(ScenarioSetup.ABSENT));
     private final List<String> packets = new ArrayList<>();
     private long applied = 0;
     private long clock = 0;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Carries packets between hosts, and loses, repeats, delays and reorders them. Time is in steps. */
-final class Network {
+final class PacketNetwork {
     private record Flight(Parcel parcel, long arrival, boolean isLost, boolean isCopy) {}
 
     private static final Set<String> FREQUENT_KINDS =
@@ -26,7 +26,7 @@ final class Network {
 
     private String heldKind = "";
 
-    Network(Dice dice) {
+    PacketNetwork(Dice dice) {
         this.dice = dice;
     }
 

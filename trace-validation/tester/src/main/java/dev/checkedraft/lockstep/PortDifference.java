@@ -17,22 +17,22 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param answer the port's answer to that input; empty if it has failed
  * @param failure why there is no answer; null if there is one
  */
-public record Difference(Life life, String answer, ServerPort.@Nullable Failed failure) {
+public record PortDifference(Life life, String answer, ServerPort.@Nullable Failed failure) {
     /** So many bytes of inputs are sent without waiting for an answer. Every system's pipes hold them. */
     private static final int BATCH_BYTES = 4_000;
 
     /** Gives a port the inputs of a life. Returns the first difference; null if there is none. */
-    public static @Nullable Difference find(ServerPort port, Life life) {
-        Difference found = find(port, life, BATCH_BYTES);
+    public static @Nullable PortDifference find(ServerPort port, Life life) {
+        PortDifference found = find(port, life, BATCH_BYTES);
         if (found == null || !found.hasDied()) {
             return found;
         }
         // The answers before its death were lost with their batch.
-        Difference exact = find(port, found.life, 0);
+        PortDifference exact = find(port, found.life, 0);
         return exact == null ? found : exact;
     }
 
-    private static @Nullable Difference find(ServerPort port, Life life, int batchBytes) {
+    private static @Nullable PortDifference find(ServerPort port, Life life, int batchBytes) {
         int from = 0;
         while (from < life.size()) {
             int to = endOfBatch(life.inputs(), from, batchBytes);
@@ -40,12 +40,12 @@ public record Difference(Life life, String answer, ServerPort.@Nullable Failed f
             try {
                 answers = port.askAll(life.inputs().subList(from, to));
             } catch (ServerPort.Failed e) {
-                return new Difference(life.first(to), "", e);
+                return new PortDifference(life.first(to), "", e);
             }
             for (int k = from; k < to; k++) {
                 String answer = answers.get(k - from);
                 if (!Line.withoutComment(answer).equals(life.answers().get(k))) {
-                    return new Difference(life.first(k + 1), answer, null);
+                    return new PortDifference(life.first(k + 1), answer, null);
                 }
             }
             from = to;
@@ -78,11 +78,11 @@ public record Difference(Life life, String answer, ServerPort.@Nullable Failed f
      * @param features those that the shorter life may need
      * @param isOver whether to return the shortest one so far
      */
-    public Difference shortened(ServerPort port, Set<Feature> features, BooleanSupplier isOver) {
-        List<Difference> found = new ArrayList<>(List.of(this));
+    public PortDifference shortened(ServerPort port, Set<Feature> features, BooleanSupplier isOver) {
+        List<PortDifference> found = new ArrayList<>(List.of(this));
         if (!breaksProtocol()) {
             Shortening.shorten(life.inputs(), isOver, fewer -> {
-                Difference other = find(port, Life.of(fewer, features));
+                PortDifference other = find(port, Life.of(fewer, features));
                 if (other == null || !isLike(other)) {
                     return null;
                 }
@@ -93,7 +93,7 @@ public record Difference(Life life, String answer, ServerPort.@Nullable Failed f
         return found.get(0);
     }
 
-    private boolean isLike(Difference other) {
+    private boolean isLike(PortDifference other) {
         return !other.breaksProtocol()
                 && hasDied() == other.hasDied()
                 && lastInput().equals(other.lastInput());

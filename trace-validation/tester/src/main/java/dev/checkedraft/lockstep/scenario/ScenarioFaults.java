@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Chooses the {@link Fault}s of one run, and carries them out. */
-final class Faults {
+final class ScenarioFaults {
     private static final List<String> KINDS = List.of(
             "RequestVote",
             "RequestVoteResponse",
@@ -22,15 +22,15 @@ final class Faults {
     /** A server reminds its caller after 100 of its longest election timeouts, and then after 200. */
     private static final int TIMEOUTS_UNTIL_SECOND_REMINDER = 450;
 
-    private final Cluster cluster;
+    private final ScenarioCluster cluster;
     private final Dice dice;
-    private final Setup setup;
-    private final Network network;
+    private final ScenarioSetup setup;
+    private final PacketNetwork network;
 
     /** Each run leaves out half of the faults, so that the others meet more often. Some are listed several times. */
     private final List<Fault> chosen = new ArrayList<>();
 
-    Faults(Cluster cluster, Feature focus) {
+    ScenarioFaults(ScenarioCluster cluster, Feature focus) {
         this.cluster = cluster;
         dice = cluster.dice;
         setup = cluster.setup;
@@ -54,7 +54,7 @@ final class Faults {
 
     private void inject(Fault fault) {
         Host any = cluster.any(host -> true);
-        Host leader = cluster.any(Cluster::leads);
+        Host leader = cluster.any(ScenarioCluster::leads);
         Host either = dice.oneOf(leader, any);
         Host follower = cluster.any(host -> host != leader);
         switch (fault) {
@@ -80,7 +80,7 @@ final class Faults {
             case LEAVE_BEHIND -> leaveBehind(leader, follower);
             case LATE_COPY -> delayCopy(leader, follower);
             case FORGET_SNAPSHOTS -> forgetSnapshots(leader, follower);
-            case TRANSFER -> request(leader, "transferLeadership " + (dice.oneIn(12) ? Setup.ABSENT : any.id));
+            case TRANSFER -> request(leader, "transferLeadership " + (dice.oneIn(12) ? ScenarioSetup.ABSENT : any.id));
             case TRANSFER_AND_FAULT -> injectWithAnother(Fault.TRANSFER);
             case SET_LEARNERS -> setLearners();
             case CHANGE_VOTERS -> changeVoters(leader);
@@ -150,13 +150,14 @@ final class Faults {
         isolate(dice.oneIn(2) ? List.of(leader.id) : List.of(leader.id, other.id));
         writeSome(leader);
         awaitOtherLeader(leader);
-        writeSome(cluster.any(host -> host != leader && Cluster.leads(host)));
+        writeSome(cluster.any(host -> host != leader && ScenarioCluster.leads(host)));
         cluster.runSteps(dice.below(12));
         network.heal();
     }
 
     private void awaitOtherLeader(Host leader) {
-        cluster.runUntil(() -> cluster.hosts().stream().anyMatch(host -> host != leader && Cluster.leads(host)), 4);
+        cluster.runUntil(
+                () -> cluster.hosts().stream().anyMatch(host -> host != leader && ScenarioCluster.leads(host)), 4);
     }
 
     private void restartFollowers(Host leader) {
@@ -198,7 +199,7 @@ final class Faults {
             leader.isForgetful = true;
             leaveBehind(leader, follower);
             cluster.stepsPerRequest = 1_000;
-            cluster.runUntil(() -> !Cluster.leads(leader), dice.below(TIMEOUTS_UNTIL_SECOND_REMINDER));
+            cluster.runUntil(() -> !ScenarioCluster.leads(leader), dice.below(TIMEOUTS_UNTIL_SECOND_REMINDER));
         }
     }
 
@@ -211,7 +212,7 @@ final class Faults {
         List<String> present = leader.status().items("voters");
         List<String> voters = new ArrayList<>(dice.oneIn(10) ? present : dice.some(setup.servers));
         if (voters.isEmpty() || dice.oneIn(10)) {
-            voters.add(Setup.ABSENT);
+            voters.add(ScenarioSetup.ABSENT);
         }
         List<String> expected = present.isEmpty() || dice.oneIn(3) ? dice.some(setup.servers) : present;
         request(leader, "changeVoters " + (dice.oneIn(3) ? Words.list(expected) + " " : "") + Words.list(voters));

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * A cluster under load and {@link Faults}, whose servers are known only by their lines. It uses no feature but those that
+ * A cluster under load and {@link ScenarioFaults}, whose servers are known only by their lines. It uses no feature but those that
  * it is given. A wrong answer or a stall throws a {@link Violation}.
  */
-public final class Cluster {
+public final class ScenarioCluster {
     /** Provides the servers. */
     public interface Servers {
         /** Returns what answers a server's inputs from now until its next start. */
@@ -25,8 +25,8 @@ public final class Cluster {
     private static final int PATIENCE = 100;
 
     final Dice dice;
-    final Setup setup;
-    final Network network;
+    final ScenarioSetup setup;
+    final PacketNetwork network;
     final Clients clients = new Clients();
 
     /** A leader gets a request in one of so many steps, on average. */
@@ -36,10 +36,10 @@ public final class Cluster {
     private final int diskSteps;
     private long step = 0;
 
-    private Cluster(Dice dice, Set<Feature> features, boolean isHarsh, Servers servers) {
+    private ScenarioCluster(Dice dice, Set<Feature> features, boolean isHarsh, Servers servers) {
         this.dice = dice;
-        setup = new Setup(dice, features, isHarsh);
-        network = new Network(dice);
+        setup = new ScenarioSetup(dice, features, isHarsh);
+        network = new PacketNetwork(dice);
         diskSteps = dice.oneOf(1, 1, 2, 3);
         for (String id : setup.servers) {
             hosts.put(id, new Host(id, setup, dice, servers, network, clients));
@@ -52,12 +52,12 @@ public final class Cluster {
      * @param focus the feature whose faults come most often
      */
     static void runHarshly(Dice dice, Set<Feature> features, Feature focus, Servers servers) {
-        new Cluster(dice, features, true, servers).runFaults(focus);
+        new ScenarioCluster(dice, features, true, servers).runFaults(focus);
     }
 
     /** Runs a cluster with sound settings, which must make progress after its faults. */
     public static void runToRecovery(Dice dice, Set<Feature> features, Servers servers) {
-        Cluster cluster = new Cluster(dice, features, false, servers);
+        ScenarioCluster cluster = new ScenarioCluster(dice, features, false, servers);
         cluster.runFaults(dice.among(List.copyOf(features)));
         cluster.recover();
     }
@@ -68,7 +68,7 @@ public final class Cluster {
             any(host -> true).ask("campaign");
         }
         runUntilLeader();
-        Faults faults = new Faults(this, focus);
+        ScenarioFaults faults = new ScenarioFaults(this, focus);
         for (int left = 2 + dice.below(10); left > 0; left--) {
             faults.injectAny();
             runTicks(dice.oneIn(3) ? dice.below(3) : dice.below(2 * setup.timeout()));
@@ -104,16 +104,16 @@ public final class Cluster {
     // Time ------------------------------------------------------------------------------------------------------------
 
     void runTicks(int ticks) {
-        runSteps(ticks * Setup.STEPS_PER_TICK);
+        runSteps(ticks * ScenarioSetup.STEPS_PER_TICK);
     }
 
     void runUntilLeader() {
-        runUntil(() -> hosts().stream().anyMatch(Cluster::leads), 4);
+        runUntil(() -> hosts().stream().anyMatch(ScenarioCluster::leads), 4);
     }
 
     /** Runs for at most so many election timeouts. Returns whether the condition holds. */
     boolean runUntil(BooleanSupplier condition, int timeouts) {
-        for (int left = timeouts * setup.timeout() * Setup.STEPS_PER_TICK; left > 0; left--) {
+        for (int left = timeouts * setup.timeout() * ScenarioSetup.STEPS_PER_TICK; left > 0; left--) {
             if (condition.getAsBoolean()) {
                 return true;
             }
@@ -130,7 +130,7 @@ public final class Cluster {
             long phase = step;
             for (Host host : hosts.values()) {
                 if (host.runs()) {
-                    work(host, phase % Setup.STEPS_PER_TICK == 0);
+                    work(host, phase % ScenarioSetup.STEPS_PER_TICK == 0);
                 }
                 phase++;
             }
@@ -200,7 +200,7 @@ public final class Cluster {
     }
 
     private boolean haveVotersReached(long index) {
-        Host leader = any(Cluster::leads);
+        Host leader = any(ScenarioCluster::leads);
         List<String> voters = leader.status().items("voters");
         return leads(leader)
                 && hosts().stream()

@@ -5,8 +5,8 @@ import dev.checkedraft.lockstep.protocol.Words;
 import java.util.List;
 import java.util.Set;
 
-/** What stays the same in one run of a {@link Cluster}, and the settings that it draws for each start of a server. */
-final class Setup {
+/** What stays the same in one run of a {@link ScenarioCluster}, and the settings that it draws for each start of a server. */
+final class ScenarioSetup {
     static final int STEPS_PER_TICK = 3;
 
     /** The name of a server that never runs. */
@@ -41,7 +41,7 @@ final class Setup {
     private final boolean hasSmallLimits;
     private final int shortestTimeout;
 
-    Setup(Dice dice, Set<Feature> features, boolean isHarsh) {
+    ScenarioSetup(Dice dice, Set<Feature> features, boolean isHarsh) {
         this.dice = dice;
         this.features = features;
         this.isHarsh = isHarsh;
