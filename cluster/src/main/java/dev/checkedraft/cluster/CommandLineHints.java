@@ -1,6 +1,6 @@
 package dev.checkedraft.cluster;
 
-import dev.checkedraft.host.disk.Hints;
+import dev.checkedraft.host.disk.SettingHints;
 import dev.checkedraft.host.net.Tls;
 import dev.checkedraft.report.ShellCommand;
 import java.nio.file.Path;
@@ -10,17 +10,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Puts the options of {@code raft} into the host's messages, which name the settings of its builder. */
 final class CommandLineHints {
     private static final Map<String, String> OPTIONS = Map.of(
-            Hints.LIST_VOTERS,
+            SettingHints.LIST_VOTERS,
             "list them in --peers, or start as many with raft cluster --nodes, and use the same --voters as before",
-            Hints.GIVE_FIRST_VOTERS,
+            SettingHints.GIVE_FIRST_VOTERS,
             "list the initial ones in --voters",
-            Hints.TRACE_ANEW,
+            SettingHints.TRACE_ANEW,
             "use --no-trace, or start new traces of all nodes with raft cluster --new-traces",
-            Hints.RESTORE_AS_IS,
+            SettingHints.RESTORE_AS_IS,
             "; only \"cluster restore --as-is\" does without the last writes",
-            Hints.USE_TLS,
+            SettingHints.USE_TLS,
             "or --tls:",
-            Hints.MORE_MEMORY,
+            SettingHints.MORE_MEMORY,
             "increase -Xmx, or --memory of raft cluster");
 
     private CommandLineHints() {}
@@ -41,7 +41,7 @@ final class CommandLineHints {
             String command = ShellCommand.raft() + " certs " + ShellCommand.quoted(directory.toString());
             throw new IllegalArgumentException(
                     String.valueOf(e.getMessage())
-                            .replace(Hints.MAKE_CERTIFICATES, "create test certificates with " + command),
+                            .replace(SettingHints.MAKE_CERTIFICATES, "create test certificates with " + command),
                     e);
         }
     }
