@@ -26,6 +26,6 @@ public interface Table {
     /** A copy of the rows whose names begin so, sorted by name. */
     SortedMap<String, String> startingWith(String prefix);
 
-    /** The index in the log of the command that is being applied. It rises, so it serves as an id or a fencing token. */
+    /** The index in the log of the command that is being applied. It rises, so it serves as an id or a fencing token. A restore takes it back. */
     long index();
 }
