@@ -338,7 +338,7 @@ public final class Explanation {
      */
     public List<String> details(Function<SentMessage, String> place, Function<SentMessage, String> message) {
         List<String> lines = new ArrayList<>();
-        if (divergence.any() && event.action().raft() != null) {
+        if (divergence.any() && event.action().raft() != null && divergence.breach() == null) {
             lines.add("AnyRaft.tla, which allows more design choices than Raft.tla, does not allow this event either");
         }
         String why = why();
