@@ -78,7 +78,7 @@ class FailingDiskTest {
             }
         }
         Throwable why = node.await();
-        assertTrue(why instanceof StoreException, () -> "ended with " + why);
+        assertTrue(why instanceof IOException, () -> "ended with " + why);
         repair.run();
         node.close();
         node = start(data);
