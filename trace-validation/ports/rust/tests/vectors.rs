@@ -14,7 +14,16 @@ fn adapter_answers_as_the_vectors_say() -> std::io::Result<()> {
         answers.next().expect("the adapter has ended")
     };
     let features = ask("features")?;
-    for feature in features.trim_start_matches("ok features=").split(',') {
+    let mut listed: Vec<&str> = features.trim_start_matches("ok features=").split(',').collect();
+    listed.sort_unstable();
+    let mut all = Vec::new();
+    for file in std::fs::read_dir("../../vectors/server")? {
+        all.push(file?.file_name().to_string_lossy().replace(".txt", ""));
+    }
+    all.retain(|feature| feature != "start");
+    all.sort_unstable();
+    assert_eq!(listed, all, "this port has every feature but start");
+    for feature in listed {
         let file = format!("../../vectors/server/{feature}.txt");
         for (number, line) in (1..).zip(std::fs::read_to_string(&file)?.lines()) {
             let (input, expected) = line.split_once(" => ").expect("a line has an input and an answer");

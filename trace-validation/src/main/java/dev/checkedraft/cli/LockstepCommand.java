@@ -43,6 +43,7 @@ import picocli.CommandLine.Parameters;
 final class LockstepCommand implements Callable<Integer> {
     private static final Duration SHORTENING = Duration.ofSeconds(15);
     private static final long DEFAULT_INPUTS = 1_000_000;
+    private static final double DEFAULT_DEADLINE = 5;
     private static final int DEFAULT_RUNS = 50;
 
     @Option(
@@ -75,7 +76,7 @@ final class LockstepCommand implements Callable<Integer> {
             names = "--deadline",
             paramLabel = "SECONDS",
             description = "how long the port may take to answer; default: 5, and 30 for the first answer of a process")
-    private double deadline = 5;
+    private double deadline = DEFAULT_DEADLINE;
 
     @Parameters(paramLabel = "CMD ARG", arity = "1..*", description = "the command that starts the port")
     private List<String> command = new ArrayList<>();
@@ -150,7 +151,7 @@ final class LockstepCommand implements Callable<Integer> {
         }
         AtomicFile.writeString(save, LifeFile.text(shortest.life()));
         System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --replay "
-                + ShellCommand.quoted(save.toString()) + " -- " + ShellCommand.quoted(command));
+                + ShellCommand.quoted(save.toString()) + portArguments());
         return exitCode(shortest.failure());
     }
 
@@ -186,7 +187,8 @@ final class LockstepCommand implements Callable<Integer> {
                             + Plurals.of(clusters.portInputs(), "inputs") + ". Its answers were not compared.");
         }
         printUnchecked(features);
-        System.out.println("Mixed clusters check neither storage nor slips, nor what a decoder refuses.");
+        System.out.println("Mixed clusters check neither storage nor slips, nor what a decoder refuses, nor that"
+                + " transfers and changes of the voters are carried out.");
         return ExitCode.OK;
     }
 
@@ -196,9 +198,13 @@ final class LockstepCommand implements Callable<Integer> {
         print(lines);
         AtomicFile.writeString(save, String.join("\n", clusters.transcript()) + "\n");
         System.out.println("The inputs and answers of all servers are in " + save + ".");
-        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed
-                + " -- " + ShellCommand.quoted(command));
+        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed + portArguments());
         return exitCode(failure);
+    }
+
+    /** The end of a command that runs the same port in the same way. */
+    private String portArguments() {
+        return (deadline == DEFAULT_DEADLINE ? "" : " --deadline " + deadline) + " -- " + ShellCommand.quoted(command);
     }
 
     private static int exitCode(ServerPort.@Nullable Failed failure) {

@@ -49,6 +49,9 @@ public final class ServerPort implements AutoCloseable {
     private final Duration deadline;
     private @Nullable Pipe pipe = null;
 
+    /** The answer to the first input, which each process gets once. */
+    private String listedFeatures = "";
+
     /** @param deadline how long it may take for an answer */
     public ServerPort(Pipe.Launcher launcher, Duration deadline) {
         this.launcher = launcher;
@@ -62,7 +65,8 @@ public final class ServerPort implements AutoCloseable {
 
     /** Asks the port which features it has. */
     public Set<Feature> features() {
-        String answer = ask("features");
+        askAll(List.of());
+        String answer = listedFeatures;
         try {
             return Feature.parse(Line.of(answer).items("features"));
         } catch (BadLineException e) {
@@ -84,9 +88,10 @@ public final class ServerPort implements AutoCloseable {
                 running = launcher.launch();
                 pipe = running;
                 Duration patience = deadline.compareTo(FIRST_ANSWER) > 0 ? deadline : FIRST_ANSWER;
-                checkIsAnswer("features", running.ask("features", patience));
+                listedFeatures = running.ask("features", patience);
+                checkIsAnswer("features", listedFeatures);
             }
-            List<String> answers = running.askAll(inputs, deadline);
+            List<String> answers = inputs.isEmpty() ? List.of() : running.askAll(inputs, deadline);
             for (int k = 0; k < answers.size(); k++) {
                 checkIsAnswer(inputs.get(k), answers.get(k));
             }

@@ -90,6 +90,7 @@ final class Clients {
             seen = Math.max(seen, index);
         } else if (!input.head().equals("transferLeadership")) {
             Violation.unless(index >= request.seen(), host.id, "answers " + input.head() + " from a stale state");
+            seen = input.head().equals("readIndex") ? Math.max(seen, index) : seen;
         }
     }
 }
