@@ -32,17 +32,12 @@ public record NodeWithOptions(
 
     /** Creates all features, with a {@link CheckQuorum} that the transfer and voter changes consult. */
     public static NodeWithOptions of(RaftNode node) {
-        return of(node, released -> node.startElection());
-    }
-
-    /** Like {@link #of(RaftNode)}, for a node whose elections are started by another. */
-    public static NodeWithOptions of(RaftNode node, Candidacy candidacy) {
         CheckQuorum quorum = new CheckQuorum(node);
         return new NodeWithOptions(
                 node,
-                new PreVoting(node, candidacy),
+                new PreVoting(node),
                 quorum,
-                new Transfer(node, quorum, null, candidacy),
+                new Transfer(node, quorum, null),
                 new VoterChange(node, quorum));
     }
 
