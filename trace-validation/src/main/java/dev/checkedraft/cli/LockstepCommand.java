@@ -198,7 +198,8 @@ final class LockstepCommand implements Callable<Integer> {
         print(lines);
         AtomicFile.writeString(save, String.join("\n", clusters.transcript()) + "\n");
         System.out.println("The inputs and answers of all servers are in " + save + ".");
-        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed + portArguments());
+        System.out.println("To repeat it: " + ShellCommand.raft() + " lockstep --mixed --runs 1 --seed " + runSeed
+                + portArguments());
         return exitCode(failure);
     }
 

@@ -50,6 +50,8 @@ public final class RaftException extends RuntimeException {
     }
 
     @Override
+    @SuppressWarnings(
+            "OverrideThrowableToString") // a log shows the reason, and the message stays that of the Rejection
     public String toString() {
         return reason + ": " + getMessage();
     }

@@ -34,11 +34,7 @@ public record NodeWithOptions(
     public static NodeWithOptions of(RaftNode node) {
         CheckQuorum quorum = new CheckQuorum(node);
         return new NodeWithOptions(
-                node,
-                new PreVoting(node),
-                quorum,
-                new Transfer(node, quorum, null),
-                new VoterChange(node, quorum));
+                node, new PreVoting(node), quorum, new Transfer(node, quorum, null), new VoterChange(node, quorum));
     }
 
     /**
