@@ -39,7 +39,7 @@ class LockstepCommandTest {
 
     @Test
     void verdictNamesFeaturesThatWentUnchecked() {
-        String twoFeatures = "for k in 1 2; do read -r line; echo ok features=elections,codec; done; exec " + SERVER;
+        String twoFeatures = "read -r line; echo ok features=elections,codec; exec " + SERVER;
         CommandRun run = lockstep(twoFeatures, "--inputs", "10000", "--deadline", "60");
         assertEquals(0, run.exit(), run.out() + run.err());
         assertTrue(run.out().contains("elections   agrees on "), run.out());
