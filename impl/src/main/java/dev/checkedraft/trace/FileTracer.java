@@ -22,7 +22,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * server sends nothing until its Save is durable. So the trace writes the whole log to disk before a fence, and takes all
  * steps of that Save as durable at once. If a crash proves that wrong, nobody has seen them, and they are cut off.
  *
- * <p>This class decides by itself what a fence is, and what is on disk. So a server that sends too early is rejected.
+ * <p>This class decides by itself what a fence is, and what is on disk. So a server that sends too early is rejected; before
+ * a fence, only if a crash then undoes that.
  */
 final class FileTracer extends ServerEvents {
     /** A digest is shorter than a longer command. */

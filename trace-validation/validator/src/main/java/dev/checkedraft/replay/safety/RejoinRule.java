@@ -59,6 +59,9 @@ public final class RejoinRule {
     private final Map<String, String> lastStarts = new HashMap<>();
     private final Set<String> rejoining = new HashSet<>();
 
+    /** For each server that has rejoined, the index of the snapshot with which it has. */
+    private final Map<String, Long> rejoinedAt = new HashMap<>();
+
     /** The barriers of the starts that are rejoining, and those of them that their own leaders have committed. */
     private final List<Barrier> barriers = new ArrayList<>();
 
@@ -221,8 +224,18 @@ public final class RejoinRule {
             starts.add(start);
             lastStarts.put(node, start);
             rejoining.add(node);
-        } else if (rejoining.remove(node)) {
-            forgetBarriers(node);
+            rejoinedAt.remove(node);
+        } else if (rejoining.contains(node)) {
+            // AnyRaft.tla lets a server refuse the snapshot, or lose it in a crash. Then it has not rejoined.
+            long index =
+                    ReportedMessage.of(TraceMessage.APPEND_ENTRIES, event.msg()).lastIndex();
+            if (LogValue.length(log) >= index) {
+                rejoining.remove(node);
+                rejoinedAt.put(node, index);
+                forgetBarriers(node);
+            }
+        } else if (LogValue.length(log) < rejoinedAt.getOrDefault(node, 0L)) {
+            rejoining.add(node);
         } else if (event.action() == TraceAction.HANDLE_REJOIN) {
             barriers.add(new Barrier(start, node, new Position(term, LogValue.length(log) + 1L)));
         } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE) {

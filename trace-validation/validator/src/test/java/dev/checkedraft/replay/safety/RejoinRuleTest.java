@@ -104,6 +104,23 @@ class RejoinRuleTest {
     }
 
     @Test
+    void refusedSnapshotDoesNotEndRejoining() throws IOException {
+        String request = "'msg':{'term':1,'from':'a','to':'b','prevLogIndex':0,'prevLogTerm':0,"
+                + "'entries':{'length':2,'lastTerm':1},'leaderCommit':0}";
+        String refusal = ",'sent':{'success':false},'state':{'log':{'length':0,'lastTerm':0}}";
+        TraceText refused =
+                ADMITTED.event("SendAppendEntries", "a", request).event("HandleAppendEntries", "b", request + refusal);
+        TraceText trace = stands(refused);
+        Verdict verdict = new Judge(OPTIONS.anyRaft(), Acceptance.NOTHING, false)
+                .ofEvents("t", header(trace), events(trace))
+                .verdict();
+        String why = Explanation.of(
+                        assertInstanceOf(Verdict.Diverged.class, verdict).divergence())
+                .why();
+        assertTrue(why.contains("takes part before it has installed a snapshot"), why);
+    }
+
+    @Test
     void snapshotNeedsBarrier() throws IOException {
         assertRefused(installs(commits(proposes(LOST), 2, "d", "e"), 2), "no leader has noted a barrier");
     }
