@@ -34,6 +34,9 @@ final class DifferentRows {
     /** For how many rounds a leader waits for a follower that applies slowly. */
     private static final int MAX_ROUNDS = 64;
 
+    /** After so many rounds, the operator is told again of rows that still differ. */
+    private static final int REPORT_ROUNDS = 30;
+
     private static final String CAUSES =
             "the state machine is not deterministic, or a disk or another version has changed them";
 
@@ -99,6 +102,9 @@ final class DifferentRows {
         DigestRound round = new DigestRound(
                 ++lastNumber, state.applied(), settings.id(), state.rows().digest(), voters);
         rounds.addFirst(round);
+        if ((lastNumber - settings.start()) % REPORT_ROUNDS == 0) {
+            reported.clear();
+        }
         if (rounds.size() > MAX_ROUNDS) {
             rounds.removeLast();
         }

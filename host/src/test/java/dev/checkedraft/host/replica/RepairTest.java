@@ -123,6 +123,6 @@ class RepairTest {
         assertTrue(
                 cluster.notices.stream().allMatch(notice -> notice.contains(" has other rows than this leader")),
                 cluster.notices::toString);
-        assertTrue(cluster.notices.size() >= 3, cluster.notices::toString);
+        assertTrue(cluster.notices.size() >= 6, cluster.notices::toString);
     }
 }
