@@ -93,7 +93,7 @@ impl Follower {
     pub fn responded(&mut self, node: &Node, m: AppendResponse, attempt: u64, tick: u64) {
         if m.success {
             self.acknowledged(node, m.match_index);
-        } else if attempt == self.attempt && m.match_index > self.match_index {
+        } else if attempt == self.attempt && self.match_index < m.match_index && m.match_index <= node.last_index() {
             self.refused(node, m.match_index);
         }
         self.responsiveness.responded(node, self.match_index, tick);

@@ -35,7 +35,13 @@ impl FollowerSide {
     /// Gives the core an Append, and then the early ones that fit.
     fn step(&mut self, node: &mut Node, mut next: Option<Received>) -> Result<()> {
         while let Some(m) = next.take() {
-            let response = node.step(|raft| raft.handle_append_entries(m.term, &m.from, &m.append.message))?;
+            let message = &m.append.message;
+            if let Some((index, entry)) =
+                (message.prev_log_index + 1..=node.commit_index()).zip(&message.entries).last()
+            {
+                node.check_leader(m.term, index, entry.term)?;
+            }
+            let response = node.step(|raft| raft.handle_append_entries(m.term, &m.from, message))?;
             self.respond(node, m.term, &m.from, response, m.append.attempt);
             if response.success {
                 next = self.early.accepted(node, &m);

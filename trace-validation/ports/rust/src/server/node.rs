@@ -7,7 +7,7 @@ use super::saves::Saves;
 use super::snapshots::Snapshots;
 use super::{Body, Builder, Command, Outcome, Packet, Prefix, Save};
 use crate::core::{Guard, Log, Payload, Raft, Voters};
-use crate::{Name, Result};
+use crate::{trust, Name, Result};
 
 /// The core, with all that its steps feed: Java's `GuardedNode`. The server's other parts borrow it for each call.
 pub struct Node {
@@ -97,6 +97,14 @@ impl Node {
         if self.gate.is_open() {
             self.outbox.commit(self.handed_out.min(self.gate.saved_index));
         }
+    }
+
+    /// Refuses a leader that contradicts a committed entry. The core does so only up to its own commit index.
+    pub fn check_leader(&self, term: u64, index: u64, entry_term: u64) -> Result<()> {
+        let log = self.raft.log();
+        let is_known = log.snapshot().index < index && index <= self.commit_index().min(self.last_index());
+        let may_differ = term < self.term() || !is_known;
+        trust(may_differ || log.has_term(index, entry_term), "a leader contradicts a committed entry")
     }
 
     pub fn append(&mut self, payload: Payload) {

@@ -55,6 +55,7 @@ impl Node {
 
     /// Gives the core the snapshot of a packet, of which the caller has a copy with this name.
     pub fn install(&mut self, packet: &Packet, prefix: &Prefix, commit: u64, name: &Name) -> Result<AppendResponse> {
+        self.check_leader(packet.term, prefix.index(), prefix.snapshot.term)?;
         let begun = self.raft.log().snapshot().index;
         let response =
             self.step_without_commit(|raft| raft.install(packet.term, &packet.from, &prefix.snapshot, commit))?;

@@ -1,5 +1,6 @@
 package dev.checkedraft.lockstep.scenario;
 
+import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.JavaServer;
@@ -29,8 +30,8 @@ public record Life(List<String> inputs, List<String> answers) {
             String answer;
             try {
                 answer = java.answer(input);
-            } catch (RuntimeException e) {
-                break; // No server runs any more, or forged packets have led it to an undocumented exception.
+            } catch (BadLineException e) {
+                break; // No server runs any more.
             }
             boolean isRefusedByServer = !answer.startsWith(Line.OK) && !Bytes.isCall(input);
             if (isRefusedByServer && !features.contains(Feature.SLIPS)) {
