@@ -54,6 +54,7 @@ final class ServerFilter {
         initial.keySet().removeAll(servers);
         Set<String> omits = new TreeSet<>(header.omits());
         omits.add(TraceAction.CONFIRM_READ.label());
+        omits.add(TraceAction.HANDLE_REJOIN.label());
         Set<String> witnesses = new TreeSet<>(header.witnesses());
         witnesses.removeAll(servers);
         return new TraceHeader(
@@ -72,7 +73,8 @@ final class ServerFilter {
     /** The event without these servers; null if nothing of it remains. */
     @Nullable
     TraceEvent event(TraceEvent event) {
-        if (servers.contains(event.node())) {
+        // A HandleRejoin changes no state, and may name a start of a server that is left out.
+        if (servers.contains(event.node()) || event.action() == TraceAction.HANDLE_REJOIN) {
             return null;
         }
         Map<String, Object> state = new LinkedHashMap<>(event.state());

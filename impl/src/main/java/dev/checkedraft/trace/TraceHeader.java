@@ -19,7 +19,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param observes the state fields that are reported whenever they change: if an event lacks one, it is unchanged since
  *     the server's previous event, or since the start. Other fields are known only in events that contain them
  * @param about what produced the trace, as names and values; not checked
- * @param omits the events that may be missing from the trace, from {@link #OMITTABLE}
+ * @param omits the events that may be missing from the trace, from {@link #OMITTABLE}; also HandleRejoin, once
+ *     servers are left out
  * @param quorums the quorum sizes; null for majorities, and in version 3
  * @param initial for each server that does not start empty, its initial state, as in an event's {@code state}
  * @param membership how the voters change; null before version 3, where all servers vote

@@ -38,6 +38,15 @@ public final class RejoinRule {
             "a server that has lost its disk is a follower in term 0, without a vote, a commit index or entries";
 
     private record Position(long term, long index) {
+        static Position lastOf(Value log) {
+            return new Position(Entries.lastTerm(log), LogValue.length(log));
+        }
+
+        /** {@code AtLeast} of Rejoin.tla. */
+        boolean isAtLeast(Position other) {
+            return term > other.term || (term == other.term && index >= other.index);
+        }
+
         @Override
         public String toString() {
             return "index " + index + " of term " + term;
@@ -108,6 +117,10 @@ public final class RejoinRule {
     public @Nullable String whyUnknown(TraceEvent event, int states) {
         if (!appliesTo(event)) {
             return null;
+        } else if (header.omits().contains(TraceAction.HANDLE_REJOIN.label())) {
+            return "a lost disk cannot be checked while servers are left out";
+        } else if (!header.initial().isEmpty()) {
+            return "a lost disk cannot be checked after the initial states of a header: trace all servers from their first start";
         } else if (!hasQuorumsOfRule()) {
             return "Rejoin.tla has no lost disks where quorums are not majorities, or voters take effect once committed";
         } else if (!header.observes().contains(StateField.COMMIT_INDEX.label())) {
@@ -201,8 +214,7 @@ public final class RejoinRule {
         boolean counts = m.accepts()
                 && m.term() == Variables.term(state, values.node)
                 && Variables.role(state, values.node).equals(Variables.CANDIDATE);
-        Value log = Variables.log(state, values.node);
-        Position last = new Position(Entries.lastTerm(log), LogValue.length(log));
+        Position last = Position.lastOf(Variables.log(state, values.node));
         String node = values.event.node();
         return !counts || votes.contains(new Vote(m.from(), node, m.term(), last))
                 ? null
@@ -239,7 +251,7 @@ public final class RejoinRule {
         } else if (event.action() == TraceAction.HANDLE_REJOIN) {
             barriers.add(new Barrier(start, node, new Position(term, LogValue.length(log) + 1L)));
         } else if (event.action() == TraceAction.HANDLE_REQUEST_VOTE) {
-            recordVote(values);
+            recordVote(values, log);
         }
         int commit = Variables.commitIndex(after, values.node);
         if (commit > LogValue.length(committed) && !rejoining.isEmpty()) {
@@ -258,18 +270,21 @@ public final class RejoinRule {
         admitted.retainAll(barriers);
     }
 
-    /** Without {@code sent}, the trace does not show that a vote was for this request, and not for an earlier one. */
-    private void recordVote(EventValues values) {
+    /**
+     * {@code Vote} of Rejoin.tla. Without {@code sent}, the trace does not show that a vote was for this request, and not for an
+     * earlier one. Nor is it if the voter only repeats it, although its own log is ahead.
+     */
+    private void recordVote(EventValues values, Value log) {
         ReportedMessage request = ReportedMessage.of(TraceMessage.REQUEST_VOTE, values.event.msg());
         Boolean grants = ReportedMessage.of(TraceMessage.REQUEST_VOTE_RESPONSE, values.event.sent())
                 .agrees();
         if (!lastStarts.containsKey(request.from())) {
             return;
         }
+        Position last = new Position(request.logTerm(), request.logIndex());
         if (grants == null) {
             isUncertain = true;
-        } else if (grants) {
-            Position last = new Position(request.logTerm(), request.logIndex());
+        } else if (grants && last.isAtLeast(Position.lastOf(log))) {
             votes.add(new Vote(values.event.node(), request.from(), request.term(), last));
         }
     }

@@ -23,6 +23,7 @@ import dev.checkedraft.validate.TraceValidator;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Each condition of Rejoin.tla, in one file and in a file for each server. */
@@ -179,12 +180,43 @@ class RejoinRuleTest {
         assertAccepted(counts(votes(stands, "c", "b", 2, 2), "b", "c", 2));
     }
 
+    /** AnyRaft.tla lets a server repeat its vote without looking at the logs. Rejoin.tla does not. */
+    @Test
+    void repeatedVoteCountsOnlyIfTheLogIsUpToDate() throws IOException {
+        TraceText trace = REJOINED.event("StartElection", "d", "'state':{'currentTerm':2}");
+        for (String voter : List.of("a", "e")) {
+            trace = counts(votes(trace, voter, "d", 2, 2), "d", voter, 2);
+        }
+        String request = "'msg':{'term':2,'from':'d','to':'c','prevLogIndex':0,'prevLogTerm':0,"
+                + "'entries':{'length':3,'lastTerm':2},'leaderCommit':0}";
+        trace = trace.event("SendAppendEntries", "d", request).event("HandleAppendEntries", "c", request);
+        counts(votes(stands(trace), "c", "b", 2, 2), "b", "c", 2).assertRefusedAtEnd("counts a vote of c");
+    }
+
     @Test
     void whatCannotBeCheckedIsUndecided() throws IOException {
         assertUndecided(REJOINED.with(OBSERVES, "'observes':[]"), "\"observes\" lists commitIndex");
         assertUndecided(REJOINED.with(OBSERVES, OBSERVES + ",'quorums':{'election':4,'commit':3}"), "not majorities");
         assertUndecided(ADMITTED.event("HandleAppendEntries", "b", ""), "report all fields");
         assertUndecided(REJOINED.with(OBSERVES, OBSERVES + ",'initial':{'e':{'currentTerm':1}}"), "the initial states");
+    }
+
+    @Test
+    void lossBeforeTheTraceBeginsIsUndecided() throws IOException {
+        assertUndecided(
+                notes(START, "first").with(OBSERVES, OBSERVES + ",'initial':{'e':{'currentTerm':1}}"),
+                "the initial states");
+    }
+
+    @Test
+    void serverThatIsLeftOutMayRejoin() throws IOException {
+        TraceText alone =
+                TraceText.of("'version':2,'servers':['a','b','c']," + OBSERVES).event("StartElection", "a", "");
+        TraceText noted = notes(losesDisk(counts(votes(alone, "c", "a", 1, 0), "a", "c", 1), "first"), "first");
+        assertInstanceOf(Verdict.Accepted.class, without("b", noted));
+        String limit = assertInstanceOf(Verdict.Undecided.class, without("c", losesDisk(alone, "first")))
+                .limit();
+        assertTrue(limit.contains("while servers are left out"), limit);
     }
 
     @Test
@@ -236,6 +268,13 @@ class RejoinRuleTest {
 
     private static Judgement judge(TraceText trace, boolean goesOn) throws IOException {
         return new Judge(OPTIONS, Acceptance.NOTHING, goesOn).ofEvents("t", header(trace), events(trace));
+    }
+
+    private static Verdict without(String server, TraceText trace) throws IOException {
+        try (TraceReader reader = trace.open()) {
+            reader.leaveOut(Set.of(server));
+            return TraceValidator.validate(reader, OPTIONS);
+        }
     }
 
     private static Verdict merged(TraceText trace) throws IOException {
