@@ -3,6 +3,7 @@ package microraft;
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.emit.MessageFields;
+import io.microraft.MembershipChangeMode;
 import io.microraft.RaftEndpoint;
 import io.microraft.model.groupop.UpdateRaftGroupMembersOp;
 import io.microraft.model.log.LogEntry;
@@ -38,11 +39,16 @@ final class MicroRaftTraceFields {
     }
 
     static List<Entry> entries(List<LogEntry> entries) {
-        return entries.stream()
-                .map(entry -> entry.getOperation() instanceof UpdateRaftGroupMembersOp members
-                        ? Entry.of(entry.getTerm(), voters(members.getVotingMembers()))
-                        : new Entry(entry.getTerm(), String.valueOf(entry.getOperation())))
-                .toList();
+        return entries.stream().map(MicroRaftTraceFields::entry).toList();
+    }
+
+    private static Entry entry(LogEntry entry) {
+        if (entry.getOperation() instanceof UpdateRaftGroupMembersOp change) {
+            return change.getMode() == MembershipChangeMode.ADD_LEARNER
+                    ? new Entry(entry.getTerm(), Entry.NO_OP)
+                    : Entry.of(entry.getTerm(), voters(change.getVotingMembers()));
+        }
+        return new Entry(entry.getTerm(), String.valueOf(entry.getOperation()));
     }
 
     /** Converts a message; returns null for one that the spec does not have, such as a PreVote. */
