@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
@@ -31,9 +32,12 @@ public class ServerPropertyTest {
         Statistics.label("a server rejoins")
                 .collect(cluster.hasRejoined())
                 .coverage(checker -> checker.check(true).percentage(share -> share > 5));
-        Statistics.label("a server rejoins in an earlier term")
-                .collect(cluster.termsGoneBack() > 0)
-                .coverage(checker -> checker.check(true).count(count -> count > 0));
+    }
+
+    /** That is too rare to demand it of the runs of every seed. */
+    @Test
+    void serverRejoinsInEarlierTermInSomeRun() {
+        assertTrue(IntStream.range(0, RUNS).anyMatch(k -> run(k, CLOCK_ERROR).termsGoneBack() > 0));
     }
 
     @Test
@@ -45,16 +49,22 @@ public class ServerPropertyTest {
     /** Runs with fixed seeds, for the tests that must find a fault. */
     public static void run(int firstSeed, int runs, double clockError) {
         for (int k = firstSeed; k < firstSeed + runs; k++) {
-            long seed = k * 0x9E3779B97F4A7C15L;
-            List<Fault> faults = new Random(~seed)
-                    .ints(20, 0, Fault.values().length)
-                    .mapToObj(List.of(Fault.values())::get)
-                    .toList();
-            try {
-                new RandomCluster(seed, clockError, RandomCluster.Tracing.NONE).run(faults);
-            } catch (AssertionError | RuntimeException e) {
-                throw new AssertionError("run " + k + ": " + e, e);
-            }
+            run(k, clockError);
+        }
+    }
+
+    private static RandomCluster run(int number, double clockError) {
+        long seed = number * 0x9E3779B97F4A7C15L;
+        List<Fault> faults = new Random(~seed)
+                .ints(20, 0, Fault.values().length)
+                .mapToObj(List.of(Fault.values())::get)
+                .toList();
+        try {
+            RandomCluster cluster = new RandomCluster(seed, clockError, RandomCluster.Tracing.NONE);
+            cluster.run(faults);
+            return cluster;
+        } catch (AssertionError | RuntimeException e) {
+            throw new AssertionError("run " + number + ": " + e, e);
         }
     }
 }
