@@ -36,9 +36,7 @@ impl FollowerSide {
     fn step(&mut self, node: &mut Node, mut next: Option<Received>) -> Result<()> {
         while let Some(m) = next.take() {
             let message = &m.append.message;
-            if let Some((index, entry)) =
-                (message.prev_log_index + 1..=node.commit_index()).zip(&message.entries).last()
-            {
+            for (index, entry) in (message.prev_log_index + 1..=node.commit_index()).zip(&message.entries) {
                 node.check_leader(m.term, index, entry.term)?;
             }
             let response = node.step(|raft| raft.handle_append_entries(m.term, &m.from, message))?;
