@@ -32,6 +32,7 @@ final class EmptyNode {
     private Map<String, Long> answered = new HashMap<>();
     private long question;
     private long tick = 0;
+    private boolean hasAskedToRejoin = false;
 
     EmptyNode(NodeSettings settings, Transport transport, Consumer<String> notices) {
         this.settings = settings;
@@ -57,9 +58,14 @@ final class EmptyNode {
         settings.peers().forEach(peer -> transport.send(new StateRequest(settings.id(), peer, question)));
     }
 
+    /** A leader has been told that this node has lost its disk. It rejoins from then on, even if the cluster is new. */
+    void askedToRejoin() {
+        hasAskedToRejoin = true;
+    }
+
     /** Records that another node's disk is empty, too. Returns whether the cluster is new. */
     boolean showsNewCluster(NoState answer) {
-        if (answer.question() != question) {
+        if (hasAskedToRejoin || answer.question() != question) {
             return false;
         }
         answered.put(answer.from(), answer.start());

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.message.PeerMessage.NoState;
+import dev.checkedraft.host.message.PeerMessage.SnapshotPart;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
 import dev.checkedraft.host.table.Assignments;
 import dev.checkedraft.host.table.Result;
@@ -82,6 +83,28 @@ class EmptyNodeTest {
         write(1);
         assertEquals(4, written.size());
         checkAllWritten("c", "");
+    }
+
+    /** Its trace says by then that it has lost its disk, so it must not take part without a snapshot. */
+    @Test
+    void nodeThatHasAskedToRejoinDoesNotJoinAsNew() {
+        Set<Long> rounds = new HashSet<>();
+        cluster.passes = message -> {
+            if (message instanceof NoState answer && answer.to().equals("c")) {
+                rounds.add(answer.question());
+                return rounds.size() == 1;
+            }
+            return !(message instanceof SnapshotPart);
+        };
+        start("cab");
+        cluster.runUntil(() -> cluster.leader() != null);
+        cluster.run(10);
+        assertEquals(2, rounds.size());
+        List.copyOf(cluster.held).stream().filter(NoState.class::isInstance).forEach(cluster::deliver);
+        assertEquals(Role.REJOINING, cluster.status("c").role());
+
+        cluster.heal();
+        cluster.runUntil(() -> cluster.status("c").role() == Role.FOLLOWER);
     }
 
     /** b misses the writes, c loses them with its disk: without a, the two must not lead. */
