@@ -119,8 +119,8 @@ public final class RejoinRule {
             return null;
         } else if (header.omits().contains(TraceAction.HANDLE_REJOIN.label())) {
             return "a lost disk cannot be checked while servers are left out";
-        } else if (!header.initial().isEmpty()) {
-            return "a lost disk cannot be checked after the initial states of a header: trace all servers from their first start";
+        } else if (mayNameStartBeforeTrace(event)) {
+            return "the disk may have been lost before the initial states: begin the trace while no server rejoins";
         } else if (!hasQuorumsOfRule()) {
             return "Rejoin.tla has no lost disks where quorums are not majorities, or voters take effect once committed";
         } else if (!header.observes().contains(StateField.COMMIT_INDEX.label())) {
@@ -130,6 +130,12 @@ public final class RejoinRule {
                     + " all fields of messages and states";
         }
         return null;
+    }
+
+    private boolean mayNameStartBeforeTrace(TraceEvent event) {
+        return !header.initial().isEmpty()
+                && event.action() == TraceAction.HANDLE_REJOIN
+                && !starts.contains(String.valueOf(event.value()));
     }
 
     private boolean hasQuorumsOfRule() {
