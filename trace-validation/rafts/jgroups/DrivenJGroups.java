@@ -3,6 +3,7 @@ package jgroups;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.checkedraft.core.Config;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.existing.RaftServer;
@@ -10,11 +11,13 @@ import dev.checkedraft.trace.StateFields;
 import dev.checkedraft.trace.TraceAction;
 import java.io.DataInput;
 import java.io.DataOutput;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -92,6 +95,8 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     private final Map<String, Long> numbers = new HashMap<>();
 
     private long sent;
+
+    /** The number of entries that the state machine has got, including changes of members. It is all of its state. */
     private long applied = 0;
 
     private @Nullable String lastRead = null;
@@ -113,7 +118,7 @@ final class DrivenJGroups implements RaftServer, StateMachine {
         self = address(config.id());
         electionDue = drawElectionDue();
         try {
-            disk = new JGroupsDisk(records, did);
+            disk = new JGroupsDisk(firstMembers(), records, did);
             raft = new Raft();
             election = new JGroupsElection();
             List<Protocol> stack = List.of(new Network(), election, raft, new Network());
@@ -132,6 +137,10 @@ final class DrivenJGroups implements RaftServer, StateMachine {
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    private List<String> firstMembers() {
+        return config.voters().sets().get(0);
     }
 
     private static Address address(String name) {
@@ -157,6 +166,9 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     /** Starts an election: JGroups merges this node's own view with the others', and puts it first. */
     private void startElection() {
         electionDue = drawElectionDue();
+        if (!raft.members().contains(config.id())) {
+            return; // A learner could only declare another node.
+        }
         setOwnView();
         List<Address> members = new ArrayList<>(all);
         members.remove(self);
@@ -169,6 +181,7 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     private boolean reachesMajority() {
         int since = now - config.maxElectionTimeout();
         long reached = config.peers().stream()
+                .filter(raft.members()::contains)
                 .filter(peer -> heard.getOrDefault(peer, 0) > since)
                 .count();
         return reached + 1 >= raft.majority();
@@ -255,7 +268,41 @@ final class DrivenJGroups implements RaftServer, StateMachine {
 
     @Override
     public List<String> abilities() {
-        return List.of("reads");
+        return List.of("members", "learners", "reads", "snapshots", "not-alone");
+    }
+
+    @Override
+    public boolean changesVotersOnAppend() {
+        return false;
+    }
+
+    /** Adds or removes one member. Every other node of a view is a learner. */
+    @Override
+    public void changeVoters(Voters next) {
+        List<String> members = raft.members();
+        Optional<String> changed = next.sets().stream()
+                .flatMap(set ->
+                        config.servers().stream().filter(server -> set.contains(server) != members.contains(server)))
+                .findFirst();
+        // The library would queue the change, and make it when the members are others than these.
+        if (changed.isEmpty() || !raft.isLeader() || raft.isChangingMembers()) {
+            return;
+        }
+        String server = changed.get();
+        try {
+            if (!members.contains(server)) {
+                work(raft.addServer(server));
+            } else if (members.size() > 2) {
+                work(raft.removeServer(server));
+            }
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    @Override
+    public void compact() {
+        work(raft.snapshotAsync());
     }
 
     @Override
@@ -275,7 +322,8 @@ final class DrivenJGroups implements RaftServer, StateMachine {
         return new StateFields()
                 .currentTerm(raft.currentTerm())
                 .role(raft.isLeader() ? "Leader" : election.isCandidate() ? "Candidate" : "Follower")
-                .commitIndex(raft.commitIndex());
+                .commitIndex(raft.commitIndex())
+                .voters(Voters.of(raft.members()));
     }
 
     // State machine ---------------------------------------------------------------------------------------------------
@@ -292,10 +340,14 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     }
 
     @Override
-    public void readContentFrom(DataInput in) {}
+    public void readContentFrom(DataInput in) throws IOException {
+        applied = in.readLong();
+    }
 
     @Override
-    public void writeContentTo(DataOutput out) {}
+    public void writeContentTo(DataOutput out) throws IOException {
+        out.writeLong(applied);
+    }
 
     // Protocols -------------------------------------------------------------------------------------------------------
 
@@ -348,7 +400,7 @@ final class DrivenJGroups implements RaftServer, StateMachine {
                 if (pendingRead != null) {
                     did.read(TraceAction.CONFIRM_READ, pendingRead);
                 }
-                return JGroupsTraceFields.fields(packet.message, header, config.id(), to);
+                return JGroupsTraceFields.fields(packet.message, header, disk, config.id(), to);
             }
             RaftHeader votes = packet.message.getHeader(election.getId());
             if (votes instanceof VoteRequest) {
@@ -364,7 +416,7 @@ final class DrivenJGroups implements RaftServer, StateMachine {
     private final class Raft extends RAFT {
         Raft() {
             setId(RAFT_ID);
-            raftId(config.id()).members(config.servers()).stateMachine(DrivenJGroups.this);
+            raftId(config.id()).members(firstMembers()).stateMachine(DrivenJGroups.this);
             maxLogCacheSize(0).log(disk);
             processing_queue_max_size = 100;
         }
@@ -383,6 +435,22 @@ final class DrivenJGroups implements RaftServer, StateMachine {
         @Override
         public long createNewTerm() {
             return election.isCounting() ? election.term() : super.createNewTerm();
+        }
+
+        @Override
+        protected void _addServer(String name) {
+            applied++;
+            super._addServer(name);
+        }
+
+        @Override
+        protected void _removeServer(String name) {
+            applied++;
+            super._removeServer(name);
+        }
+
+        boolean isChangingMembers() {
+            return !add_server_future.isDone();
         }
 
         void work() {

@@ -1,9 +1,14 @@
 package jgroups;
 
+import dev.checkedraft.core.Entry;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.existing.Deeds.Written;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import org.jgroups.Address;
@@ -21,6 +26,7 @@ final class JGroupsDisk extends InMemoryLog {
         void on(JGroupsDisk disk);
     }
 
+    private final List<String> firstMembers;
     private final Deeds did;
 
     /** Whether changes are new; false while the log is restored from the disk. */
@@ -33,14 +39,34 @@ final class JGroupsDisk extends InMemoryLog {
      */
     boolean isVoteGranted = true;
 
-    JGroupsDisk(List<?> records, Deeds did) throws Exception {
+    JGroupsDisk(List<String> firstMembers, List<?> records, Deeds did) {
         this.did = did;
-        String unique = UUID.randomUUID().toString();
-        init(unique, new HashMap<>());
-        logs.remove(unique);
+        this.firstMembers = firstMembers;
+        clear();
         records.forEach(record -> ((Write) record).on(this));
         isRecording = true;
         persist(disk -> {});
+    }
+
+    private void clear() {
+        String unique = UUID.randomUUID().toString();
+        try {
+            init(unique, new HashMap<>());
+        } catch (Exception e) {
+            throw new IllegalStateException(e);
+        }
+        logs.remove(unique);
+    }
+
+    /** Converts entries that follow this index. A change of members names one server, so the others are in the log. */
+    List<Entry> entries(long previous, LogEntries entries) {
+        Set<String> members = new TreeSet<>(snapshot == null ? firstMembers : JGroupsTraceFields.members(snapshot));
+        for (long index = firstAppended() + 1; index <= Math.min(previous, lastAppended()); index++) {
+            JGroupsTraceFields.entry(get(index), members);
+        }
+        List<Entry> converted = new ArrayList<>();
+        entries.forEach(entry -> converted.add(JGroupsTraceFields.entry(entry, members)));
+        return converted;
     }
 
     /** The term of the last entry. */
@@ -83,7 +109,7 @@ final class JGroupsDisk extends InMemoryLog {
     @Override
     public long append(long index, LogEntries entries) {
         if (isRecording) {
-            persist(disk -> disk.append(index, entries)).log(index, JGroupsTraceFields.entries(entries));
+            persist(disk -> disk.append(index, entries)).log(index, entries(index - 1, entries));
         }
         return super.append(index, entries);
     }
@@ -94,5 +120,48 @@ final class JGroupsDisk extends InMemoryLog {
             persist(disk -> disk.deleteAllEntriesStartingFrom(index)).log(index, List.of());
         }
         super.deleteAllEntriesStartingFrom(index);
+    }
+
+    /** Null after the last entry, as in the library's default log. The log in memory throws once it has been truncated. */
+    @Override
+    public @Nullable LogEntry get(long index) {
+        return index > lastAppended() ? null : super.get(index);
+    }
+
+    @Override
+    public void setSnapshot(ByteBuffer bytes) {
+        if (isRecording) {
+            persist(disk -> disk.setSnapshot(bytes));
+        }
+        super.setSnapshot(bytes);
+    }
+
+    @Override
+    public void truncate(long index) {
+        if (isRecording) {
+            persist(disk -> disk.truncate(index));
+        }
+        super.truncate(index);
+    }
+
+    /**
+     * Leaves one entry and its term, as the library's default log does. The log in memory drops that entry, and puts later
+     * ones at wrong indexes.
+     */
+    @Override
+    public void reinitializeTo(long index, LogEntry entry) {
+        if (isRecording) {
+            persist(disk -> disk.reinitializeTo(index, entry))
+                    .snapshot(index, entry.term())
+                    .log(index + 1, List.of());
+        }
+        Address vote = votedFor();
+        clear();
+        super.votedFor(vote);
+        for (long k = 1; k <= index; k++) {
+            super.append(k, new LogEntries().add(entry));
+        }
+        super.commitIndex(index);
+        super.truncate(index);
     }
 }
