@@ -6,19 +6,22 @@ import com.alipay.sofa.jraft.conf.ConfigurationManager;
 import com.alipay.sofa.jraft.entity.EnumOutter.EntryType;
 import com.alipay.sofa.jraft.entity.LogEntry;
 import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.option.RaftMetaStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.existing.Deeds;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** A server's persistent state, for both of sofa-jraft's stores. Each record is a change, to repeat after a restart. */
+/** A server's persistent state, for all of sofa-jraft's stores. Each record is a change, to repeat after a restart. */
 final class JRaftDisk {
     private static final LogEntryV2CodecFactory CODEC = LogEntryV2CodecFactory.getInstance();
 
@@ -31,14 +34,42 @@ final class JRaftDisk {
     /** Guards the fields below and all calls of {@code did}. */
     private final Object lock;
 
-    private final List<byte[]> entries = new ArrayList<>();
+    private final NavigableMap<Long, byte[]> entries = new TreeMap<>();
+
+    /** The voters from each of these indexes on, also where the log is compacted. */
+    private final NavigableMap<Long, Voters> voters = new TreeMap<>();
+
+    private long firstIndex = 1;
+    private @Nullable SnapshotMeta snapshot = null;
     private long term = 0;
     private PeerId votedFor = PeerId.emptyPeer();
+    private int writes = 0;
 
-    JRaftDisk(List<?> records, Deeds did, Object lock) {
+    JRaftDisk(List<?> records, Voters firstVoters, Deeds did, Object lock) {
         this.did = did;
         this.lock = lock;
+        voters.put(0L, firstVoters);
         records.forEach(record -> ((Write) record).to(this));
+    }
+
+    /** The number of writes since the start. */
+    int writes() {
+        synchronized (lock) {
+            return writes;
+        }
+    }
+
+    Voters votersAt(long index) {
+        synchronized (lock) {
+            return voters.floorEntry(index).getValue();
+        }
+    }
+
+    @Nullable
+    SnapshotMeta snapshot() {
+        synchronized (lock) {
+            return snapshot;
+        }
     }
 
     long term() {
@@ -54,6 +85,7 @@ final class JRaftDisk {
     }
 
     private Deeds.Written wrote(Write write) {
+        writes++;
         write.to(this);
         return did.wrote(write);
     }
@@ -71,44 +103,95 @@ final class JRaftDisk {
         return true;
     }
 
+    /** Like the library's own store, this replaces entries at the same indexes, and keeps later ones. */
     private void append(List<LogEntry> more) {
+        long from = more.get(0).getId().getIndex();
         List<byte[]> encoded = more.stream().map(CODEC.encoder()::encode).toList();
         synchronized (lock) {
-            long from = entries.size() + 1L;
-            wrote(disk -> disk.entries.addAll(encoded))
-                    .log(from, more.stream().map(JRaftDisk::toEntry).toList());
+            List<LogEntry> toEnd = new ArrayList<>(more);
+            entries.tailMap(from + more.size()).keySet().forEach(index -> toEnd.add(entry(index)));
+            List<Entry> described = JRaftTraceMessages.entries(toEnd, votersAt(from - 1));
+            wrote(disk -> {
+                        for (int k = 0; k < encoded.size(); k++) {
+                            disk.entries.put(from + k, encoded.get(k));
+                            Voters next = described.get(k).voters();
+                            if (next != null) {
+                                disk.voters.put(from + k, next);
+                            }
+                        }
+                    })
+                    .log(from, described);
             did.synced();
         }
     }
 
-    private boolean keep(int length) {
+    private boolean keep(long lastIndex) {
         synchronized (lock) {
-            wrote(disk -> disk.entries.subList(length, disk.entries.size()).clear())
-                    .log(length + 1L, List.of());
+            wrote(disk -> {
+                        disk.entries.tailMap(lastIndex, false).clear();
+                        disk.voters.tailMap(lastIndex, false).clear();
+                    })
+                    .log(lastIndex + 1, List.of());
             did.synced();
         }
         return true;
     }
 
+    /** Drops the entries before one index, and lets the log begin at another. A snapshot has replaced them already. */
+    private boolean drop(long before, long newFirstIndex) {
+        synchronized (lock) {
+            wrote(disk -> {
+                disk.entries.headMap(before).clear();
+                disk.firstIndex = newFirstIndex;
+            });
+            did.synced();
+        }
+        return true;
+    }
+
+    /** Stores a snapshot that the server has taken itself. */
+    void save(SnapshotMeta meta) {
+        synchronized (lock) {
+            wrote(disk -> disk.snapshot = meta);
+            did.synced();
+        }
+    }
+
+    /**
+     * Stores a leader's snapshot. If the log lacks its last entry, all entries are void from now on: the node drops
+     * them next, or after a restart.
+     */
+    void install(SnapshotMeta meta) {
+        long index = meta.getLastIncludedIndex();
+        Voters itsVoters = JRaftMembers.voters(
+                JRaftMembers.peers(meta.getPeersList()), JRaftMembers.peers(meta.getOldPeersList()));
+        synchronized (lock) {
+            boolean keepsLog = termAt(index) == meta.getLastIncludedTerm();
+            Deeds.Written written = wrote(disk -> {
+                disk.snapshot = meta;
+                if (!keepsLog) {
+                    disk.voters.tailMap(index).clear();
+                    disk.voters.put(index, itsVoters);
+                }
+            });
+            written.snapshot(index, meta.getLastIncludedTerm()).commitIndex(index);
+            if (!keepsLog) {
+                written.log(index + 1, List.of());
+            }
+            did.synced();
+        }
+    }
+
     private @Nullable LogEntry entry(long index) {
         synchronized (lock) {
-            return index < 1 || index > entries.size() ? null : CODEC.decoder().decode(entries.get((int) index - 1));
+            byte[] encoded = entries.get(index);
+            return encoded == null ? null : CODEC.decoder().decode(encoded);
         }
     }
 
-    private int length() {
-        synchronized (lock) {
-            return entries.size();
-        }
-    }
-
-    /** Converts an entry to the trace format. A new leader's no-op is a configuration entry. */
-    private static Entry toEntry(LogEntry entry) {
-        return new Entry(
-                entry.getId().getTerm(),
-                entry.getType() == EntryType.ENTRY_TYPE_DATA
-                        ? StandardCharsets.UTF_8.decode(entry.getData().slice()).toString()
-                        : Entry.NO_OP);
+    private long termAt(long index) {
+        LogEntry entry = entry(index);
+        return entry == null ? 0 : entry.getId().getTerm();
     }
 
     RaftMetaStorage meta() {
@@ -158,11 +241,14 @@ final class JRaftDisk {
         @Override
         public boolean init(LogStorageOptions options) {
             ConfigurationManager configurations = options.getConfigurationManager();
-            for (int index = 1; index <= length(); index++) {
+            for (long index = getFirstLogIndex(); index <= getLastLogIndex(); index++) {
                 LogEntry entry = entry(index);
                 if (entry != null && entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
+                    Configuration old = entry.getOldPeers() == null
+                            ? new Configuration()
+                            : new Configuration(entry.getOldPeers(), entry.getOldLearners());
                     configurations.add(new ConfigurationEntry(
-                            entry.getId(), new Configuration(entry.getPeers()), new Configuration()));
+                            entry.getId(), new Configuration(entry.getPeers(), entry.getLearners()), old));
                 }
             }
             return true;
@@ -173,12 +259,16 @@ final class JRaftDisk {
 
         @Override
         public long getFirstLogIndex() {
-            return 1;
+            synchronized (lock) {
+                return firstIndex;
+            }
         }
 
         @Override
         public long getLastLogIndex() {
-            return length();
+            synchronized (lock) {
+                return entries.isEmpty() ? 0 : entries.lastKey();
+            }
         }
 
         @Override
@@ -189,8 +279,7 @@ final class JRaftDisk {
         @Override
         @Deprecated
         public long getTerm(long index) {
-            LogEntry entry = entry(index);
-            return entry == null ? 0 : entry.getId().getTerm();
+            return termAt(index);
         }
 
         @Override
@@ -207,17 +296,17 @@ final class JRaftDisk {
 
         @Override
         public boolean truncatePrefix(long firstIndexKept) {
-            throw new UnsupportedOperationException("snapshots are not supported");
+            return drop(firstIndexKept, firstIndexKept);
         }
 
         @Override
         public boolean truncateSuffix(long lastIndexKept) {
-            return keep((int) lastIndexKept);
+            return keep(lastIndexKept);
         }
 
         @Override
         public boolean reset(long nextLogIndex) {
-            throw new UnsupportedOperationException("snapshots are not supported");
+            return drop(Long.MAX_VALUE, nextLogIndex);
         }
     }
 }

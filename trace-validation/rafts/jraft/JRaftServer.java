@@ -2,15 +2,17 @@ package jraft;
 
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.closure.ReadIndexClosure;
+import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.Task;
+import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.InvokeCallback;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.InstallSnapshotRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ReadIndexResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
@@ -20,6 +22,7 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import dev.checkedraft.core.Config;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.existing.RaftServer;
@@ -69,24 +72,20 @@ final class JRaftServer implements RaftServer {
 
     private record Response(PeerId from, Message message, Request to) {}
 
-    private record Outgoing(PeerId to, Request request, MessageFields is) {}
+    private record Outgoing(PeerId to, Request request) {}
 
     /** When the last response arrived from each server. */
     private final Map<String, Long> heard = new HashMap<>();
 
     private long heardLeader = -ELECTION_TIMEOUT;
 
-    /** The timers of the replicators, which are cancelled when the node loses leadership. */
-    private final List<VirtualTime.Due> replicatorTimers = new ArrayList<>();
-
-    private boolean isTransferring = false;
-
+    private final JRaftMachine machine = new JRaftMachine();
     private PeerId self;
-    private List<PeerId> peers;
     private VirtualTime time;
     private JRaftDisk disk;
     private JRaftThreads threads;
     private NodeImpl node;
+    private JRaftMembers members;
 
     /** Guards the fields below and all calls of {@code did}. */
     private final Object lock = new Object();
@@ -95,8 +94,8 @@ final class JRaftServer implements RaftServer {
 
     private final IdentityHashMap<Request, InvokeCallback> pendingCalls = new IdentityHashMap<>();
 
-    /** AppendEntries to send at the end of the step, in a fixed order: several threads create them concurrently. */
-    private final List<Outgoing> appends = new ArrayList<>();
+    /** A leader's requests, to send at the end of the step in a fixed order: several threads create them. */
+    private final List<Outgoing> outgoing = new ArrayList<>();
 
     /** Each reports a read that the node has answered in this step. They run after its state is reported. */
     private final List<Runnable> readAnswers = new ArrayList<>();
@@ -105,9 +104,7 @@ final class JRaftServer implements RaftServer {
     private final Set<String> reads = new HashSet<>();
 
     private @Nullable String lastRead = null;
-    private int calls = 0;
     private int requests;
-    private boolean answered = true;
 
     static JRaftServer starting() {
         JRaftServer server = STARTING.get();
@@ -125,7 +122,7 @@ final class JRaftServer implements RaftServer {
         return peer.isEmpty() ? null : name(peer);
     }
 
-    private static PeerId peer(String name) {
+    static PeerId peer(String name) {
         return new PeerId("127.0.0.1", 21300 + Integer.parseInt(name.substring(1)));
     }
 
@@ -135,25 +132,43 @@ final class JRaftServer implements RaftServer {
 
     @Override
     public List<String> abilities() {
-        return List.of("transfer", "reads", "follower-reads");
+        return List.of("transfer", "reads", "follower-reads", "snapshots", "members", "one-voter", "learners");
     }
 
     @Override
     public void start(Config config, List<String> with, List<?> records, Deeds deeds) {
         did = deeds;
         self = peer(config.id());
-        peers = config.servers().stream().map(JRaftServer::peer).toList();
+        List<PeerId> voters =
+                config.voters().sets().get(0).stream().map(JRaftServer::peer).toList();
+        List<PeerId> mayLearn = with.contains("learners")
+                ? config.servers().stream().map(JRaftServer::peer).toList()
+                : List.of();
+        List<PeerId> learners =
+                mayLearn.stream().filter(peer -> !voters.contains(peer)).toList();
         time = new VirtualTime(Objects.hash(config.seed(), config.id(), records.size()) * 0x9E3779B97F4A7C15L);
-        disk = new JRaftDisk(records, did, lock);
+        disk = new JRaftDisk(records, config.voters(), did, lock);
         requests = 1_000 * records.size();
-        if (peers.size() == 1) {
-            did.stepped(state("Follower", 0)); // It becomes leader during the start.
+        Voters alone = Voters.of(List.of(config.id()));
+        if (disk.votersAt(Long.MAX_VALUE).equals(alone)) {
+            did.stepped(state("Follower", 0, alone)); // It becomes leader during the start.
         }
         STARTING.set(this);
-        threads = new JRaftThreads(self, peers, disk);
+        threads = new JRaftThreads(self, disk, options(config, new Configuration(voters, learners), with));
         STARTING.remove();
         node = threads.node();
-        threads.settle(() -> true);
+        members = new JRaftMembers(node, mayLearn);
+        run(() -> {});
+    }
+
+    private NodeOptions options(Config config, Configuration firstMembers, List<String> with) {
+        NodeOptions options = new NodeOptions();
+        options.setInitialConf(firstMembers);
+        options.setFsm(machine);
+        options.getRaftOptions().setMaxEntriesSize(config.maxEntries());
+        options.setSnapshotUri(with.contains("snapshots") ? "unused" : "");
+        options.setSnapshotIntervalSecs(0);
+        return options;
     }
 
     @Override
@@ -168,19 +183,31 @@ final class JRaftServer implements RaftServer {
     @Override
     public void tick() {
         time.advance(MILLIS_A_TICK);
+        List<PeerId> missing = members.missingLearners();
+        if (node.isLeader() && !missing.isEmpty()) {
+            step(() -> node.addLearners(missing, null));
+        }
     }
 
     @Override
     public void propose(String value) {
         Task task = new Task(ByteBuffer.wrap(value.getBytes(StandardCharsets.UTF_8)), null);
-        step(0, () -> node.apply(task));
+        step(() -> node.apply(task));
     }
 
     @Override
     public void transfer(String to) {
-        isTransferring = true;
-        step(0, () -> node.transferLeadershipTo(peer(to)));
-        isTransferring = false;
+        step(() -> node.transferLeadershipTo(peer(to)));
+    }
+
+    @Override
+    public void changeVoters(Voters next) {
+        step(() -> members.change(next));
+    }
+
+    @Override
+    public void compact() {
+        step(() -> node.snapshot(null));
     }
 
     @Override
@@ -195,7 +222,7 @@ final class JRaftServer implements RaftServer {
                 }
             }
         };
-        step(0, () -> node.readIndex(new byte[0], closure));
+        step(() -> node.readIndex(new byte[0], closure));
     }
 
     /** A follower asks for the index of a read. Such a request is dropped if it arrives again, or at a follower. */
@@ -216,7 +243,7 @@ final class JRaftServer implements RaftServer {
                 }
             }
         };
-        step(0, () -> node.handleReadIndexRequest(message, closure));
+        step(() -> node.handleReadIndexRequest(message, closure));
     }
 
     private void startRead(String name) {
@@ -250,13 +277,14 @@ final class JRaftServer implements RaftServer {
             heardLeader = time.now();
         }
         RpcRequestClosure closure = new RpcRequestClosure(new ResponseContext(response -> answer(request, response)));
-        step(0, () -> {
-            answered = false;
+        step(() -> {
             Message response;
             if (request.message instanceof RequestVoteRequest vote) {
                 response = vote.getPreVote() ? node.handlePreVoteRequest(vote) : node.handleRequestVoteRequest(vote);
             } else if (request.message instanceof AppendEntriesRequest append) {
                 response = node.handleAppendEntriesRequest(append, closure);
+            } else if (request.message instanceof InstallSnapshotRequest snapshot) {
+                response = node.handleInstallSnapshot(snapshot, closure);
             } else {
                 response = node.handleTimeoutNowRequest((TimeoutNowRequest) request.message, closure);
             }
@@ -264,10 +292,6 @@ final class JRaftServer implements RaftServer {
                 closure.sendResponse(response);
             }
         });
-        String read = request.read;
-        if (read != null && request.message instanceof AppendEntriesRequest) {
-            did.read(TraceAction.CONFIRM_READ, read);
-        }
     }
 
     /** Completes a call with its response, or with a failure after the timeout. */
@@ -277,26 +301,20 @@ final class JRaftServer implements RaftServer {
             callback = pendingCalls.remove(request);
         }
         if (callback != null) {
-            step(0, () -> callback.complete(response, failure));
+            step(() -> callback.complete(response, failure));
         }
-    }
-
-    /** Runs the task of an election, vote or step-down timer. */
-    void fire(Runnable task) {
-        step(0, task);
     }
 
     VirtualTime.Due electionTimeout(Runnable task) {
         return time.after(ELECTION_TIMEOUT + time.random((int) ELECTION_TIMEOUT), task);
     }
 
-    /** Schedules a task of a replicator: a heartbeat or a probe, which a thread outside of the queues sends. */
-    VirtualTime.Due schedule(Runnable task) {
-        VirtualTime.Due due = isTransferring
-                ? time.after(ELECTION_TIMEOUT, () -> step(0, task))
-                : time.after(HEARTBEAT, () -> step(1, task));
-        replicatorTimers.add(due);
-        return due;
+    /**
+     * Schedules a task of a leader. It waits an election timeout for a transfer, or for a new voter to catch up. All
+     * other delays are those of heartbeats.
+     */
+    VirtualTime.Due schedule(Runnable task, long delay) {
+        return time.after(delay <= JRaftThreads.ELAPSED_TIMEOUT ? ELECTION_TIMEOUT : HEARTBEAT, () -> step(task));
     }
 
     boolean hearsNoLeader() {
@@ -305,27 +323,20 @@ final class JRaftServer implements RaftServer {
 
     boolean hearsNoMajority() {
         long since = time.now() - 2 * ELECTION_TIMEOUT;
-        long others = heard.values().stream().filter(at -> at > since).count();
-        return 2 * (others + 1) <= peers.size();
+        List<String> alive = new ArrayList<>(List.of(name(self)));
+        heard.forEach((server, at) -> {
+            if (at > since) {
+                alive.add(server);
+            }
+        });
+        return !members.voters().isQuorum(alive);
     }
 
     // Steps -----------------------------------------------------------------------------------------------------------
 
-    private void step(int expectedCalls, Runnable handle) {
-        synchronized (lock) {
-            calls = 0;
-        }
-        handle.run();
-        threads.settle(() -> hasSent(expectedCalls));
-        if (node.getNodeState().compareTo(State.STATE_TRANSFERRING) > 0) {
-            replicatorTimers.forEach(time::cancel);
-            replicatorTimers.clear();
-        }
-        synchronized (lock) {
-            appends.sort(Comparator.comparing(Outgoing::to, Comparator.comparing(JRaftServer::name)));
-            appends.forEach(append -> did.sent(append.request, append.is));
-            appends.clear();
-        }
+    /** Lets the node handle an input, or the task of a timer. */
+    void step(Runnable handle) {
+        run(handle);
         did.stepped(state());
         synchronized (lock) {
             readAnswers.forEach(Runnable::run);
@@ -333,10 +344,15 @@ final class JRaftServer implements RaftServer {
         }
     }
 
-    /** Whether the node has sent its response and the expected calls, which threads outside of the queues may do. */
-    private boolean hasSent(int expectedCalls) {
+    private void run(Runnable handle) {
+        threads.run(handle);
         synchronized (lock) {
-            return answered && calls >= expectedCalls;
+            machine.report(did);
+            outgoing.sort(Comparator.comparing(Outgoing::to, Comparator.comparing(JRaftServer::name)));
+            outgoing.stream()
+                    .filter(sent -> !isOfEarlierTerm(sent.request.message))
+                    .forEach(this::report);
+            outgoing.clear();
         }
     }
 
@@ -346,17 +362,20 @@ final class JRaftServer implements RaftServer {
             case STATE_LEADER, STATE_TRANSFERRING -> "Leader";
             case STATE_CANDIDATE -> "Candidate";
             case STATE_FOLLOWER -> "Follower";
-            default -> throw new IllegalStateException(self + " is " + node.getNodeState(), threads.error());
+            default -> throw new IllegalStateException(self + " is " + node.getNodeState(), machine.error());
         };
-        return state(role, node.getLastCommittedIndex());
+        // A snapshot does not raise the node's own commit index.
+        long commitIndex = Math.max(node.getLastCommittedIndex(), node.getLastAppliedLogIndex());
+        return state(role, commitIndex, members.voters());
     }
 
-    private StateFields state(String role, long commitIndex) {
+    private StateFields state(String role, long commitIndex, Voters voters) {
         return new StateFields()
                 .currentTerm(disk.term())
                 .votedFor(nameOrNull(disk.votedFor()))
                 .role(role)
-                .commitIndex(commitIndex);
+                .commitIndex(commitIndex)
+                .voters(voters);
     }
 
     // Messages --------------------------------------------------------------------------------------------------------
@@ -364,21 +383,32 @@ final class JRaftServer implements RaftServer {
     /** Sends a request of the node. Called by any of its threads. */
     void send(Endpoint to, Message message, InvokeCallback callback) {
         PeerId peer = new PeerId(to, 0);
-        MessageFields is = JRaftTraceMessages.request(message);
         Request request;
         synchronized (lock) {
-            calls++;
             request = new Request(self, copy(message), requests++, lastRead);
             pendingCalls.put(request, callback);
-            if (is == null) {
-                did.sent(request, name(peer));
-            } else if (message instanceof AppendEntriesRequest) {
-                appends.add(new Outgoing(peer, request, is));
+            if (message instanceof RequestVoteRequest) {
+                report(new Outgoing(peer, request));
             } else {
-                did.sent(request, is);
+                outgoing.add(new Outgoing(peer, request));
             }
         }
         time.after(CALL_TIMEOUT, () -> complete(request, null, new TimeoutException("no response")));
+    }
+
+    /** Such a message is lost. Only a leader that has removed itself sends one, and README.md says why it does. */
+    private boolean isOfEarlierTerm(Message message) {
+        return (message instanceof AppendEntriesRequest append && append.getTerm() < disk.term())
+                || (message instanceof InstallSnapshotRequest snapshot && snapshot.getTerm() < disk.term());
+    }
+
+    private void report(Outgoing sent) {
+        MessageFields is = JRaftTraceMessages.request(sent.request.message, disk);
+        if (is == null) {
+            did.sent(sent.request, name(sent.to));
+        } else {
+            did.sent(sent.request, is);
+        }
     }
 
     /** The library reuses the buffer of a request once it has a response, but the request may arrive again later. */
@@ -393,8 +423,12 @@ final class JRaftServer implements RaftServer {
     private void answer(Request request, Message message) {
         Response response = new Response(self, message, request);
         MessageFields is = JRaftTraceMessages.response(request.message, message, name(self), name(request.from));
+        String read = request.read;
         synchronized (lock) {
-            answered = true;
+            // First, or a crash after the response would hide that it confirms the read.
+            if (read != null && request.message instanceof AppendEntriesRequest) {
+                did.read(TraceAction.CONFIRM_READ, read);
+            }
             if (is == null) {
                 did.sent(response, name(request.from));
             } else {

@@ -1,20 +1,19 @@
 package jraft;
 
-import com.alipay.sofa.jraft.Iterator;
 import com.alipay.sofa.jraft.NodeManager;
-import com.alipay.sofa.jraft.conf.Configuration;
 import com.alipay.sofa.jraft.core.DefaultJRaftServiceFactory;
 import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.core.StateMachineAdapter;
 import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.error.RaftException;
 import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.option.RaftOptions;
+import com.alipay.sofa.jraft.rpc.RpcUtils;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
+import com.alipay.sofa.jraft.storage.SnapshotStorage;
 import com.alipay.sofa.jraft.util.ThreadPoolsFactory;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.Metric;
+import java.lang.reflect.Field;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -25,20 +24,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import org.checkerframework.checker.nullness.qual.Nullable;
+import java.util.stream.Stream;
 
 /**
  * A sofa-jraft node and its threads. The node's metrics show the length of its queues, which makes it possible to
  * wait until all threads are idle.
  */
 final class JRaftThreads {
-    /** The node's queues, in the order in which work passes through them. */
-    private static final List<String> QUEUES = List.of("node-impl", "log-manager", "fsm-caller", "read-only-service");
+    /**
+     * The election timeout that the node is given. It compares this with the machine's clock. A negative timeout has
+     * always elapsed, so that virtual time decides.
+     */
+    static final int ELAPSED_TIMEOUT = -1_000_000;
+
+    /**
+     * The node's queues, in the order in which work passes through them. When a change of voters is applied, the node
+     * may append the next one.
+     */
+    private static final List<String> QUEUES =
+            List.of("node-impl", "log-manager", "fsm-caller", "read-only-service", "log-manager");
 
     /** After this time, the node is assumed to be stuck. */
     private static final long LIMIT_NANOS = 60_000_000_000L;
 
-    /** Replaces sofa-jraft's thread pool. The thread that calls {@link #settle} runs its tasks. */
+    /** Replaces sofa-jraft's thread pool. The thread that calls {@link #run} runs its tasks. */
     static final class Pool extends ThreadPoolExecutor {
         private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
 
@@ -61,44 +70,59 @@ final class JRaftThreads {
     /** Numbers the groups: each node needs its own, since sofa-jraft has one pool for each group. */
     private static final AtomicInteger GROUPS = new AtomicInteger();
 
+    /** The pool of the node for which the current thread works. A node's own threads inherit it. */
+    private static final ThreadLocal<Pool> CURRENT = new InheritableThreadLocal<>();
+
+    static {
+        redirect(RpcUtils.class, "RPC_CLOSURE_EXECUTOR");
+        Stream.of(ThreadPoolsFactory.class.getDeclaredClasses())
+                .filter(holder -> holder.getSimpleName().endsWith("Holder"))
+                .forEach(holder -> redirect(holder, "INSTANCE"));
+    }
+
     private final Pool pool = new Pool();
     private final JRaftDisk disk;
     private final NodeImpl node;
     private final List<BooleanSupplier> queues;
-    private volatile @Nullable RaftException error = null;
 
-    JRaftThreads(PeerId self, List<PeerId> peers, JRaftDisk disk) {
+    JRaftThreads(PeerId self, JRaftDisk disk, NodeOptions options) {
+        CURRENT.set(pool);
         String group = "group" + GROUPS.incrementAndGet();
         ThreadPoolsFactory.registerThreadPool(group, pool);
         this.disk = disk;
         node = new NodeImpl(group, self);
         NodeManager.getInstance().addAddress(self.getEndpoint());
-        if (!node.init(options(peers))) {
+        replaceClockAndStores(options);
+        if (!node.init(options)) {
             throw new IllegalStateException(self + " failed to start");
         }
         queues = QUEUES.stream().map(this::isEmpty).toList();
+    }
+
+    /** All nodes share some pools that have no setting. Without threads, these reject each task to the node's own. */
+    private static void redirect(Class<?> owner, String name) {
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            ThreadPoolExecutor shared = (ThreadPoolExecutor) field.get(null);
+            shared.setThreadFactory(task -> null);
+            shared.setRejectedExecutionHandler((task, ignored) -> CURRENT.get().execute(task));
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("this version of sofa-jraft has no pool " + name + " in " + owner, e);
+        }
     }
 
     NodeImpl node() {
         return node;
     }
 
-    /** The error that stopped the node; null if none did. */
-    @Nullable
-    RaftException error() {
-        return error;
-    }
-
-    private NodeOptions options(List<PeerId> peers) {
-        RaftOptions raft = new RaftOptions();
+    private void replaceClockAndStores(NodeOptions options) {
+        RaftOptions raft = options.getRaftOptions();
         raft.setDisruptorBufferSize(256);
-        NodeOptions options = new NodeOptions();
-        options.setRaftOptions(raft);
-        // The node compares this with the machine's clock. A negative timeout has always elapsed, so that virtual time
-        // decides.
-        options.setElectionTimeoutMs(-100);
+        // This is also the period of a thread that answers reads by the machine's clock.
+        raft.setMaxElectionDelayMs(Integer.MAX_VALUE);
+        options.setElectionTimeoutMs(ELAPSED_TIMEOUT);
         options.setEnableMetrics(true);
-        options.setInitialConf(new Configuration(peers));
         options.setServiceFactory(new DefaultJRaftServiceFactory() {
             @Override
             public LogStorage createLogStorage(String uri, RaftOptions ignored) {
@@ -109,21 +133,12 @@ final class JRaftThreads {
             public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions ignored) {
                 return disk.meta();
             }
-        });
-        options.setFsm(new StateMachineAdapter() {
-            @Override
-            public void onApply(Iterator entries) {
-                while (entries.hasNext()) {
-                    entries.next();
-                }
-            }
 
-            @Override
-            public void onError(RaftException e) {
-                error = e;
+            @SuppressWarnings("MissingOverride") // it must compile with 1.3.14, which has other parameters
+            public SnapshotStorage createSnapshotStorage(NodeOptions ignored) {
+                return new JRaftSnapshots(disk);
             }
         });
-        return options;
     }
 
     private BooleanSupplier isEmpty(String queue) {
@@ -137,23 +152,30 @@ final class JRaftThreads {
         return ((Number) ((Gauge<?>) metric).getValue()).longValue();
     }
 
-    /** Waits until all threads of the node are idle, and this condition holds. */
-    void settle(BooleanSupplier condition) {
-        long limit = System.nanoTime() + LIMIT_NANOS;
-        // In this order, because each of these only receives work from those before it.
-        while (!condition.getAsBoolean()
-                || !queues.stream().allMatch(BooleanSupplier::getAsBoolean)
-                || !pool.waiting.isEmpty()) {
-            pool.runAll();
-            LockSupport.parkNanos(20_000);
-            if (System.nanoTime() > limit) {
-                throw new IllegalStateException(node + " does not become idle");
+    /** Gives the node an input, and then runs the tasks of its pool one by one, until all its threads are idle. */
+    void run(Runnable input) {
+        CURRENT.set(pool);
+        for (Runnable task = input; task != null; task = pool.waiting.poll()) {
+            task.run();
+            long limit = System.nanoTime() + LIMIT_NANOS;
+            while (!isIdle()) {
+                LockSupport.parkNanos(20_000);
+                if (System.nanoTime() > limit) {
+                    throw new IllegalStateException(node + " does not become idle");
+                }
             }
         }
     }
 
+    /** Work only returns to a queue that was already checked after it has written to the disk. */
+    private boolean isIdle() {
+        int writes = disk.writes();
+        return queues.stream().allMatch(BooleanSupplier::getAsBoolean) && disk.writes() == writes;
+    }
+
     /** Stops all threads. */
     void stop() {
+        CURRENT.set(pool);
         node.shutdown();
         pool.runAll();
     }

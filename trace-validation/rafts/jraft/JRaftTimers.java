@@ -82,7 +82,7 @@ public final class JRaftTimers implements RaftTimerFactory {
         private void fire() {
             if (timer.condition.getAsBoolean()) {
                 expired = true;
-                timer.server.fire(this::run);
+                timer.server.step(this::run);
             } else {
                 due = timer.server.electionTimeout(this::fire);
             }
@@ -126,7 +126,7 @@ public final class JRaftTimers implements RaftTimerFactory {
     private record VirtualScheduler(JRaftServer server) implements Scheduler {
         @Override
         public ScheduledFuture<?> schedule(Runnable command, long delay, TimeUnit unit) {
-            return new Scheduled(server.time(), server.schedule(command));
+            return new Scheduled(server.time(), server.schedule(command, unit.toMillis(delay)));
         }
 
         @Override

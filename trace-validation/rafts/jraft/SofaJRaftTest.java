@@ -4,23 +4,34 @@ import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
+import dev.checkedraft.port.Extra;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** sofa-jraft 1.4.1 under the schedules of {@code raft conform}. */
+/** sofa-jraft 1.4.1 under the schedules of {@code raft conform}. README.md explains each bug. */
 class SofaJRaftTest {
+    private static final ConformOptions RUNS =
+            ConformOptions.DEFAULT.withRuns(Integer.getInteger("raft.jraft-runs", 50), 200);
+
     @Test
     @Tag("rafts") // random runs
-    void runsAreAccepted() {
-        Conformance.drive(
-                        JRaftServer::new,
-                        ConformOptions.DEFAULT.withRuns(Integer.getInteger("raft.jraft-runs", 10), 200))
-                .mustConform();
+    void runsOfFixedServersConform() {
+        Set<Extra> extras = Set.of(Extra.TRANSFER, Extra.READS, Extra.SNAPSHOTS);
+        Conformance.drive(JRaftServer::new, RUNS.withExtras(extras)).mustConform();
+    }
+
+    @Test
+    @Tag("rafts") // random runs
+    void runsWithChangesOfMembersConform() {
+        // With reads, the runs find that too few servers confirm them.
+        Set<Extra> extras = Set.of(Extra.MEMBERS, Extra.TRANSFER, Extra.SNAPSHOTS);
+        Conformance.drive(JRaftServer::new, RUNS.withExtras(extras)).mustConform();
     }
 
     static List<Path> schedules() throws IOException {
