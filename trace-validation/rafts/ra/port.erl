@@ -51,8 +51,10 @@ log([{From, _, _} | _] = Es) -> #{from => From, entries => entries(Es)}.
 entries(Es) -> [entry(C, #{term => T}) || {_, T, C} <- Es].
 entry({'$usr', _, V, _}, E) -> E#{value => V};
 entry({noop, _, _}, E) -> E#{value => <<>>};
-entry({'$ra_cluster_change', _, Cluster, _}, E) -> E#{voters => [names(Cluster)]}.
-names(Cluster) -> lists:sort([name(P) || P <- maps:keys(Cluster)]).
+entry({'$ra_cluster_change', _, Cluster, _}, E) -> E#{voters => [voters(Cluster)]}.
+voters(Cluster) -> lists:sort([name(Id) || Id := Peer <- Cluster, votes(Peer)]).
+votes(#{voter_status := #{membership := Membership}}) -> Membership =:= voter;
+votes(_) -> true.
 
 %% The state machine, and Ra's log messages
 
@@ -65,22 +67,24 @@ log(_, _, _, _) -> ok.
 input(#{<<"start">> := #{<<"disk">> := Disk} = Start}, _) ->
     #{<<"id">> := Name, <<"servers">> := Names, <<"seed">> := Seed, <<"minElectionTimeout">> := Min, <<"maxElectionTimeout">> := Max,
       <<"heartbeatInterval">> := Beat, <<"maxEntries">> := Batch, <<"voters">> := [Voters]} = Start,
+    Learners = lists:member(<<"learners">>, maps:get(<<"with">>, Start, [])),
     Records = [unpack(R) || R <- Disk],
     put(disk, Records), put(did, []), put(wal, []),
     Boot = 1 + length([b || boot <- Records]),
     write(boot), did(#{sync => true}),
-    Ra = ra_server:recover(ra_server:init(#{id => id(Name), uid => Name, cluster_name => c, initial_members => [id(N) || N <- Voters],
+    Ra = ra_server:recover(ra_server:init(#{id => id(Name), uid => Name, cluster_name => c, initial_members => first_members(Learners, Names, Voters),
                                             max_append_entries_rpc_batch_size => Batch,
                                             log_init_args => #{}, machine => {module, port, #{}},
                                             system_config => #{names => #{log_meta => meta}}})),
     S = #{ra => Ra, fsm => recovered, me => id(Name), others => [id(N) || N <- Names, N =/= Name], boot => Boot, heard => #{}, gone => none, now => 0,
           min => Min, max => Max, beat => Beat, timer => none, voters => [binary_to_atom(V) || V <- Voters], rand => rand:seed_s(exsss, {Seed, erlang:phash2(Name), Boot}),
-          senders => #{}, spawned => 0, retries => #{},
+          learners => Learners, senders => #{}, spawned => 0, retries => #{},
           chunk => if Seed rem 7 >= 5 -> 128; true -> 1000000 end, worker => if Seed rem 11 >= 8 -> 0.3; true -> 1.0 end,
           sync => case Seed rem 3 of 0 -> 0.7; 1 -> 0.2; 2 -> 0.05 end},
     answer(enter(follower, S));
 input(#{<<"start">> := _}, _) ->
-    {#{protocol => 3, reuse => true, many => true, with => [members, transfer, reads, snapshots], votersTakeEffect => appended, links => ordered}, none};
+    {#{protocol => 3, reuse => true, many => true, with => [members, learners, 'one-voter', transfer, reads, snapshots],
+       votersTakeEffect => appended, links => ordered}, none};
 input(In, S) ->
     put(did, []), put(wal, maps:get(wal, S)),
     Next = case In of
@@ -106,12 +110,22 @@ state(#{ra := #{current_term := T, voted_for := Vote, last_applied := C, cluster
     Role = case {leads(S), Fsm} of {true, _} -> 'Leader'; {_, candidate} -> 'Candidate'; _ -> 'Follower' end,
     Matches = #{name(P) => I || P := #{match_index := I} <- Cluster, P =/= Me, Role =:= 'Leader'},
     #{currentTerm => T, votedFor => name(Vote), role => Role, commitIndex => C, matchIndex => maps:merge(#{name(P) => 0 || P <- Others}, Matches),
-      voters => [case {CI, Role} of {0, 'Follower'} -> Voters; _ -> names(Cluster) end]}.
+      voters => [case {CI, Role} of {0, 'Follower'} -> Voters; _ -> voters(Cluster) end]}.
 
-%% Ra adds or removes one member at a time
-change(To, #{fsm := leader, ra := #{cluster := Cluster}} = S) ->
-    Now = names(Cluster),
+%% Ra's users name only the first voters, and add other members later. Here these are in the cluster from the start, as in a snapshot.
+first_members(false, _, Voters) -> [id(N) || N <- Voters];
+first_members(true, Names, Voters) ->
+    maps:merge(#{id(N) => #{voter_status => #{membership => non_voter, uid => N}} || N <- Names}, #{id(N) => #{} || N <- Voters}).
+
+%% What ra:add_member/2 sends. For a server that is a member already, it changes whether that votes.
+join(Name, Membership) -> {'$ra_join', #{ts => 0}, #{id => id(Name), uid => Name, membership => Membership}, noreply}.
+
+%% Ra changes one member at a time
+change(To, #{fsm := leader, ra := #{cluster := Cluster}, learners := Learners} = S) ->
+    Now = voters(Cluster),
     Command = case {To -- Now, Now -- To} of
+                  {[N | _], _} when Learners -> join(atom_to_binary(N), voter);
+                  {[], [N | _]} when Learners -> join(atom_to_binary(N), non_voter);
                   {[N | _], _} -> {'$ra_join', #{ts => 0}, id(atom_to_binary(N)), noreply};
                   {[], [N | _]} -> {'$ra_leave', #{ts => 0}, id(atom_to_binary(N)), noreply};
                   _ -> none

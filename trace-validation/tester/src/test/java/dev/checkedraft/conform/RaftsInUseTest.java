@@ -207,7 +207,15 @@ class RaftsInUseTest {
             String into = folder.toString();
             build(RAFTS.resolve("ra"), Map.of(), prefix + "/bin/erlc", "-I", into, "-o", into, module + ".erl");
         }
-        for (String name : List.of("voters", "removed", "unwritten", "late-written", "transfer", "loop")) {
+        for (String name : List.of(
+                "voters",
+                "removed",
+                "learner-vote",
+                "learner-leads",
+                "unwritten",
+                "late-written",
+                "transfer",
+                "loop")) {
             Path schedule = RAFTS.resolve("ra/" + name + ".schedule");
             ConformReport report = replay(
                     schedule, erl, "-noshell", "-noinput", "-pz", ra, "-pa", folder.toString(), "-s", "port", "main");
