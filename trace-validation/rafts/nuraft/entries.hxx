@@ -44,9 +44,10 @@ inline Entry decode(const std::string& hex) { return log_entry::deserialize(*fro
 
 inline Entry copy_of(const Entry& entry) { return log_entry::deserialize(*entry->serialize()); }
 
-inline std::set<int> ids_of(cluster_config& config) {
+inline std::set<int> voters_of(cluster_config& config) {
     std::set<int> ids;
-    for (auto& server : config.get_servers()) ids.insert(server->get_id());
+    for (auto& server : config.get_servers())
+        if (!server->is_learner()) ids.insert(server->get_id());
     return ids;
 }
 
@@ -58,7 +59,7 @@ inline std::set<int> ids_of(const json& names) {
 
 inline json describe(cluster_config& config) {
     json names = json::array();
-    for (int id : ids_of(config)) names.push_back(name_of(id));
+    for (int id : voters_of(config)) names.push_back(name_of(id));
     return json::array({names});
 }
 

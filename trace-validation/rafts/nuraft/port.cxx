@@ -68,7 +68,10 @@ struct Raft : raft_server {
     using raft_server::raft_server;
 };
 
-static bool has(const json& list, const char* word) { return std::count(list.begin(), list.end(), word); }
+static bool uses(const json& start, const char* feature) {
+    json with = start.value("with", json::array());
+    return std::count(with.begin(), with.end(), feature);
+}
 
 static raft_params parameters(const json& start) {
     raft_params params;
@@ -84,18 +87,19 @@ static raft_params parameters(const json& start) {
 
 struct Server {
     long now_ms = 0, seed;
-    bool members;
+    bool members, learners;
     ptr<StateManager> storage;
     ptr<Transport> transport = cs_new<Transport>();
     ptr<Timers> timers = cs_new<Timers>();
     Background background;
     ptr<Raft> raft;
 
-    explicit Server(const json& start) : members(has(start.value("with", json::array()), "members")) {
+    explicit Server(const json& start) : members(uses(start, "members")), learners(uses(start, "learners")) {
         int id = id_of(start["id"]);
         clock_ms = 0;
         clock_seed = seed = std::hash<std::string>()(start["seed"].dump() + name_of(id)) % 1000000000;
-        storage = cs_new<StateManager>(id, ids_of(start.contains("voters") ? start["voters"][0] : start["servers"]), start["disk"]);
+        std::set<int> voters = ids_of(start.contains("voters") ? start["voters"][0] : start["servers"]);
+        storage = cs_new<StateManager>(id, voters, learners ? ids_of(start["servers"]) : voters, start["disk"]);
         transport->timeout = start["maxElectionTimeout"];
 
         raft_server::init_options options;
@@ -181,13 +185,13 @@ struct Server {
         });
     }
 
-    // NuRaft adds or removes one server at a time.
+    // NuRaft adds, removes, promotes or demotes one server at a time.
     void change_voters(const std::set<int>& wanted) {
-        std::set<int> current = ids_of(*raft->get_config());
+        std::set<int> current = voters_of(*raft->get_config());
         for (int id : wanted)
-            if (!current.count(id)) return void(raft->add_srv(srv_config(id, name_of(id))));
+            if (!current.count(id)) return void(learners ? raft->flip_learner_flag(id, false) : raft->add_srv(srv_config(id, name_of(id))));
         for (int id : current)
-            if (!wanted.count(id)) return void(raft->remove_srv(id));
+            if (!wanted.count(id)) return void(learners ? raft->flip_learner_flag(id, true) : raft->remove_srv(id));
     }
 };
 
@@ -202,7 +206,7 @@ int main() {
     for (std::string line; std::getline(std::cin, line);) {
         json input = json::parse(line);
         if (input.contains("start") && !input["start"].contains("disk")) {
-            std::cout << R"({"protocol":3,"reuse":true,"many":true,"with":["transfer","snapshots","members"],)"
+            std::cout << R"({"protocol":3,"reuse":true,"many":true,"with":["transfer","snapshots","members","learners","one-voter"],)"
                       << R"("votersTakeEffect":"committed"})" << std::endl;
             continue;
         }

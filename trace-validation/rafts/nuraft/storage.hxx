@@ -101,12 +101,13 @@ struct Log : log_store {
 // Stores the term, the vote and the committed configuration.
 struct StateManager : state_mgr {
     int id;
-    std::set<int> first_voters;
+    std::set<int> first_voters, first_members;  // the other members are learners
     ptr<Log> log = cs_new<Log>();
     std::string state, config;  // as last saved
     bool in_election = false;   // NuRaft is also a candidate while it only asks for PreVotes
 
-    StateManager(int id, const std::set<int>& first_voters, const json& disk) : id(id), first_voters(first_voters) {
+    StateManager(int id, const std::set<int>& first_voters, const std::set<int>& first_members, const json& disk)
+        : id(id), first_voters(first_voters), first_members(first_members) {
         for (auto& record : disk) {
             state = record.value("state", state);
             config = record.value("config", config);
@@ -114,13 +115,16 @@ struct StateManager : state_mgr {
         }
     }
 
-    bool waits_for_invitation() const { return config.empty() && !first_voters.count(id); }
+    bool waits_for_invitation() const { return config.empty() && !first_members.count(id); }
 
     ptr<cluster_config> load_config() override {
         if (!config.empty()) return cluster_config::deserialize(*from_hex(config));
         auto first = cs_new<cluster_config>();
-        for (int voter : waits_for_invitation() ? std::set<int>{id} : first_voters)
-            first->get_servers().push_back(cs_new<srv_config>(voter, name_of(voter)));
+        for (int member : waits_for_invitation() ? std::set<int>{id} : first_members) {
+            auto server = cs_new<srv_config>(member, name_of(member));
+            server->set_learner(first_members.count(member) && !first_voters.count(member));
+            first->get_servers().push_back(server);
+        }
         return first;
     }
 
