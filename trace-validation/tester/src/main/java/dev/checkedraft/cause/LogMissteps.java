@@ -2,9 +2,12 @@ package dev.checkedraft.cause;
 
 import dev.checkedraft.core.Entry;
 import dev.checkedraft.port.PortText;
+import dev.checkedraft.schedule.NodeIds;
 import dev.checkedraft.trace.ReportedMessage;
 import dev.checkedraft.trace.TraceMessage;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,8 +19,12 @@ final class LogMissteps {
     private static final String KEEPS =
             "A follower removes entries only from the first that conflicts with the leader's (5.3).";
 
-    /** How far others rely on a server's log, since an event. */
-    private record Relied(long index, Event since, String how) {}
+    /**
+     * How far others rely on a server's log, since an event.
+     *
+     * @param needsDisk false if a crash may take the entries, because other servers keep them
+     */
+    private record Relied(long index, Event since, String how, boolean needsDisk) {}
 
     private final Past past;
     private final Misstep.Sink found;
@@ -46,16 +53,31 @@ final class LogMissteps {
             if (message.kind() == TraceMessage.APPEND_ENTRIES && !event.crashes()) {
                 sends(event, message);
             } else if (message.kind() == TraceMessage.APPEND_ENTRIES_RESPONSE && message.accepts()) {
-                rely(event, Math.min(message.matchIndex(), event.log.last()), "acknowledged");
+                rely(new Relied(Math.min(message.matchIndex(), event.log.last()), event, "acknowledged", true));
             }
         }
-        rely(event, Math.min(event.commit, event.log.last()), "committed");
+        long committed = Math.min(event.commit, event.log.last());
+        if (committed > Math.min(event.commitBefore, event.logBefore.last()) || event.restarts() || event.step() == 0) {
+            rely(new Relied(committed, event, "committed", countsOwnDisk(event, committed)));
+        }
     }
 
-    private void rely(Event event, long index, String how) {
-        List<Relied> all = relied.computeIfAbsent(event.node, first -> new ArrayList<>());
-        if (index > (all.isEmpty() ? 0 : all.get(all.size() - 1).index)) {
-            all.add(new Relied(index, event, how));
+    /** A server may commit what its own disk lacks, if a leader tells it to, or if the others are a quorum that has it. */
+    private boolean countsOwnDisk(Event event, long index) {
+        List<String> others = relied.entrySet().stream()
+                .filter(of ->
+                        of.getKey() != event.node && of.getValue().stream().anyMatch(each -> each.index >= index))
+                .map(of -> NodeIds.name(of.getKey()))
+                .toList();
+        return event.fromLeader() == null && !Past.isQuorum(event, others);
+    }
+
+    private void rely(Relied next) {
+        List<Relied> all = relied.computeIfAbsent(next.since.node, first -> new ArrayList<>());
+        boolean isKnown =
+                all.stream().anyMatch(each -> each.index >= next.index && (each.needsDisk || !next.needsDisk));
+        if (next.index > 0 && !isKnown) {
+            all.add(next);
         }
     }
 
@@ -209,12 +231,14 @@ final class LogMissteps {
             return;
         }
         all.removeAll(broken);
-        rely(broken.get(0).since, first - 1, broken.get(0).how);
+        broken.forEach(promised -> rely(new Relied(gone - 1, promised.since, promised.how, promised.needsDisk)));
         if (event.crashes()) {
             // The crash only shows the mistake. The first promise that covers the lost index has made it.
-            broken.forEach(promised -> found.add(Topic.LOG, beforeSync(promised, event, gone)));
+            broken.stream()
+                    .filter(Relied::needsDisk)
+                    .forEach(promised -> found.add(Topic.LOG, beforeSync(promised, event, gone)));
         } else {
-            removes(event, first, broken.get(broken.size() - 1));
+            removes(event, first, Collections.max(broken, Comparator.comparingLong(Relied::index)));
         }
     }
 

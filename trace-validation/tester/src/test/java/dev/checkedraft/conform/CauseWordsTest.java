@@ -10,9 +10,9 @@ import dev.checkedraft.port.Pipe;
 import dev.checkedraft.port.ProtocolException;
 import dev.checkedraft.safety.rules.Grade;
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.text.TextInput;
 import dev.checkedraft.words.CaseFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -36,8 +36,8 @@ class CauseWordsTest {
     @MethodSource("titles")
     void namesTheCause(String title) throws IOException, InterruptedException, ProtocolException {
         CaseFile cases = CaseFile.ofTester("causes");
-        ConformReport report = title.endsWith(".transcript")
-                ? ofTranscript(Files.readString(PortingKit.MODULE.resolve(title)))
+        ConformReport report = title.contains(".transcript")
+                ? ofTranscript(TextInput.read(PortingKit.MODULE.resolve(title), 1 << 20))
                 : ofPlantedBug(title, String.join("\n", cases.input(title)).replace("; ", "\n"));
         assertTrue(report.grade().isAtLeast(Grade.UNSAFE), report::text);
         String words = report.details().stream()
