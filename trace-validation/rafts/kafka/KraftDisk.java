@@ -1,6 +1,7 @@
 package org.apache.kafka.raft;
 
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.trace.StateFields;
 import java.nio.ByteBuffer;
@@ -8,19 +9,28 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.raft.KraftServer.StringSerde;
 import org.apache.kafka.server.common.KRaftVersion;
+import org.apache.kafka.server.common.OffsetAndEpoch;
+import org.apache.kafka.snapshot.MockRawSnapshotWriter;
+import org.apache.kafka.snapshot.RawSnapshotWriter;
+import org.apache.kafka.snapshot.RecordsSnapshotWriter;
+import org.apache.kafka.snapshot.SnapshotWriter;
+import org.apache.kafka.snapshot.Snapshots;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A voter's persistent state: the library's own log in memory, and the quorum state. Each record of the log is an
+ * A server's persistent state: the library's own log in memory, and the quorum state. Each record of the log is an
  * entry, whose index is the offset plus 1. Each record of the simulated disk is a change, to repeat after a restart.
  */
 final class KraftDisk extends MockLog implements QuorumStateStore {
@@ -32,18 +42,22 @@ final class KraftDisk extends MockLog implements QuorumStateStore {
     private final Deeds did;
     private @Nullable ElectionState election = null;
 
+    /** The whole log, also the entries that a snapshot has replaced. */
     final List<Entry> entries = new ArrayList<>();
 
-    KraftDisk(String name, List<?> records, Deeds did) {
+    /** The entries that the snapshot in the current message stands for. */
+    List<Entry> arriving = List.of();
+
+    /** @param firstVoters those with which the disk was formatted; empty if it has none */
+    KraftDisk(String name, List<String> firstVoters, List<?> records, Deeds did) {
         super(new TopicPartition("__cluster_metadata", 0), new Uuid(7, 7), new LogContext());
         this.name = name;
         this.did = did;
+        if (!firstVoters.isEmpty()) {
+            format(firstVoters);
+        }
         records.forEach(record -> ((Write) record).to(this));
         super.flush(true);
-    }
-
-    static String name(int id) {
-        return "n" + id;
     }
 
     /** Converts records to entries of the trace format. */
@@ -51,13 +65,27 @@ final class KraftDisk extends MockLog implements QuorumStateStore {
         List<Entry> read = new ArrayList<>();
         for (RecordBatch batch : records.batches()) {
             for (Record record : batch) {
-                String value = batch.isControlBatch()
-                        ? Entry.NO_OP
-                        : StandardCharsets.UTF_8.decode(record.value()).toString();
-                read.add(new Entry(batch.partitionLeaderEpoch(), value));
+                read.add(entry(batch, record));
             }
         }
         return read;
+    }
+
+    private static Entry entry(RecordBatch batch, Record record) {
+        int term = batch.partitionLeaderEpoch();
+        if (!batch.isControlBatch()) {
+            return new Entry(term, StandardCharsets.UTF_8.decode(record.value()).toString());
+        }
+        // A change has a batch of its own. The first leader also writes the unchanged voters, with other records.
+        return batch.baseOffset() == batch.lastOffset()
+                        && ControlRecord.of(record.key(), record.value()).message() instanceof VotersRecord voters
+                ? Entry.of(term, KraftVoters.voters(voters))
+                : new Entry(term, Entry.NO_OP);
+    }
+
+    /** The last voters in the log, or else the first ones. */
+    Voters voters(Voters first) {
+        return entries.stream().map(Entry::voters).filter(Objects::nonNull).reduce(first, (earlier, later) -> later);
     }
 
     long termAt(long index) {
@@ -67,9 +95,9 @@ final class KraftDisk extends MockLog implements QuorumStateStore {
     /** Returns the vote. A leader does not store its vote for itself, so it follows from the leader's id. */
     @Nullable
     String vote(int leader, Optional<ReplicaKey> voted) {
-        return leader >= 0 && name(leader).equals(name)
+        return leader >= 0 && KraftVoters.name(leader).equals(name)
                 ? name
-                : voted.map(key -> name(key.id())).orElse(null);
+                : voted.map(key -> KraftVoters.name(key.id())).orElse(null);
     }
 
     // Log -------------------------------------------------------------------------------------------------------------
@@ -122,6 +150,71 @@ final class KraftDisk extends MockLog implements QuorumStateStore {
         did.synced();
     }
 
+    // Snapshots -------------------------------------------------------------------------------------------------------
+
+    /** Stores the first voters in a snapshot of no entries, as Kafka's tool does that formats a disk. */
+    private void format(List<String> voters) {
+        try (SnapshotWriter<String> writer = new RecordsSnapshotWriter.Builder()
+                .setRawSnapshotWriter(super.createNewSnapshotUnchecked(Snapshots.BOOTSTRAP_SNAPSHOT_ID)
+                        .orElseThrow())
+                .setKraftVersion(KRaftVersion.KRAFT_VERSION_1)
+                .setVoterSet(Optional.of(KraftVoters.voterSet(voters)))
+                .build(new StringSerde())) {
+            writer.freeze();
+        }
+    }
+
+    @Override
+    public Optional<RawSnapshotWriter> createNewSnapshotUnchecked(OffsetAndEpoch id) {
+        return readSnapshot(id).isPresent()
+                ? Optional.empty()
+                : Optional.of(
+                        new MockRawSnapshotWriter(id, bytes -> onComplete(id, MemoryRecords.readableRecords(bytes))));
+    }
+
+    /** A snapshot is durable once it is complete. If it is beyond the log, the client or a restart discards the log. */
+    private void onComplete(OffsetAndEpoch id, MemoryRecords snapshot) {
+        boolean isBeyondLog = id.compareTo(new OffsetAndEpoch(entries.size(), lastFetchedEpoch())) > 0;
+        List<Entry> log = List.copyOf(isBeyondLog ? arriving : entries);
+        storeSnapshot(id, snapshot, log);
+        Deeds.Written written = did.wrote((Write) disk -> {
+            disk.storeSnapshot(id, snapshot, log);
+            if (isBeyondLog) {
+                disk.truncateToLatestSnapshot();
+            }
+        });
+        if (isBeyondLog) {
+            written.snapshot(id.offset(), id.epoch()).log(id.offset() + 1, List.of());
+        }
+        did.synced();
+    }
+
+    private void storeSnapshot(OffsetAndEpoch id, MemoryRecords snapshot, List<Entry> log) {
+        if (id.offset() > endOffset().offset()) {
+            // A log in memory without records must forget its last epoch, or it takes the snapshot for its own.
+            super.truncateTo(endOffset().offset());
+        }
+        try (RawSnapshotWriter writer = super.createNewSnapshotUnchecked(id).orElseThrow()) {
+            writer.append(snapshot);
+            writer.freeze();
+        }
+        entries.clear();
+        entries.addAll(log);
+    }
+
+    @Override
+    public boolean deleteBeforeSnapshot(OffsetAndEpoch id) {
+        did.wrote((Write) disk -> disk.restoreStart(id));
+        did.synced();
+        return super.deleteBeforeSnapshot(id);
+    }
+
+    /** After a restart, the high watermark is at the start of the log. */
+    private void restoreStart(OffsetAndEpoch id) {
+        updateHighWatermark(new LogOffsetMetadata(id.offset()));
+        super.deleteBeforeSnapshot(id);
+    }
+
     // Quorum state ----------------------------------------------------------------------------------------------------
 
     @Override
@@ -138,14 +231,14 @@ final class KraftDisk extends MockLog implements QuorumStateStore {
         did.synced();
     }
 
-    /** The state with which a voter restarts. */
+    /** The state with which a server restarts. */
     StateFields state() {
         ElectionState stored = election;
         return new StateFields()
                 .currentTerm(stored == null ? 0 : stored.epoch())
                 .votedFor(stored == null ? null : vote(stored.leaderIdOrSentinel(), stored.optionalVotedKey()))
                 .role("Follower")
-                .commitIndex(0);
+                .commitIndex(highWatermark().offset());
     }
 
     @Override

@@ -1,11 +1,14 @@
 package org.apache.kafka.raft;
 
+import dev.checkedraft.core.Entry;
 import dev.checkedraft.emit.MessageFields;
 import java.util.List;
 import org.apache.kafka.common.message.BeginQuorumEpochRequestData;
 import org.apache.kafka.common.message.BeginQuorumEpochResponseData;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchSnapshotResponseData;
+import org.apache.kafka.common.message.FetchSnapshotResponseData.PartitionSnapshot;
 import org.apache.kafka.common.message.VoteRequestData;
 import org.apache.kafka.common.message.VoteResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -57,7 +60,32 @@ final class KraftMessages {
                 && !data.responses().isEmpty()) {
             FetchResponseData.PartitionData fetched =
                     data.responses().get(0).partitions().get(0);
-            return fetched.errorCode() != 0 ? null : fetched(request, fetched, log, from, to);
+            boolean onlyNamesSnapshot = fetched.snapshotId().endOffset() >= 0;
+            return fetched.errorCode() != 0 || onlyNamesSnapshot ? null : fetched(request, fetched, log, from, to);
+        }
+        PartitionSnapshot snapshot = snapshot(response);
+        return snapshot == null
+                ? null
+                : MessageFields.snapshot(
+                        snapshot.currentLeader().leaderEpoch(),
+                        from,
+                        to,
+                        snapshot.snapshotId().endOffset(),
+                        snapshot.snapshotId().epoch());
+    }
+
+    /** The entries that the snapshot in a response stands for; empty if it has none. */
+    static List<Entry> snapshotEntries(ApiMessage response, KraftDisk log) {
+        PartitionSnapshot snapshot = snapshot(response);
+        return List.copyOf(log.entries.subList(
+                0, snapshot == null ? 0 : (int) snapshot.snapshotId().endOffset()));
+    }
+
+    /** The snapshot in a response, which is small enough for one chunk; null if it has none. */
+    private static @Nullable PartitionSnapshot snapshot(ApiMessage response) {
+        if (response instanceof FetchSnapshotResponseData data && !data.topics().isEmpty()) {
+            PartitionSnapshot snapshot = data.topics().get(0).partitions().get(0);
+            return snapshot.errorCode() == 0 ? snapshot : null;
         }
         return null;
     }

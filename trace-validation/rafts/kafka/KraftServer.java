@@ -1,6 +1,10 @@
 package org.apache.kafka.raft;
 
+import static org.apache.kafka.raft.KraftVoters.LISTENER;
+
 import dev.checkedraft.core.Config;
+import dev.checkedraft.core.Entry;
+import dev.checkedraft.core.Voters;
 import dev.checkedraft.emit.MessageFields;
 import dev.checkedraft.existing.Deeds;
 import dev.checkedraft.existing.RaftServer;
@@ -16,14 +20,16 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.ApiVersionsRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -32,17 +38,19 @@ import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
+import org.apache.kafka.raft.MockLog.LogBatch;
 import org.apache.kafka.raft.internals.BatchMemoryPool;
-import org.apache.kafka.server.common.Feature;
+import org.apache.kafka.server.common.OffsetAndEpoch;
 import org.apache.kafka.server.common.serialization.RecordSerde;
+import org.apache.kafka.snapshot.SnapshotWriter;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A voter of Kafka's KRaft behind {@link RaftServer}: the library's unmodified client, with its network, inbox, disk
+ * A server of Kafka's KRaft behind {@link RaftServer}: the library's unmodified client, with its network, inbox, disk
  * and clock replaced. A step is the part of a poll that handles one message, or the rest of the poll.
  */
 final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessageQueue, ExpirationService {
-    private static final ListenerName LISTENER = new ListenerName("CONTROLLER");
+    private static final String CLUSTER = "cluster";
     private static final int MILLIS_A_TICK = 100;
 
     /** The client may ask to be polled again until the clock advances, so the number of polls is limited. */
@@ -51,12 +59,25 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     /** Shared by all voters, since each buffer has eight megabytes. */
     private static final BatchMemoryPool POOL = new BatchMemoryPool(5, KafkaRaftClient.MAX_BATCH_SIZE_BYTES);
 
-    /** A request with its sender. */
-    private record Request(int from, ApiMessage data, int correlation) {}
+    /** A request with its sender. The id of its receiver is negative if that is known only as a bootstrap server. */
+    private record Request(String from, Node to, ApiMessage data, int correlation) {
+        @Override
+        public String toString() {
+            return data.getClass().getSimpleName();
+        }
+    }
 
-    private record Response(int from, ApiMessage data, Request to) {}
+    /** @param snapshot the entries that a snapshot in the response stands for */
+    private record Response(ApiMessage data, Request to, List<Entry> snapshot) {
+        @Override
+        public String toString() {
+            return data.getClass().getSimpleName();
+        }
+    }
 
     private record QueuedMessage(RaftMessage message, CompletableFuture<RaftMessage> future) implements QueueEntry {}
+
+    private record Change(String server, boolean isAdded) {}
 
     private record PendingTimeout(long at, CompletableFuture<?> future) {}
 
@@ -68,6 +89,9 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     /** The fetches to send at the end of this step. */
     private final List<Runnable> fetches = new ArrayList<>();
 
+    /** A resigned leader's refusals of fetches. Each is followed by a new fetch at once, so they take a tick. */
+    private final List<Runnable> refusals = new ArrayList<>();
+
     private long now = 1_000_000;
     private int correlation = 0;
 
@@ -75,26 +99,33 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     private boolean isFirst = true;
 
     private boolean isIdle = false;
-    private int id;
+
+    /** The change of voters that was asked for, until it is in the log. */
+    private @Nullable Change changing = null;
+
+    private String name;
+    private List<String> servers;
+    private Random lags;
     private KafkaRaftClient<String> client;
     private KraftDisk disk;
     private Deeds did;
 
     @Override
     public List<String> abilities() {
-        return List.of("transfer");
+        return List.of("members", "learners", "one-voter", "transfer", "snapshots");
     }
 
     @Override
     public void start(Config config, List<String> with, List<?> records, Deeds deeds) {
         did = deeds;
-        disk = new KraftDisk(config.id(), records, deeds);
         correlation = 1_000 * records.size(); // makes each request unique, since each has its own response
-        id = config.servers().indexOf(config.id()) + 1;
-        Map<Integer, InetSocketAddress> voters = new HashMap<>();
-        for (int voter = 1; voter <= config.servers().size(); voter++) {
-            voters.put(voter, address(voter));
-        }
+        name = config.id();
+        servers = config.servers();
+        int id = KraftVoters.id(name);
+        // Fixed voters are in the configuration. Others are in a first snapshot, and then in the log.
+        boolean isDynamic = with.contains("members");
+        List<String> firstVoters = config.voters().sets().get(0);
+        disk = new KraftDisk(name, isDynamic && firstVoters.contains(name) ? firstVoters : List.of(), records, deeds);
         int timeout = config.minElectionTimeout() * MILLIS_A_TICK;
         Map<String, Object> settings = Map.of(
                 "controller.quorum.election.timeout.ms",
@@ -105,9 +136,12 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
                 timeout,
                 "controller.quorum.append.linger.ms",
                 0);
+        // Mixed, because seeds that are close to each other would lead to similar timeouts.
+        long seed = Objects.hash(config.seed(), id, records.size()) * 0x9E3779B97F4A7C15L;
+        lags = new Random(~seed);
         client = new KafkaRaftClient<>(
                 OptionalInt.of(id),
-                new Uuid(7, id),
+                KraftVoters.key(name).directoryId().orElseThrow(),
                 new StringSerde(),
                 this,
                 this,
@@ -117,29 +151,31 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
                 this,
                 500,
                 true,
-                "cluster",
-                List.of(),
-                Endpoints.fromInetSocketAddresses(Map.of(LISTENER, address(id))),
-                Feature.KRAFT_VERSION.supportedVersionRange(),
+                CLUSTER,
+                isDynamic ? servers.stream().map(KraftVoters::address).toList() : List.of(),
+                KraftVoters.endpoints(name),
+                KraftVoters.VERSIONS,
                 new LogContext(),
-                // Mixed, because seeds that are close to each other would lead to similar timeouts.
-                new Random(Objects.hash(config.seed(), id, records.size()) * 0x9E3779B97F4A7C15L),
+                new Random(seed),
                 new QuorumConfig(new AbstractConfig(QuorumConfig.CONFIG_DEF, new HashMap<>(settings), false)));
-        if (voters.size() == 1) {
+        if (disk.voters(config.voters()).equals(Voters.of(List.of(name)))) {
             did.stepped(disk.state()); // It becomes leader during the start.
         }
-        client.initialize(voters, disk, new Metrics(this), metrics -> {});
+        Map<Integer, InetSocketAddress> fixedVoters = new HashMap<>();
+        if (!isDynamic) {
+            servers.forEach(server -> fixedVoters.put(KraftVoters.id(server), KraftVoters.address(server)));
+        }
+        client.register(new KraftStateMachine(did));
+        client.initialize(fixedVoters, disk, new Metrics(this), metrics -> {});
         did.stepped(state());
         work();
-    }
-
-    private static InetSocketAddress address(int id) {
-        return InetSocketAddress.createUnresolved(KraftDisk.name(id), 9093);
     }
 
     @Override
     public void tick() {
         now += MILLIS_A_TICK;
+        refusals.forEach(Runnable::run);
+        refusals.clear();
         for (PendingTimeout pendingTimeout : List.copyOf(pendingTimeouts)) {
             if (pendingTimeout.at <= now) {
                 pendingTimeouts.remove(pendingTimeout);
@@ -147,22 +183,19 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
             }
         }
         work();
+        repeatChange();
     }
 
     @Override
     public void receive(Object message) {
-        if (message instanceof Request request) {
-            ApiMessage data = request.data;
-            client.handle(new RaftRequest.Inbound(
-                            LISTENER, request.correlation, data.highestSupportedVersion(), data, now))
-                    .whenComplete((response, failure) -> {
-                        if (response != null) {
-                            answer(request, response.data());
-                        }
-                    });
+        if (message instanceof Request request && request.data instanceof ApiVersionsRequestData) {
+            answer(request, KraftVoters.apiVersions());
+        } else if (message instanceof Request request) {
+            handle(request.data, request.correlation).thenAccept(response -> answer(request, response.data()));
         } else if (message instanceof Response response && pendingRequests.containsKey(response.to)) {
+            disk.arriving = response.snapshot;
             RaftResponse.Inbound inbound =
-                    new RaftResponse.Inbound(response.to.correlation, response.data, node(response.from));
+                    new RaftResponse.Inbound(response.to.correlation, response.data, response.to.to);
             if (!pendingRequests.get(response.to).complete(inbound)) {
                 add(inbound); // a duplicate
             }
@@ -170,11 +203,18 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
         work();
     }
 
+    private CompletionStage<RaftResponse.Outbound> handle(ApiMessage request, int itsCorrelation) {
+        return client.handle(
+                new RaftRequest.Inbound(LISTENER, itsCorrelation, request.highestSupportedVersion(), request, now));
+    }
+
     private void answer(Request request, ApiMessage data) {
-        String to = KraftDisk.name(request.from);
-        Response response = new Response(id, data, request);
-        MessageFields is = KraftMessages.response(request.data, data, disk, KraftDisk.name(id), to);
-        if (is == null) {
+        String to = request.from;
+        Response response = new Response(data, request, KraftMessages.snapshotEntries(data, disk));
+        MessageFields is = KraftMessages.response(request.data, data, disk, name, to);
+        if (is == null && data instanceof FetchResponseData && client.quorum().isResigned()) {
+            refusals.add(() -> did.sent(response, to));
+        } else if (is == null) {
             did.sent(response, to);
         } else if (!isA(is, "AppendEntries") || client.quorum().isLeader()) {
             did.sent(response, is);
@@ -183,10 +223,6 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
 
     private static boolean isA(@Nullable MessageFields message, String type) {
         return message != null && type.equals(message.map().get("type"));
-    }
-
-    private static Node node(int id) {
-        return new Node(id, KraftDisk.name(id), 9093);
     }
 
     @Override
@@ -211,18 +247,67 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
         }
     }
 
-    /** Polls the client until it is idle. */
+    /** Adds or removes one voter. Every other server is an observer. */
+    @Override
+    public void changeVoters(Voters next) {
+        List<String> voters = voters();
+        changing = next.sets().stream()
+                .flatMap(set -> servers.stream().filter(server -> set.contains(server) != voters.contains(server)))
+                .findFirst()
+                .map(server -> new Change(server, !voters.contains(server)))
+                .orElse(null);
+        repeatChange();
+    }
+
+    /** A leader refuses a change while it is busy, or the new voter is behind. So it is asked again at each tick. */
+    private void repeatChange() {
+        Change change = changing;
+        if (change == null || !client.quorum().isLeader() || voters().contains(change.server) == change.isAdded) {
+            changing = null;
+            return;
+        }
+        ReplicaKey key = KraftVoters.key(change.server);
+        Endpoints endpoints = KraftVoters.endpoints(change.server);
+        handle(
+                change.isAdded
+                        ? RaftUtil.addVoterRequest(CLUSTER, Integer.MAX_VALUE, key, endpoints, true)
+                        : RaftUtil.removeVoterRequest(CLUSTER, key),
+                0);
+        work();
+    }
+
+    /** Empty at an observer that has not fetched them yet. */
+    private List<String> voters() {
+        return servers.stream()
+                .filter(server ->
+                        client.voterNode(KraftVoters.id(server), LISTENER).isPresent())
+                .toList();
+    }
+
+    /** Replaces the committed entries by a snapshot. A state machine may lag, so the last batch is often left. */
+    @Override
+    public void compact() {
+        List<LogBatch> committed = disk.readBatches(
+                disk.startOffset(), OptionalLong.of(disk.highWatermark().offset()));
+        if (!committed.isEmpty()) {
+            LogBatch last = committed.get(Math.max(0, committed.size() - 1 - lags.nextInt(2)));
+            OffsetAndEpoch snapshot = new OffsetAndEpoch(last.lastOffset() + 1, last.epoch());
+            try (SnapshotWriter<String> writer =
+                    client.createSnapshot(snapshot, now).orElseThrow()) {
+                writer.freeze();
+            }
+            disk.deleteBeforeSnapshot(snapshot);
+        }
+    }
+
+    /** Polls the client until it is idle. An exception is fatal, as it is to Kafka's process. */
     private void work() {
         isFirst = true;
-        try {
-            isIdle = false;
-            for (int polls = 0; polls < MAX_POLLS && !isIdle; polls++) {
-                isIdle = true;
-                client.poll();
-                endStep();
-            }
-        } catch (RuntimeException e) {
-            did.ended(); // as Kafka's process would
+        isIdle = false;
+        for (int polls = 0; polls < MAX_POLLS && !isIdle; polls++) {
+            isIdle = true;
+            client.poll();
+            endStep();
         }
     }
 
@@ -237,15 +322,16 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     @Override
     public StateFields state() {
         QuorumState quorum = client.quorum();
-        String name = KraftDisk.name(id);
         String vote = disk.vote(quorum.leaderIdOrSentinel(), quorum.votedKey());
         // A node that voted for itself may restart as a candidate until it hears of a leader.
         String other = name.equals(vote) && !quorum.hasLeader() ? "Candidate" : "Follower";
-        return new StateFields()
+        StateFields state = new StateFields()
                 .currentTerm(quorum.epoch())
                 .votedFor(vote)
                 .role(quorum.isLeader() ? "Leader" : other)
                 .commitIndex(disk.highWatermark().offset());
+        List<String> voters = voters();
+        return voters.isEmpty() ? state : state.voters(Voters.of(voters));
     }
 
     // Inbox -----------------------------------------------------------------------------------------------------------
@@ -285,14 +371,14 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     @Override
     public CompletionStage<RaftResponse.Inbound> send(RaftRequest.Outbound request) {
         CompletableFuture<RaftResponse.Inbound> answer = new CompletableFuture<>();
-        int to = request.destination().id();
-        Request outgoing = new Request(id, request.data(), request.correlationId());
+        String to = request.destination().host();
+        Request outgoing = new Request(name, request.destination(), request.data(), request.correlationId());
         pendingRequests.put(outgoing, answer);
-        MessageFields is = KraftMessages.request(request.data(), KraftDisk.name(id), KraftDisk.name(to));
+        MessageFields is = KraftMessages.request(request.data(), name, to);
         boolean isFetch = isA(is, "AppendEntriesResponse");
-        if (is == null || (isFetch && client.quorum().leaderIdOrSentinel() != to)) {
+        if (is == null || (isFetch && client.quorum().leaderIdOrSentinel() != KraftVoters.id(to))) {
             // A node that does not hear from its leader fetches from any other.
-            did.sent(outgoing, KraftDisk.name(to));
+            did.sent(outgoing, to);
         } else if (isFetch) {
             // The spec has no fetches: this is an acknowledgement without a request, and a step of its own.
             fetches.add(() -> {
@@ -343,7 +429,7 @@ final class KraftServer implements RaftServer, Time, NetworkChannel, RaftMessage
     }
 
     /** Serializes the values that clients propose. */
-    private static final class StringSerde implements RecordSerde<String> {
+    static final class StringSerde implements RecordSerde<String> {
         @Override
         public int recordSize(String text, ObjectSerializationCache cache) {
             return text.getBytes(StandardCharsets.UTF_8).length;

@@ -1,6 +1,7 @@
 package org.apache.kafka.raft;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.ConformReport;
@@ -11,9 +12,12 @@ import dev.checkedraft.port.Extra;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,25 +30,54 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KraftTest {
     private static final int RUNS = Integer.getInteger("raft.kraft-runs", 20);
 
-    private static final ConformOptions OPTIONS =
-            ConformOptions.DEFAULT.withRuns(1, 200).withExtras(Set.of(Extra.TRANSFER));
+    /** Regular expressions for the reports. */
+    private static final List<String> BUGS_WITH_FIXED_VOTERS =
+            List.of("Restart: role: spec Follower, trace Candidate", "Full log truncation expected");
 
-    /** Runs each seed separately, so that the test continues after a run that finds the known bug. */
+    private static final List<String> BUGS_WITH_CHANGES = List.of(
+            "Unexpected acknowledgement from non-voter",
+            "Expected to be Follower",
+            "Unknown leader endpoints",
+            "(?s)no server leads.* voters \\{n\\d}");
+
     @Test
     @Tag("rafts") // random runs
-    void onlyTheKnownBugIsFound() {
-        List<Long> found = new ArrayList<>();
+    void fixedVotersShowOnlyKnownBugs() {
+        assertOnly(BUGS_WITH_FIXED_VOTERS, Set.of(Extra.TRANSFER, Extra.SNAPSHOTS));
+    }
+
+    @Test
+    @Tag("rafts") // random runs
+    void changesOfVotersShowOnlyKnownBugs() {
+        assertOnly(
+                Stream.concat(BUGS_WITH_FIXED_VOTERS.stream(), BUGS_WITH_CHANGES.stream())
+                        .toList(),
+                Set.of(Extra.TRANSFER, Extra.SNAPSHOTS, Extra.MEMBERS));
+    }
+
+    /** Runs each seed separately, so that the test continues after a run that finds a known bug. */
+    private static void assertOnly(List<String> bugs, Set<Extra> extras) {
+        ConformOptions options = ConformOptions.DEFAULT
+                .withRuns(1, 200)
+                .withExtras(extras)
+                .withPatience(ConformOptions.DEFAULT.patience(), Duration.ZERO);
+        Map<Long, String> found = new TreeMap<>();
         for (long seed = 1; seed <= RUNS; seed++) {
-            ConformReport report = Conformance.drive(
-                    KraftServer::new, OPTIONS.withSeed(seed).withPatience(OPTIONS.patience(), Duration.ZERO));
-            if (report.verdict() == ConformReport.Verdict.DOES_NOT_CONFORM) {
-                assertTrue(report.text().endsWith("Restart: role: spec Follower, trace Candidate"), report::text);
-                found.add(seed);
+            ConformReport report = Conformance.drive(KraftServer::new, options.withSeed(seed));
+            if (report.verdict() != ConformReport.Verdict.CONFORMS) {
+                String text = String.join("\n", report.lines());
+                found.put(
+                        seed,
+                        bugs.stream()
+                                .filter(bug ->
+                                        Pattern.compile(bug).matcher(text).find())
+                                .findFirst()
+                                .orElseGet(() -> fail(text)));
             }
         }
-        assertTrue(found.size() <= RUNS / 10, () -> "seeds that show it: " + found);
+        assertTrue(found.size() <= RUNS / 5, () -> "seeds that show a known bug: " + found);
         if (RUNS > 20) {
-            System.out.println("seeds that show the known bug, of " + RUNS + ": " + found);
+            System.out.println("seeds that show a known bug, of " + RUNS + ": " + found);
         }
     }
 
@@ -52,7 +85,7 @@ class KraftTest {
         return ExampleSchedules.in("kafka");
     }
 
-    /** README.md explains the bug. */
+    /** README.md explains the bugs. */
     @ParameterizedTest
     @MethodSource("schedules")
     @Tag("saved")
