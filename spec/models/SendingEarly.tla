@@ -1,0 +1,1 @@
+../SendingEarly.tla
