@@ -33,7 +33,7 @@ class UnsafeSpecTest {
             Map.entry("campaign-same-term", "OneVoteATerm"),
             Map.entry("prev-term-unchecked", "LogMatching"),
             Map.entry("prev-zero-blind", "LogMatching"),
-            Map.entry("truncate-always", "CommittedEntriesSurvive"),
+            Map.entry("truncate-always", "StateMachineSafety"),
             Map.entry("leader-drops-suffix", "LeaderCompleteness"),
             Map.entry("match-not-max", "MatchIndexNeverGoesBack"),
             Map.entry("match-on-refusal", "MatchIndexIsTrue"),
