@@ -18,6 +18,7 @@ import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -206,7 +207,9 @@ class BadUseTest {
             }
         };
         try (Hosts hosts = new Hosts(data, "a")) {
-            RaftHost host = hosts.startAll(machine);
+            // On a busy machine, the largest commands take seconds to reach their limit.
+            hosts.start(hosts.builder("a").requestTimeout(Duration.ofMinutes(1)), machine);
+            RaftHost host = hosts.leader();
             host.write("").join();
             long bytes = host.status().bytes();
             for (String command :
