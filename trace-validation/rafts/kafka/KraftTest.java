@@ -75,7 +75,7 @@ class KraftTest {
                                 .orElseGet(() -> fail(text)));
             }
         }
-        assertTrue(found.size() <= RUNS / 5, () -> "seeds that show a known bug: " + found);
+        assertTrue(found.size() <= RUNS / 10, () -> "seeds that show a known bug: " + found);
         if (RUNS > 20) {
             System.out.println("seeds that show a known bug, of " + RUNS + ": " + found);
         }
