@@ -36,11 +36,12 @@ import org.junit.jupiter.api.io.TempDir;
 class PrintedCommandsTest {
     private static final Path PORT = Path.of("trace-validation/ports/python/raft.py");
 
-    /** Stands in for SQLite's command, which few machines have. */
-    private static final String SQLITE = """
+    /** The backup that earlier versions printed, after a stand-in for SQLite's command, which few machines have. */
+    private static final String SQLITE_BACKUP = """
             sqlite3() { python3 -c 'import sqlite3, sys
             mode = "ro" if sys.argv[1] == "-readonly" else "rwc"
             sqlite3.connect(f"file:{sys.argv[-2]}?mode={mode}", uri=True).execute(sys.argv[-1])' "$@"; }
+            rm -f backup.new && sqlite3 -readonly raft-data/n1/raft.db "VACUUM INTO 'backup.new'" && mv backup.new backup.db\
             """;
 
     private Shell shell;
@@ -157,11 +158,8 @@ class PrintedCommandsTest {
         assertTrue(cluster.stop(ExitCode.OK).contains("accepted"));
     }
 
-    private String backupCommand() throws IOException, InterruptedException {
-        String backup =
-                Shell.find("(?m)^  (.*sqlite3 .*)", shell.run(ExitCode.OK, shell.raft + " cluster restore --help"));
-        assertTrue(Files.readString(Path.of("README.md")).contains(backup), backup);
-        return backup;
+    private String backupCommand() throws IOException {
+        return shell.raft + Shell.find("(?m)^\\./raft( cluster backup .*)", Files.readString(Path.of("README.md")));
     }
 
     /** As after the node's disk was replaced. */
@@ -169,7 +167,7 @@ class PrintedCommandsTest {
     void backupOfEmptyDirectoryKeepsTheLastOne() throws IOException, InterruptedException {
         Path node = Files.createDirectories(shell.directory.resolve("raft-data/n1"));
         Path last = Files.writeString(shell.directory.resolve("backup.db"), "the last backup");
-        shell.run(1, SQLITE + backupCommand());
+        shell.run(ExitCode.USAGE, backupCommand());
         assertEquals("the last backup", Files.readString(last));
         assertFalse(Files.exists(node.resolve("raft.db")));
     }
@@ -179,9 +177,9 @@ class PrintedCommandsTest {
     void startAfterRestore() throws IOException, InterruptedException {
         Job cluster = startCluster("--nodes 1");
         kv("put a @@1");
-        String backup = backupCommand();
-        shell.run(
-                0, SQLITE + backup + " && " + backup + " && " + shell.raft + " cluster restore backup.db --data copy");
+        String restoreBackup = " && " + shell.raft + " cluster restore backup.db --data ";
+        shell.run(0, SQLITE_BACKUP + restoreBackup + "'by sqlite'");
+        shell.run(0, backupCommand() + restoreBackup + "'by raft'");
         cluster.killChild("n1");
         cluster.awaitExit(ExitCode.FAILED);
         String refusal = shell.run(
@@ -235,7 +233,7 @@ class PrintedCommandsTest {
     @Test
     void replayOfFailingRun() throws IOException, InterruptedException {
         CheckedRun run =
-                CheckedRun.of(Schedule.parse("nodes 1\nwith no-vote node\ntimeout n1\ncrash n1\nrestart n1\n"));
+                CheckedRun.of(Schedule.parse("nodes 2\nwith no-vote node\ntimeout n1\ncrash n1\nrestart n1\n"));
         String text =
                 FailingRun.of(run, run.failure(), shell.directory, "a test").text();
         String command = Shell.find("\\(run it with \\./raft (.*)\\):", text);
