@@ -34,6 +34,9 @@ final class Claims {
     /** For each claim about steps that is taken from a module extended, the relation of whose steps it is proved. */
     private final Map<String, String> provedOf;
 
+    /** The assumptions under which the inherited claims are proved, by their names in the other module. */
+    private final List<String> inheritedAssumptions;
+
     /** The claims whose entries have no sort, and are yet to be completed. */
     private final Set<String> unplanned;
 
@@ -44,18 +47,21 @@ final class Claims {
         this.instantiated = other.instantiated;
         this.taken = other.taken;
         this.provedOf = other.provedOf;
+        this.inheritedAssumptions = other.inheritedAssumptions;
         this.unplanned = other.unplanned;
     }
 
     private Claims(
             Path file,
             Plan own,
-            @Nullable Plan base,
+            @Nullable Claims inherited,
             Map<String, Claim> taken,
             Map<String, String> provedOf,
             Set<String> unplanned) {
         this.file = file;
         this.unplanned = unplanned;
+        this.inheritedAssumptions = inherited == null ? List.of() : inherited.assumed();
+        Plan base = inherited == null ? null : inherited.plan;
         boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
         this.extended = isExtension ? base : null;
         this.instantiated = isExtension ? null : base;
@@ -79,12 +85,17 @@ final class Claims {
         if (own.inherits().size() > 1) {
             throw new IOException(file + ": inherits names more than one plan");
         }
-        Plan base = null;
+        Claims base = null;
         Map<String, Claim> taken = new LinkedHashMap<>();
         Map<String, String> provedOf = new HashMap<>();
         for (Base from : own.inherits()) {
+            if (!from.plan().matches("\\w+Induction")) {
+                // No command would prove it.
+                throw new IOException(
+                        file + ": inherits names " + from.plan() + ", expected a name like RaftInduction");
+            }
             Claims other = read(folder, from.plan());
-            base = other.plan;
+            base = other;
             for (Claim claim : other.all()) {
                 if (from.as().isEmpty() && claim.sort() == Sort.STEP) {
                     provedOf.put(claim.name(), other.provedOf.getOrDefault(claim.name(), other.plan.next()));
@@ -166,13 +177,30 @@ final class Claims {
         return extended == null ? instance() : extended.next();
     }
 
+    /** The assumptions on which the claims depend. Those of a refinement count if claims are inherited through it. */
+    List<String> assumed() {
+        List<String> names = new ArrayList<>(plan.assumptions());
+        if (instantiated == null) {
+            names.addAll(inheritedAssumptions);
+        } else {
+            plan.refinements().forEach(refinement -> names.addAll(refinement.assumptions()));
+        }
+        return names.stream().distinct().toList();
+    }
+
+    /** Checks that claims inherited through an instance are those that the other plan proves. */
+    void checkInstance(SpecTree tree) {
+        Plan base = instantiated;
+        if (base != null) {
+            ProofModules.checkInstance(tree, instance(), base);
+        }
+    }
+
     /** The assumptions of the module of which this one has an instance, which are to be shown. */
     List<String> assumptions() {
         return instantiated == null
                 ? List.of()
-                : instantiated.assumptions().stream()
-                        .map(name -> instance() + name)
-                        .toList();
+                : inheritedAssumptions.stream().map(name -> instance() + name).toList();
     }
 
     /** The initial predicate of the proof that this one builds on, if that is of a module extended by this one's. */

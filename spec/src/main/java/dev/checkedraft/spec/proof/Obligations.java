@@ -162,7 +162,7 @@ final class Obligations {
             for (Refinement refinement : refinements) {
                 refined(refinement, step, number);
             }
-        } else if (chosen.test(CASE) && !step.isKnown()) {
+        } else if (chosen.test(CASE) && !step.isKnownImpossible()) {
             impossible(CASE, step, number);
         }
     }
@@ -171,6 +171,10 @@ final class Obligations {
 
     private void init() {
         for (ActionPath first : spec.initial(plan.init())) {
+            if (first.isUndefined()) {
+                add(Place.initial(CASE, first.translator), "false", query -> first.guardsBefore.forEach(query::add));
+                continue;
+            }
             types(first, Place.initial(TYPES, first.translator));
             List<Term> defined = List.of(first.guardsAreDefined(), first.effectsAreDefined());
             showTogether(

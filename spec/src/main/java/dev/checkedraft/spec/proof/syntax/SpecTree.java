@@ -211,6 +211,18 @@ public final class SpecTree {
         return modules;
     }
 
+    /** Whether this module has that name, or extends one that has. */
+    public boolean includes(String name) {
+        return module.getName().equals(name) || !extended(name).isEmpty();
+    }
+
+    /** The tree of a module that this one {@link #includes}. */
+    public SpecTree of(String name) {
+        return module.getName().equals(name)
+                ? this
+                : new SpecTree(extended(name).get(0), modules, folder);
+    }
+
     /** Whether the module or one that it extends defines an operator, constant or variable with this name. */
     public boolean knows(String name) {
         return module.getContext().getSymbol(UniqueString.uniqueStringOf(name)) != null;
@@ -248,11 +260,6 @@ public final class SpecTree {
 
     public List<String> variables() {
         return variables(module).sorted().toList();
-    }
-
-    /** The variables of this module or of one that it extends. */
-    public List<String> variablesOf(String name) {
-        return module.getName().equals(name) ? variables() : variables(name);
     }
 
     /** The variables of a module that this one extends; none if it does not. */

@@ -1,0 +1,78 @@
+package dev.checkedraft.spec.proof;
+
+import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
+import dev.checkedraft.spec.proof.translation.TranslatedSpec;
+import java.io.IOException;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tla2sany.semantic.SemanticNode;
+
+/** Checks that a proof assumes no more about constants than the module of each theorem does. */
+final class Assumptions {
+    /**
+     * The assumptions that a proof module may add, with the constants that they define. The translator cannot divide, so
+     * the size of a majority has to be a constant. Such a size exists for every number of servers.
+     */
+    private static final Map<String, List<String>> DEFINITIONS = Map.of(
+            "\\A n \\in DOMAIN ElectionQuorum : /\\ 2 * ElectionQuorum[n] > n /\\ 2 * (ElectionQuorum[n] - 1) <= n"
+                    + " /\\ CommitQuorum[n] = ElectionQuorum[n]",
+            List.of("ElectionQuorum", "CommitQuorum"),
+            "/\\ 2 * Majority > Cardinality(Server) /\\ 2 * (Majority - 1) <= Cardinality(Server)",
+            List.of("Majority"));
+
+    private Assumptions() {}
+
+    /** Checks that the plan's module states what the translation and the plan assume. */
+    static void checkStated(SpecTree tree, Plan plan) throws IOException {
+        List<String> unstated = unstated(tree);
+        if (!unstated.isEmpty()) {
+            throw new IOException(plan.module() + ".tla: the proof needs ASSUME " + unstated.get(0));
+        }
+        Set<String> used = new LinkedHashSet<>(plan.assumptions());
+        plan.refinements().forEach(refinement -> used.addAll(refinement.assumptions()));
+        for (String name : used) {
+            if (!tree.assumptions().contains(name)) {
+                throw new IOException(plan.module() + ".tla has no ASSUME " + name + ", which the plan uses");
+            }
+        }
+    }
+
+    /** Checks that a theorem's own module states them too, unless they only define constants of the proof. */
+    static void checkFor(Theorem theorem, SpecTree proof, List<String> used) {
+        SpecTree spec = proof.of(theorem.module);
+        List<String> unstated = unstated(spec);
+        if (!unstated.isEmpty()) {
+            throw theorem.error("the proof needs ASSUME " + unstated.get(0) + " in the theorem's module");
+        }
+        for (String name : used) {
+            if (!spec.assumptions().contains(name) && !isDefinition(proof.assumption(name), proof, spec)) {
+                throw theorem.error(
+                        "the proof assumes " + name + ", but the theorem does not: move that ASSUME to its module");
+            }
+        }
+    }
+
+    private static List<String> unstated(SpecTree tree) {
+        Set<String> stated = tree.assumed();
+        return TranslatedSpec.ASSUMED.entrySet().stream()
+                .filter(needed -> tree.knows(needed.getKey()))
+                .flatMap(needed -> needed.getValue().stream())
+                .filter(formula -> !stated.contains(formula))
+                .sorted()
+                .toList();
+    }
+
+    private static boolean isDefinition(SemanticNode formula, SpecTree proof, SpecTree spec) {
+        List<String> constants = DEFINITIONS.get(proof.text(formula));
+        return constants != null && constants.stream().noneMatch(spec::knows) && isStandard(formula);
+    }
+
+    /** Whether a formula uses only constants and standard operators, so that its text determines its meaning. */
+    private static boolean isStandard(SemanticNode node) {
+        return Nodes.ownDefinition(node) == null
+                && Nodes.children(node).stream().allMatch(Assumptions::isStandard);
+    }
+}
