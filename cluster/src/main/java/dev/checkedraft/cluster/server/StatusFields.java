@@ -3,6 +3,9 @@ package dev.checkedraft.cluster.server;
 import dev.checkedraft.cluster.kv.KvWrite;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.host.replica.NodeStatus;
+import dev.checkedraft.host.table.Operation;
+import dev.checkedraft.host.table.Operation.OpenSession;
+import dev.checkedraft.host.table.Operation.Write;
 import dev.checkedraft.host.table.Proposal;
 import dev.checkedraft.server.LogEntry;
 import dev.checkedraft.server.Status;
@@ -62,10 +65,17 @@ final class StatusFields {
         if (voters != null) {
             fields.put("voters", voters.sets());
         } else {
-            String command = Proposal.parse(new String(entry.bytes(), StandardCharsets.UTF_8))
-                    .command();
-            fields.put("value", command == null ? KvWrite.openSession().encoded() : command);
+            fields.put("value", value(new String(entry.bytes(), StandardCharsets.UTF_8)));
         }
         return fields;
+    }
+
+    /** The command in an entry. The host's own entries change no key, so they are shown as no-ops. */
+    private static String value(String entry) {
+        Operation operation = Proposal.parse(entry).operation();
+        if (operation instanceof Write write) {
+            return write.command();
+        }
+        return operation instanceof OpenSession ? KvWrite.openSession().encoded() : "";
     }
 }

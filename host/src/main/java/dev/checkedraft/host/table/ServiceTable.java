@@ -9,9 +9,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The rows of the service, as one call of its state machine sees them. Its changes can be undone. */
 final class ServiceTable implements Table {
-    /** Begins the name of each such row, so that the service cannot reach the host's own. */
-    static final String PREFIX = "key ";
-
     private static final int MAX_CHANGED_ROWS = 50_000;
     private static final long MAX_WRITTEN_CHARACTERS = 16_000_000;
 
@@ -23,6 +20,7 @@ final class ServiceTable implements Table {
     private final Map<String, @Nullable String> before = new HashMap<>();
 
     private long writtenCharacters = 0;
+    private int unfinishedChanges = 0;
 
     ServiceTable(NodeRows rows, long index, boolean mayChange) {
         this.rows = rows;
@@ -32,7 +30,7 @@ final class ServiceTable implements Table {
 
     @Override
     public @Nullable String get(String name) {
-        return rows.get(PREFIX.concat(name));
+        return rows.get(NodeRows.SERVICE.concat(name));
     }
 
     @Override
@@ -59,26 +57,38 @@ final class ServiceTable implements Table {
         if (!mayChange) {
             throw new IllegalStateException("only apply may change the table, and only until it returns");
         }
-        String row = PREFIX.concat(name);
+        String row = NodeRows.SERVICE.concat(name);
         boolean isFirst = !before.containsKey(row);
         if ((isFirst && before.size() == MAX_CHANGED_ROWS) || writtenCharacters > MAX_WRITTEN_CHARACTERS) {
             throw new Rejection("expected a command that changes at most " + MAX_CHANGED_ROWS
                     + " rows and writes at most " + MAX_WRITTEN_CHARACTERS + " characters: split it");
         }
+        unfinishedChanges++;
         String old = rows.set(row, text);
         if (isFirst) {
             before.put(row, old);
         }
+        unfinishedChanges--;
     }
 
     @Override
     public SortedMap<String, String> startingWith(String prefix) {
-        return rows.startingWith(PREFIX.concat(prefix), PREFIX.length());
+        return startingWith(prefix, "", Integer.MAX_VALUE);
+    }
+
+    @Override
+    public SortedMap<String, String> startingWith(String prefix, String from, int limit) {
+        return rows.startingWith(NodeRows.SERVICE, prefix, from, limit);
     }
 
     @Override
     public long index() {
         return index;
+    }
+
+    /** Whether a change was cut short by an error such as a stack overflow, so that it cannot be undone. */
+    boolean isTorn() {
+        return unfinishedChanges > 0;
     }
 
     void undo() {

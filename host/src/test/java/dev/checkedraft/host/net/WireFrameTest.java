@@ -164,7 +164,7 @@ class WireFrameTest {
         assertRefused(bytes(new SnapshotTaken("a", "b", 1, -1)), "not below 0");
         Map<String, String> entries = Map.of(
                 "@5.6.z drop",
-                "write, session or open",
+                "write, session, open or expire",
                 "@5.7.z write x",
                 "the entry of this request",
                 "{\"op\":\"session\"}",

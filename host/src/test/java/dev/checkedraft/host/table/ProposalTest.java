@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.SplitMix64;
+import dev.checkedraft.host.table.Operation.OpenSession;
+import dev.checkedraft.host.table.Operation.Write;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -57,7 +59,7 @@ class ProposalTest {
     void readsEntriesOfEarlierVersions() {
         assertEquals(Proposal.openSession(), Proposal.parse("{\"op\":\"session\"}"));
         assertEquals(
-                new Proposal(null, Long.MAX_VALUE, 1L << 52, 0, null),
+                new Proposal(null, Long.MAX_VALUE, new OpenSession(1L << 52)),
                 Proposal.parse("{\"op\":\"session\",\"number\":4503599627370496}"));
         String inSession = "{\"op\":\"cas\",\"session\":3,\"seq\":4,\"key\":\"a\"}";
         assertEquals(Proposal.write(3, 4, inSession), Proposal.parse(inSession));
@@ -72,7 +74,7 @@ class ProposalTest {
             RequestId id = new RequestId(random.nextLong() >>> 1, random.nextLong() >>> 1);
             long session = random.nextBoolean() ? 0 : random.nextLong(1, Long.MAX_VALUE);
             long seq = session == 0 ? 0 : random.nextLong(1, Long.MAX_VALUE);
-            Proposal write = new Proposal(id, 36, session, seq, text(random));
+            Proposal write = new Proposal(id, 36, new Write(session, seq, text(random)));
             assertEquals(write, Proposal.parse(write.entry(id, 36)), "seed " + seed);
         }
     }

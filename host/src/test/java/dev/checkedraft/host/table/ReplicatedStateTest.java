@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.service.Table;
+import dev.checkedraft.host.table.Operation.Write;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -145,6 +146,51 @@ class ReplicatedStateTest {
                 List.of(Map.of("x", "1"), Map.of("ses 1", "1 2"), Map.of("ses x", "1 2 200 {}"))) {
             assertThrows(
                     IllegalArgumentException.class, () -> state(new Sessions()).load(1, rows), rows::toString);
+        }
+    }
+
+    @Test
+    void fullNamesSessionsAndExpiringThemMakesRoom() {
+        for (int k = 0; k < 10; k++) {
+            apply(Proposal.openSession());
+        }
+        Result first = apply(Proposal.write(1, 1, "a=1"));
+        Proposal limited = new Proposal(null, 1000, new Write(0, 0, "b=1"));
+        Result full = apply(limited);
+        assertEquals(Reason.FULL, full.reason());
+        assertTrue(full.text().contains("10 sessions") && full.text().contains("expireSessions"), full.text());
+
+        assertEquals(Result.done("9"), apply(Proposal.parse(Proposal.expireSessions(1).entry(new RequestId(1, 1), 1000))));
+        assertNull(apply(limited).reason());
+        assertEquals(first, apply(Proposal.write(1, 1, "a=1")));
+        assertEquals(Reason.NO_SESSION, apply(Proposal.write(10, 1, "a=1")).reason());
+    }
+
+    @Test
+    void firstClusterIdWins() {
+        apply(Proposal.parse(Proposal.clusterIdEntry(7)));
+        apply(Proposal.parse(Proposal.clusterIdEntry(8)));
+        assertEquals(7, state.clusterId());
+        assertEquals(0, state.serviceRows());
+    }
+
+    @Test
+    void frozenRowsIgnoreLaterChanges() {
+        Random random = new Random(3);
+        Runnable change = () -> apply(Proposal.write(
+                "k" + random.nextInt(20) + "=" + (random.nextBoolean() ? "" : "v" + random.nextInt(3))));
+        for (int round = 0; round < 300; round++) {
+            change.run();
+            Map<String, String> expected = Map.copyOf(state.rows().all());
+            FrozenRows frozen = state.rows().freeze();
+            Map<String, String> found = new HashMap<>();
+            for (var row = frozen.after(""); row != null; row = frozen.after(row.getKey())) {
+                assertNull(found.put(row.getKey(), row.getValue()));
+                change.run();
+                change.run();
+            }
+            frozen.close();
+            assertEquals(expected, found, "seed 3, round " + round);
         }
     }
 }
