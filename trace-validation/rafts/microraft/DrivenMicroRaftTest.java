@@ -38,7 +38,7 @@ class DrivenMicroRaftTest {
         // With changes of members, the runs find that a removed server votes for itself.
         Set<Extra> extras = Set.of(Extra.TRANSFER, Extra.READS, Extra.SNAPSHOTS);
         ConformOptions options =
-                ConformOptions.DEFAULT.withNodes(3).withRuns(60, 200).withExtras(extras);
+                ConformOptions.DEFAULT.withNodes(3).withRuns(100, 200).withExtras(extras);
         Conformance.drive(DrivenMicroRaft::new, options).mustConform();
     }
 }

@@ -108,7 +108,10 @@ public final class Conformance {
         return new Conformance(PortLines.pipes(nodes), options).uninterrupted(test -> test.checkAll(totals -> {}));
     }
 
-    /** Replays a schedule with a port in Java, in this JVM. */
+    /**
+     * Replays a schedule with a port in Java, in this JVM. A decision that does not apply, such as the delivery of a
+     * message that was never sent, is skipped and does not fail the test. The report's details count such decisions.
+     */
     public static ConformReport replay(Supplier<? extends Port> nodes, ConformOptions options, Schedule schedule) {
         return new Conformance(PortLines.pipes(nodes), options).uninterrupted(test -> test.replayed(schedule, false));
     }
@@ -122,7 +125,7 @@ public final class Conformance {
         return ofExisting(servers, options).uninterrupted(test -> test.checkAll(totals -> {}));
     }
 
-    /** Replays a schedule with an existing Raft implementation in Java. */
+    /** Like {@link #replay(Supplier, ConformOptions, Schedule)}, for an existing Raft implementation in Java. */
     public static ConformReport redrive(
             Supplier<? extends RaftServer> servers, ConformOptions options, Schedule schedule) {
         return ofExisting(servers, options).uninterrupted(test -> test.replayed(schedule, false));
@@ -423,6 +426,7 @@ public final class Conformance {
                 findings = withHarms(new Investigation(second, options, eventListener).pursued(findings), second);
             }
             return reports.of(findings, null, () -> reports.replayed(schedule, result, replay.notes()))
+                    .withDetails(replay.skippedLines())
                     .withDetails(found.knownLines());
         }
     }

@@ -92,21 +92,42 @@ final class ScheduleReplay {
         return isRandom() ? List.of("The implementation makes random choices of its own: " + outcome) : List.of();
     }
 
+    /** A line that counts the decisions that did not apply and names the first; empty if all applied. */
+    List<String> skippedLines() {
+        // The decision that ended the run did apply, and later ones were never tried.
+        int tried = result.findings().isOver() ? result.counts().lastDecision - 1 : schedule.size();
+        List<LinkedSchedule.Item> skipped =
+                withoutStep(result).stream().filter(item -> item.id() <= tried).toList();
+        if (skipped.isEmpty()) {
+            return List.of();
+        }
+        LinkedSchedule.Item first = skipped.get(0);
+        return List.of("skipped: " + skipped.size() + " of " + schedule.size()
+                + " decisions did not apply; the first is decision " + first.id() + ", \""
+                + first.decision().text() + "\"");
+    }
+
+    private List<LinkedSchedule.Item> withoutStep(RunResult run) {
+        Set<Integer> done = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
+        return LinkedSchedule.of(schedule).items().stream()
+                .filter(item -> !done.contains(item.id()))
+                .toList();
+    }
+
     /**
      * Finds the first decision that could not be carried out, such as the delivery of a message that nobody has
      * sent; null if there is none. Leaders ignore election timeouts, other servers ignore heartbeats, and changes of
      * links, crashes and restarts may be repeated.
      */
     private @Nullable Failure firstMissing(RunResult run) {
-        Set<Integer> done = run.steps().stream().map(LinkedSchedule.Item::id).collect(Collectors.toSet());
-        for (LinkedSchedule.Item item : LinkedSchedule.of(schedule).items()) {
+        for (LinkedSchedule.Item item : withoutStep(run)) {
             Decision decision = item.decision();
             Decision.Input input = ClusterRun.input(decision);
             boolean needed = decision.message() != null
                     || (input != null
                             && !(input instanceof Decision.Timeout)
                             && !(input instanceof Decision.Heartbeat));
-            if (needed && !done.contains(item.id())) {
+            if (needed) {
                 String why = decision.message() == null ? "" : ", because no such message was sent";
                 if (run.counts().protocol == PortCapabilities.PROTOCOL
                         && decision instanceof Decision.ChangeVoters change

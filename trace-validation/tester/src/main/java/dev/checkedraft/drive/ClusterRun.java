@@ -391,7 +391,11 @@ public final class ClusterRun implements Cluster {
 
     private boolean handle(DrivenNode node, Input input, @Nullable NetworkMessage message, Decision decision) {
         if (input instanceof Send send) {
-            return canSend(send) && node.sendSlice(slice(node, send));
+            boolean applies = canSend(send) && node.canSendSlice(send.after());
+            if (applies) {
+                node.sendSlice(slice(node, send));
+            }
+            return applies;
         } else if ((input instanceof ForPorts optional && !hasOption(neededFor(optional)))
                 || (input instanceof Transfer transfer && transfer.to() > setup.nodes())
                 || (input instanceof ChangeVoters && !(hasOption(Extra.MEMBERS) && node.leads()))) {

@@ -40,8 +40,13 @@ public abstract class DrivenNode {
      */
     protected abstract boolean handle(Input input, @Nullable NetworkMessage message, Decision decision);
 
-    /** Sends an AppendEntries as if this leader had created it, and returns whether that is possible. */
-    protected abstract boolean sendSlice(AppendEntries slice);
+    /** Whether the test may send the entries after this index in the name of this leader. */
+    protected boolean canSendSlice(long after) {
+        return true;
+    }
+
+    /** Sends an AppendEntries as if this leader had created it. */
+    protected abstract void sendSlice(AppendEntries slice);
 
     /** Called when a message of this node has arrived, or its last copy was lost. */
     protected void notifySender(NetworkMessage message) {}

@@ -236,7 +236,9 @@ public final class Deeds {
     }
 
     /**
-     * Reports an event of a client's read; FORMAT.md describes these events.
+     * Reports an event of a client's read; FORMAT.md describes these events. Report {@code CONFIRM_READ} before
+     * the message that carries the confirmation. Otherwise a crash between the two hides it, and a correct read fails the
+     * test.
      *
      * @param event {@code START_READ}, {@code CONFIRM_READ}, {@code ANSWER_READ} or {@code LEASE_READ}
      * @param read the name that was given to {@link RaftServer#read}
