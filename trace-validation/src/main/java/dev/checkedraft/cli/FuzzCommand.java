@@ -34,7 +34,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "fuzz",
         description = {
-            "Run the Java core under random schedules until a run fails.",
+            "Run the Java core under random schedules, for a given time or until a run fails.",
             "Every step is checked against the spec. A failing schedule is minimised, printed and saved."
         },
         mixinStandardHelpOptions = true)

@@ -29,8 +29,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
         synopsisSubcommandLabel = "COMMAND",
         footer = {
             "",
-            "Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage or unreadable input, 3 no verdict because"
-                    + " a limit was reached, 70 an internal error, or output that cannot be written."
+            "Exit codes: 0 all checks passed, 1 a check failed, 2 wrong usage or unreadable input, 3 undecided (a limit was"
+                    + " reached, too little was recorded, or this machine lacks something), 70 an internal error,"
+                    + " or output that cannot be written."
         })
 public final class Main {
     private static final List<Class<?>> COMMANDS = List.of(

@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
         footer = {
             "",
             "Exit codes: 0 accepted, 1 diverged or unsafe, 2 unreadable (and no file is written),"
-                    + " 3 undecided because a limit was reached."
+                    + " 3 undecided because a limit was reached or too little was recorded."
         })
 final class RenderCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TRACE", description = "a trace file with one run")

@@ -7,22 +7,27 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Applies the patch of docs/CHANGING.md to copies of the specs and the core, and does what that page says. */
+/** Applies the patch of docs/CHANGING.md to copies of the specs, the core and the server, and does what that page says. */
 @Tag("code") // proves two calls of the core, and runs it
 class ChangingTutorialTest {
     private static final Path DOCS = Path.of("..", "docs").toAbsolutePath();
+    private static final String SERVER = "impl/core/src/main/java/dev/checkedraft/server";
 
     @TempDir
     Path checkout;
@@ -35,11 +40,8 @@ class ChangingTutorialTest {
         spec = checkout.resolve("spec");
         SpecFiles.extractTo(spec);
         core = Files.createDirectories(checkout.resolve("impl/core/src/main/java/dev/checkedraft/core"));
-        try (Stream<Path> sources = Files.list(SpecFiles.extractCore())) {
-            for (Path source : sources.filter(Files::isRegularFile).toList()) {
-                Files.copy(source, core.resolve(String.valueOf(source.getFileName())));
-            }
-        }
+        copyFiles(SpecFiles.extractCore(), core);
+        copyFiles(DOCS.resolveSibling(SERVER), Files.createDirectories(checkout.resolve(SERVER)));
         Process git = new ProcessBuilder(
                         "git", "apply", DOCS.resolve("backtracking.patch").toString())
                 .directory(checkout.toFile())
@@ -49,6 +51,18 @@ class ChangingTutorialTest {
         assertEquals(0, git.waitFor(), said);
         assertTrue(
                 Files.readString(core.resolve("Message.java")).contains("conflictTerm"), "git has skipped the patch");
+    }
+
+    private static List<Path> files(Path folder) throws IOException {
+        try (Stream<Path> files = Files.list(folder)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+
+    private static void copyFiles(Path from, Path to) throws IOException {
+        for (Path file : files(from)) {
+            Files.copy(file, to.resolve(String.valueOf(file.getFileName())));
+        }
     }
 
     private CommandRun prove(String call) {
@@ -62,6 +76,30 @@ class ChangingTutorialTest {
             assertEquals(0, run.exit(), run.out() + run.err());
         }
         assertFalse(new EditedCoreRuns(core, spec).findsBug("raft"));
+    }
+
+    @Test
+    void patchSavesRoundTripsInTheCoreAndInTheServer() throws IOException, ReflectiveOperationException {
+        Path classes = checkout.resolve("classes");
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-encoding", "UTF-8", "-d", classes.toString()));
+        arguments.add("src/test/java/dev/checkedraft/cli/BacktrackingRounds.java");
+        for (Path folder : List.of(core, checkout.resolve(SERVER))) {
+            files(folder).forEach(file -> arguments.add(file.toString()));
+        }
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)));
+
+        assertPageShows("Without the patch", BacktrackingRounds.report());
+        try (URLClassLoader patched =
+                new URLClassLoader(new URL[] {classes.toUri().toURL()}, null)) {
+            Class<?> program = patched.loadClass(BacktrackingRounds.class.getName());
+            assertPageShows(
+                    "With the patch", (String) program.getMethod("report").invoke(null));
+        }
+    }
+
+    private static void assertPageShows(String version, String output) throws IOException {
+        String text = version + ", it prints:\n\n```\n" + output + "```";
+        assertTrue(Files.readString(DOCS.resolve("CHANGING.md")).contains(text), text);
     }
 
     @Test

@@ -5,8 +5,8 @@ import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * A step of a server. Each constant is an action of {@code spec/Raft.tla} or, for {@link #CHANGE_VOTERS}, of {@code
- * spec/RaftMembership.tla}, a method of {@link Raft} and a trace event, all named {@link #label()}.
+ * A step of a server. Each constant is an action of {@code spec/Raft.tla}, a method of {@link Raft} and a trace event, all named
+ * {@link #label()}. For {@link #CHANGE_VOTERS}, they are in {@code spec/RaftMembership.tla} and {@link Reconfiguration}.
  */
 public enum Action {
     /** The election timeout elapsed (section 5.2). */
