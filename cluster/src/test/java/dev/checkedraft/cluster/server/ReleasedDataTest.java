@@ -29,7 +29,7 @@ class ReleasedDataTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"f811af07", "45564793"})
+    @ValueSource(strings = {"f811af07", "45564793", "3fb84817"})
     void nodesHaveAllKeysAndGoOn(String commit) throws IOException, InterruptedException {
         unpack("data-of-" + commit + ".zip");
         List<Member> members = FreePorts.members(3);

@@ -34,7 +34,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Opens what released versions have left of a cluster of three, of which n2 was stopped and the others were killed. Each
  * archive also has {@code expected.json}, with the answers of that version, and perhaps a backup. For
- * {@code data-compacted}, that version was told to keep 40 entries, so that the archive is small.
+ * {@code data-compacted}, that version was told to keep 40 entries, so that the archive is small. No node has run
+ * yet on {@code data-just-restored-by-3fb84817}.
  */
 @Tag("real-time") // nodes with their threads and sockets
 class UpgradeTest {
@@ -118,7 +119,10 @@ class UpgradeTest {
                 "data-compacted",
                 "data-with-count-of-saves",
                 "data-restored",
-                "data-of-version-4"
+                "data-of-version-4",
+                "data-traced-by-3fb84817",
+                "data-restored-by-3fb84817",
+                "data-just-restored-by-3fb84817"
             })
     void opensDataAndContinuesTraces(String sample) throws IOException, InterruptedException {
         JsonNode expected = unpack(sample);
@@ -137,7 +141,7 @@ class UpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"backup-of-version-3", "data-of-version-4"})
+    @ValueSource(strings = {"backup-of-version-3", "data-of-version-4", "data-traced-by-3fb84817"})
     void restoresBackup(String sample) throws IOException, InterruptedException {
         JsonNode expected = unpack(sample);
         Path data = directory.resolve("restored");
