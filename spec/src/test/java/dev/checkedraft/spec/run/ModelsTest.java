@@ -105,7 +105,7 @@ class ModelsTest {
                 if (model.module().startsWith("MCMembership")) {
                     PlainRun.assertIsOneOfMembership(run, model);
                 } else if (!model.module()
-                        .matches("MCAny.*|MCMessages|MCLateVote|MCProgress|MCRejoin|MCSendingEarly")) {
+                        .matches("MC(Any.*|ClusterId|Forwarding|Messages|LateVote|Progress|Rejoin|SendingEarly)")) {
                     PlainRun.assertIsOne(run);
                 }
             }
