@@ -1,6 +1,5 @@
 package dev.checkedraft.cluster;
 
-import dev.checkedraft.host.disk.SettingHints;
 import dev.checkedraft.host.net.Tls;
 import dev.checkedraft.report.ShellCommand;
 import java.nio.file.Path;
@@ -10,17 +9,19 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 /** Puts the options of {@code raft} into the host's messages, which name the settings of its builder. */
 final class CommandLineHints {
     private static final Map<String, String> OPTIONS = Map.of(
-            SettingHints.LIST_VOTERS,
+            "list them as members, and give the same firstVoters as before",
             "list them in --peers, or start as many with raft cluster --nodes, and use the same --voters as before",
-            SettingHints.GIVE_FIRST_VOTERS,
+            "give the initial ones as firstVoters",
             "list the initial ones in --voters",
-            SettingHints.TRACE_ANEW,
+            "start the node without a trace, or restore the cluster from a backup",
             "use --no-trace, or start new traces of all nodes with raft cluster --new-traces",
-            SettingHints.RESTORE_AS_IS,
+            "; only they have the last writes",
             "; only \"cluster restore --as-is\" does without the last writes",
-            SettingHints.USE_TLS,
+            "other firstVoters",
+            "other --voters",
+            "or tls:",
             "or --tls:",
-            SettingHints.MORE_MEMORY,
+            "give the JVM a larger heap",
             "increase -Xmx, or --memory of raft cluster");
 
     private CommandLineHints() {}
@@ -41,7 +42,8 @@ final class CommandLineHints {
             String command = ShellCommand.raft() + " certs " + ShellCommand.quoted(directory.toString());
             throw new IllegalArgumentException(
                     String.valueOf(e.getMessage())
-                            .replace(SettingHints.MAKE_CERTIFICATES, "create test certificates with " + command),
+                            .replace(
+                                    "raft certs creates test certificates", "create test certificates with " + command),
                     e);
         }
     }

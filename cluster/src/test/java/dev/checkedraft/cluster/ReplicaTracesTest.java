@@ -17,9 +17,9 @@ import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.host.disk.TraceReset;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.message.PeerMessage.RaftPacket;
-import dev.checkedraft.host.message.Transport;
 import dev.checkedraft.host.replica.Input;
 import dev.checkedraft.host.replica.Metrics;
 import dev.checkedraft.host.replica.NodeSettings;
@@ -43,12 +43,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -71,9 +69,6 @@ class ReplicaTracesTest {
 
         /** The size at which a trace ends. */
         final long maxBytes;
-
-        /** The messages sent by nodes whose traces had ended. */
-        final Set<Input> untraced = Collections.newSetFromMap(new IdentityHashMap<>());
 
         final double crashes;
         final Map<Integer, Store> memory = new HashMap<>();
@@ -135,7 +130,13 @@ class ReplicaTracesTest {
                 }
             };
             try {
-                return Replica.start(settings, new KvStore(), seams, store, trace, transport(), new Metrics());
+                return Replica.start(
+                        settings,
+                        new KvStore(),
+                        seams,
+                        new Replica.Disk(store, trace, null),
+                        this::send,
+                        new Metrics());
             } catch (StoreException e) {
                 store.close();
                 if (trace != null) {
@@ -146,30 +147,15 @@ class ReplicaTracesTest {
             }
         }
 
-        private Transport transport() {
-            return new Transport() {
-                private boolean isTraced = true;
-
-                @Override
-                public void untraced() {
-                    isTraced = false;
-                }
-
-                @Override
-                public void send(PeerMessage message) {
-                    Input received = new Input.Received(message);
-                    if (!isTraced) {
-                        untraced.add(received);
-                    }
-                    if (!message.type().equals("AppendEntriesResponse")) {
-                        sent.add(
-                                message instanceof RaftPacket raft
-                                        ? raft + Arrays.toString(raft.packet().encode())
-                                        : message.toString());
-                    }
-                    inboxes.get(IDS.indexOf(message.to())).add(received);
-                }
-            };
+        private void send(Envelope envelope) {
+            PeerMessage message = envelope.message();
+            if (!message.type().equals("AppendEntriesResponse")) {
+                sent.add(
+                        message instanceof RaftPacket raft
+                                ? raft + Arrays.toString(raft.packet().encode())
+                                : message.toString());
+            }
+            inboxes.get(IDS.indexOf(message.to())).add(new Input.Received(envelope));
         }
 
         /** Runs a turn of one node with a tick and some of the messages for it. */
@@ -183,9 +169,7 @@ class ReplicaTracesTest {
                 inbox.removeIf(input -> random.nextDouble() < loss);
             }
             List<Input> arriving = inbox.subList(isOrderly ? 0 : inbox.size() / 3, inbox.size());
-            for (Input input : arriving) {
-                inputs.addAll(untraced.contains(input) ? List.of(new Input.Untraced(), input) : List.of(input));
-            }
+            inputs.addAll(arriving);
             arriving.clear();
             try {
                 replicas.get(node).turn(inputs);

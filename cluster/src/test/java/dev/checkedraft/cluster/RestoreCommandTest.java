@@ -8,6 +8,7 @@ import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;
 import dev.checkedraft.host.disk.NodeTrace;
+import dev.checkedraft.host.disk.Sqlite;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.TraceOptions;
 import dev.checkedraft.report.ExitCode;
@@ -92,7 +93,7 @@ class RestoreCommandTest {
         stop();
         assertEquals("", backUp(node, directory.resolve("stopped.db")));
         Files.writeString(node.resolve(SqliteStore.FILE), "no database");
-        assertTrue(backUp(node, file).contains("cannot be copied"));
+        assertTrue(backUp(node, file).contains("damaged database"));
         try (Stream<Path> files = Files.list(file.getParent())) {
             assertEquals(List.of(file), files.toList());
         }
@@ -123,8 +124,8 @@ class RestoreCommandTest {
         assertEquals(200, client.put("b", "2").status());
         String leader = nodes.get(0).status().server().leader();
         Path backup = directory.resolve("backup.db");
-        try (Connection db = SqliteStore.connect(
-                        directory.resolve("old").resolve(leader).resolve(SqliteStore.FILE));
+        try (Connection db =
+                        Sqlite.connect(directory.resolve("old").resolve(leader).resolve(SqliteStore.FILE));
                 Statement statement = db.createStatement()) {
             statement.execute("VACUUM INTO '" + backup + "'");
         }

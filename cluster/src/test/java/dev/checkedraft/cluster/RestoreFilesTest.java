@@ -12,6 +12,7 @@ import dev.checkedraft.cluster.kv.KvWrite;
 import dev.checkedraft.cluster.kv.KvWrite.Op;
 import dev.checkedraft.host.disk.DatabaseFiles;
 import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.Sqlite;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
@@ -72,8 +73,7 @@ class RestoreFilesTest {
                             return 0;
                         }
                     },
-                    store,
-                    null,
+                    new Replica.Disk(store, null, null),
                     message -> {},
                     new Metrics());
             while (replica.server().status().role() != Status.Role.LEADER) {
@@ -196,7 +196,7 @@ class RestoreFilesTest {
 
     /** What {@code sqlite3 DATABASE ".backup COPY"} does. */
     private static Path onlineBackup(Path database, Path copy) throws IOException, SQLException {
-        try (Connection db = SqliteStore.connect(database);
+        try (Connection db = Sqlite.connect(database);
                 Statement statement = db.createStatement()) {
             statement.executeUpdate("backup to '" + copy + "'");
         }
@@ -204,8 +204,8 @@ class RestoreFilesTest {
     }
 
     private static Path vacuumInto(Path database, Path copy) throws IOException, SQLException {
-        try (Connection db = SqliteStore.connect(database)) {
-            SqliteStore.execute(db, "VACUUM INTO ?", copy.toString());
+        try (Connection db = Sqlite.connect(database)) {
+            Sqlite.execute(db, "VACUUM INTO ?", copy.toString());
         }
         return copy;
     }
@@ -248,9 +248,9 @@ class RestoreFilesTest {
 
     /** Does what {@code sqlite3 DATABASE SQL...} does. */
     private static Path sqlite(Path database, String... statements) throws IOException, SQLException {
-        try (Connection db = SqliteStore.connect(database)) {
+        try (Connection db = Sqlite.connect(database)) {
             for (String sql : statements) {
-                SqliteStore.execute(db, sql);
+                Sqlite.execute(db, sql);
             }
         }
         return database;
@@ -385,7 +385,7 @@ class RestoreFilesTest {
         Path data = Files.createDirectories(directory.resolve("moved/n1"));
         Path database = onlineBackup(killed.resolve("raft.db"), data.resolve("raft.db"));
         Files.copy(killed.resolve("raft.db-saves"), data.resolve("raft.db-saves"));
-        try (Connection reader = SqliteStore.connect(database);
+        try (Connection reader = Sqlite.connect(database);
                 Statement statement = reader.createStatement()) {
             statement.execute("BEGIN");
             statement.execute("SELECT count(*) FROM log");

@@ -1,6 +1,5 @@
 package dev.checkedraft.host;
 
-import static dev.checkedraft.host.Hosts.await;
 import static dev.checkedraft.host.Hosts.reason;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -36,7 +35,6 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Bad use gets a clear error, and loses nothing. */
-@Tag("real-time") // nodes with their threads and sockets
 class BadUseTest {
     @TempDir
     Path data;
@@ -53,6 +51,7 @@ class BadUseTest {
     }
 
     @Test
+    @Tag("real-time") // depends on timeouts, or starts a JVM
     void secondStartIsRefusedAndLeavesTheLock() throws Exception {
         try (Hosts hosts = new Hosts(data, "a")) {
             RaftHost first = hosts.startAll(new Tally());
@@ -80,6 +79,7 @@ class BadUseTest {
     }
 
     @Test
+    @Tag("real-time") // depends on timeouts, or starts a JVM
     void fullDiskStopsTheNodeAndKeepsWhatWasDone() throws Exception {
         // The limit on the size of files is in blocks of 512 bytes, and has room for SQLite's library.
         String done = "0";
@@ -110,13 +110,14 @@ class BadUseTest {
             });
             host.write("1").join();
             assertEquals(Reason.UNKNOWN, reason(host.write("one")));
-            assertSays("the state machine has failed at entry 3", causeOf(host.stopped()));
+            assertSays("the state machine has failed at entry 4", causeOf(host.stopped()));
             assertFalse(host.status().isLeader());
             assertEquals("2", hosts.startAll(new Tally()).read("count").join());
         }
     }
 
     @Test
+    @Tag("real-time") // depends on timeouts, or starts a JVM
     void hungApplyEndsItsRequestsAndItsClaimToLead() throws Exception {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         AtomicReference<String> hanging = new AtomicReference<>("");
@@ -140,6 +141,7 @@ class BadUseTest {
     }
 
     @Test
+    @Tag("real-time") // depends on timeouts, or starts a JVM
     void floodIsRefusedAndEachWriteThatIsDoneCounts() throws Exception {
         try (Hosts hosts = new Hosts(data, "abc")) {
             hosts.startAll(new Tally());
@@ -156,6 +158,7 @@ class BadUseTest {
     }
 
     @Test
+    @Tag("real-time") // depends on timeouts, or starts a JVM
     void garbageOnThePortIsRefused() throws Exception {
         byte[] noise = new byte[1000];
         new Random(1).nextBytes(noise);
@@ -165,7 +168,7 @@ class BadUseTest {
                 "GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII),
                 new byte[] {0, 0, 0, 0},
                 new byte[] {-1, -1, -1, -1},
-                new byte[] {0, 0, 0, 6, 2, 0, 0, 0, 0, 0});
+                new byte[] {0, 0, 0, 6, 3, 0, 0, 0, 0, 0});
         try (Hosts hosts = new Hosts(data, "a")) {
             RaftHost host = hosts.startAll(new Tally());
             for (byte[] bytes : garbage) {
@@ -243,7 +246,7 @@ class BadUseTest {
         };
         try (Hosts hosts = new Hosts(data, "a")) {
             RaftHost host = hosts.start(hosts.builder("a").memory(19 << 20), machine);
-            await(() -> reason(host.write("x".repeat(60_000))) == Reason.FULL);
+            assertTrue(IntStream.range(0, 30).anyMatch(k -> reason(host.write("x".repeat(60_000))) == Reason.FULL));
             assertTrue(host.status().bytes() < host.status().maxBytes() + 61_000);
             assertNull(reason(host.write("clear")));
             assertNull(reason(host.write("x")));

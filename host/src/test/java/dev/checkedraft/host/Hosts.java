@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -52,7 +53,12 @@ final class Hosts implements AutoCloseable {
     }
 
     HostBuilder builder(String id) {
-        return RaftHost.builder(id, members, data.resolve(id)).memory(256 << 20).log(line -> log.add(id + ": " + line));
+        // A single node answers in any case, so its tests need not depend on the speed of the machine.
+        Duration timeout = members.size() == 1 ? Duration.ofMinutes(2) : Duration.ofSeconds(5);
+        return RaftHost.builder(id, members, data.resolve(id))
+                .requestTimeout(timeout)
+                .memory(256 << 20)
+                .log(line -> log.add(id + ": " + line));
     }
 
     RaftHost start(HostBuilder builder, StateMachine machine) throws IOException {
@@ -75,6 +81,11 @@ final class Hosts implements AutoCloseable {
 
     /** Waits until a node leads, and has answered a read. */
     RaftHost leader() {
+        if (members.size() == 1) {
+            RaftHost only = host(members.keySet().iterator().next());
+            only.read("").join();
+            return only;
+        }
         await(() -> running.values().stream().anyMatch(Hosts::leads));
         return running.values().stream()
                 .filter(host -> host.status().isLeader())

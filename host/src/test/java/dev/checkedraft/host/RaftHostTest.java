@@ -183,7 +183,7 @@ class RaftHostTest {
                     .toList();
             long done = reasons.stream().filter(Objects::isNull).count();
             assertEquals(burst - done, Collections.frequency(reasons, Reason.BUSY));
-            assertTrue(done > burst / 2, "done: " + done);
+            assertTrue(done > burst / 3, "done: " + done); // The rest would not be applied within the timeout.
             for (String id : hosts.members.keySet()) {
                 await(() -> hosts.host(id).status().details().applied() > done);
                 assertEquals(term, hosts.host(id).status().server().term());

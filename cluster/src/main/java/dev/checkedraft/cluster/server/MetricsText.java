@@ -43,7 +43,11 @@ final class MetricsText {
         gauge(text, "raft_memory_bytes", "memory in use, garbage included", memory.totalMemory() - memory.freeMemory());
         gauge(text, "raft_memory_max_bytes", "maximum heap size", memory.maxMemory());
         Metrics metrics = host.metrics();
-        histogram(text, "raft_turn_seconds", "turns of the loop, with their wait for the disk", metrics.turnTimes);
+        histogram(
+                text,
+                "raft_turn_seconds",
+                "turns of the loop, which wait for the disk if the node traces",
+                metrics.turnTimes);
         histogram(text, "raft_http_seconds", "clients' requests, until they are answered", requests);
         Map<String, Long> counters = host.counters();
         counter(text, "raft_turns_total", "turns of the loop", counters.get("turns"));
@@ -70,7 +74,14 @@ final class MetricsText {
 
     private static void histogram(StringBuilder text, String name, String help, Histogram timing) {
         describe(text, name, help, "histogram");
-        text.append(timing.text(name));
+        long total = 0;
+        for (Map.Entry<Double, Long> bucket : timing.cumulativeCounts().entrySet()) {
+            total = bucket.getValue();
+            String bound =
+                    bucket.getKey().isInfinite() ? "+Inf" : bucket.getKey().toString();
+            text.append(name + "_bucket{le=\"" + bound + "\"} " + total + "\n");
+        }
+        text.append(name + "_sum " + timing.totalSeconds() + "\n" + name + "_count " + total + "\n");
     }
 
     private static void counter(StringBuilder text, String name, String help, @Nullable Long value) {

@@ -10,14 +10,14 @@ import java.util.Random;
  *
  * @param maxWaitingBytes how many bytes of writes a leader lets wait for their commit
  * @param timeoutTicks after how many ticks a request is answered
- * @param nanosPerLook by how much the clock advances whenever it is read. Above 0, a turn applies only a few entries
+ * @param nanosPerEntry by how much the clock advances with each applied entry. Above 0, a turn applies only a few entries
  * @param sharesTurns whether some messages wait for the next input and share its turn, as on a busy node
  */
 record RunSettings(
         MemoryLimits limits,
         int maxWaitingBytes,
         int timeoutTicks,
-        long nanosPerLook,
+        long nanosPerEntry,
         boolean sharesTurns,
         boolean hasShortTraces) {
     /** About as much as an entry of the simulated clients takes. */

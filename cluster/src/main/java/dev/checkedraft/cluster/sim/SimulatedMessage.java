@@ -4,12 +4,15 @@ import dev.checkedraft.core.InstallSnapshot;
 import dev.checkedraft.core.Message;
 import dev.checkedraft.core.Message.AppendEntries;
 import dev.checkedraft.core.MessageKind;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.PeerMessage.HasState;
 import dev.checkedraft.host.message.PeerMessage.NoState;
 import dev.checkedraft.host.message.PeerMessage.Outvoted;
 import dev.checkedraft.host.message.PeerMessage.RaftPacket;
 import dev.checkedraft.host.message.PeerMessage.Reply;
 import dev.checkedraft.host.message.PeerMessage.SnapshotPart;
+import dev.checkedraft.host.message.PeerMessage.SnapshotProbe;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
 import dev.checkedraft.server.Packet;
 import dev.checkedraft.sim.Packets;
@@ -22,12 +25,13 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  *
  * @param content what the server's packet in it says; the message itself if it has none, or only part of a snapshot
  */
-record SimulatedMessage(PeerMessage message, Object content) implements Server.Carrier {
-    static SimulatedMessage of(PeerMessage message) {
+record SimulatedMessage(Envelope envelope, Object content) implements Server.Carrier {
+    static SimulatedMessage of(Envelope envelope) {
+        PeerMessage message = envelope.message();
         Packet packet = message instanceof RaftPacket raft
                 ? raft.packet()
                 : message instanceof SnapshotPart part && part.isLast() ? part.packet() : null;
-        return new SimulatedMessage(message, packet == null ? message : Packets.content(packet));
+        return new SimulatedMessage(envelope, packet == null ? message : Packets.content(packet));
     }
 
     /** The message of the spec, without the entries of a snapshot; null if there is none. */
@@ -41,6 +45,7 @@ record SimulatedMessage(PeerMessage message, Object content) implements Server.C
 
     /** The kind by which schedules refer to it. The host's messages count as those that take the same way. */
     MessageKind kind() {
+        PeerMessage message = envelope.message();
         Message inSpec = inSpec();
         if (inSpec != null) {
             return inSpec.kind();
@@ -48,10 +53,11 @@ record SimulatedMessage(PeerMessage message, Object content) implements Server.C
             return Packets.kind(content);
         } else if (message instanceof StateRequest) {
             return MessageKind.REQUEST_VOTE;
-        } else if (message instanceof NoState) {
+        } else if (message instanceof NoState || message instanceof HasState) {
             return MessageKind.REQUEST_VOTE_RESPONSE;
         }
         boolean isFromLeader = message instanceof SnapshotPart
+                || message instanceof SnapshotProbe
                 || message instanceof Reply
                 || message instanceof Outvoted
                 || message instanceof PeerMessage.DigestRequest;

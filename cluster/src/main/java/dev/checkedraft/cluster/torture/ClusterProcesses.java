@@ -51,10 +51,13 @@ final class ClusterProcesses implements Closeable {
 
     private final @Nullable PlantedFault plant;
     private final boolean lease;
+    private final boolean hasHostDefaults;
 
     private record Link(String from, String to) {}
 
-    ClusterProcesses(int count, Path data, @Nullable PlantedFault plant, boolean lease) throws IOException {
+    ClusterProcesses(int count, Path data, @Nullable PlantedFault plant, boolean lease, boolean hasHostDefaults)
+            throws IOException {
+        this.hasHostDefaults = hasHostDefaults;
         this.data = data;
         this.lease = lease;
         this.plant = plant;
@@ -73,6 +76,10 @@ final class ClusterProcesses implements Closeable {
     /** Whether leaders answer reads under a lease. */
     boolean hasLeases() {
         return lease;
+    }
+
+    boolean areTraced() {
+        return !hasHostDefaults;
     }
 
     List<String> ids() {
@@ -131,6 +138,9 @@ final class ClusterProcesses implements Closeable {
         List<String> arguments = new ArrayList<>(List.of(
                 "--with-parent", "--id", id, "--peers", peers, "--data", nodeData.toString(), "--trace-part", "1"));
         arguments.addAll(List.of("--voters", String.join(",", ids())));
+        if (hasHostDefaults) {
+            arguments.addAll(List.of("--no-trace", "--no-repair"));
+        }
         if (lease) {
             arguments.add("--lease");
         }

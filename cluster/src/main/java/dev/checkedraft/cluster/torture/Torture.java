@@ -18,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Runs a cluster of processes under successive faults, while clients read and write. The seed determines the faults,
@@ -44,7 +45,10 @@ final class Torture {
 
     private final FaultCounts counts;
     private final LoadClients clients;
-    private final OnlineValidation validation;
+
+    /** Null if the nodes write no traces. */
+    private final @Nullable OnlineValidation validation;
+
     private final Consumer<String> log;
     private final List<String> failures = new ArrayList<>();
 
@@ -60,8 +64,10 @@ final class Torture {
         random = RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
         counts = new FaultCounts(log);
         clients = new LoadClients(nodes.urls(), seed);
-        validation =
-                new OnlineValidation(nodes.ids().stream().map(nodes::directory).toList());
+        validation = nodes.areTraced()
+                ? new OnlineValidation(
+                        nodes.ids().stream().map(nodes::directory).toList())
+                : null;
     }
 
     /** Runs the test. Returns the exit code. */
@@ -106,11 +112,11 @@ final class Torture {
         for (String id : nodes.ids()) {
             nodes.process(id).stop();
         }
-        return report(validation.finish(), seconds);
+        return report(validation == null ? null : validation.finish(), seconds);
     }
 
     private boolean isOver() {
-        return !failures.isEmpty() || !limits.isEmpty() || validation.isOver();
+        return !failures.isEmpty() || !limits.isEmpty() || (validation != null && validation.isOver());
     }
 
     /** Records that something took too long, which is no failure of the cluster on a starved machine. */
@@ -210,7 +216,7 @@ final class Torture {
 
     // --------------------------------------------------------------------------------------------------------- report
 
-    private int report(TraceReport traces, long seconds) {
+    private int report(@Nullable TraceReport traces, long seconds) {
         log.accept("faults   " + counts.summary(seconds));
         String verdict = !isLinearizable
                 ? "not linearizable"
@@ -218,13 +224,14 @@ final class Torture {
         int keys = clients.keys().size();
         log.accept(
                 String.format(Locale.ROOT, "clients  %,d answers on %,d keys: %s", clients.answered(), keys, verdict));
-        log.accept("traces   " + traces.explained(false));
+        log.accept("traces   " + (traces == null ? "not checked: the nodes write none" : traces.explained(false)));
+        int tracesExit = traces == null ? ExitCode.OK : traces.exit();
         failures.forEach(line -> log.accept("FAILED   " + line));
         limits.forEach(line -> log.accept("NOTE     no verdict: " + line));
-        if (!failures.isEmpty() || traces.exit() == ExitCode.FAILED) {
+        if (!failures.isEmpty() || tracesExit == ExitCode.FAILED) {
             return ExitCode.FAILED;
         }
         boolean isDecided = undecided.isEmpty() && limits.isEmpty();
-        return traces.exit() != ExitCode.OK ? traces.exit() : isDecided ? ExitCode.OK : ExitCode.UNDECIDED;
+        return tracesExit != ExitCode.OK ? tracesExit : isDecided ? ExitCode.OK : ExitCode.UNDECIDED;
     }
 }

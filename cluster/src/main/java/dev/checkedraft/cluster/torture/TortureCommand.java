@@ -53,6 +53,13 @@ public final class TortureCommand implements Subcommand {
     @Option(names = "--lease", description = "let leaders answer reads by lease")
     private boolean lease;
 
+    @Option(
+            names = "--host-defaults",
+            description =
+                    "run the nodes with the defaults of RaftHost: asynchronous disk writes, no repair of keys, and no"
+                            + " trace to check")
+    private boolean hostDefaults;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (nodes < 1 || nodes > 9 || !(minutes > 0)) {
@@ -69,7 +76,7 @@ public final class TortureCommand implements Subcommand {
         long start = System.nanoTime();
         int exit;
         try (PrintWriter report = new PrintWriter(Files.newBufferedWriter(directory.resolve("report.txt")), true);
-                ClusterProcesses cluster = new ClusterProcesses(nodes, directory, plant, lease)) {
+                ClusterProcesses cluster = new ClusterProcesses(nodes, directory, plant, lease, hostDefaults)) {
             Consumer<String> log = line -> {
                 report.printf(Locale.ROOT, "%7.2f s  %s%n", (System.nanoTime() - start) / 1e9, line);
                 if (line.matches("(?s)(NOTE|FAILED|faults|clients|traces) .*")) {

@@ -2,13 +2,18 @@ package dev.checkedraft.cluster.server;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.cluster.kv.KvStore;
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.host.disk.TraceOptions;
+import dev.checkedraft.host.message.ClusterStamp;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage.RaftPacket;
 import dev.checkedraft.host.net.HostEnvironment;
 import dev.checkedraft.host.net.Tls;
 import dev.checkedraft.host.net.WireFrame;
+import dev.checkedraft.host.table.ReplicatedState;
+import dev.checkedraft.host.table.Sessions;
 import dev.checkedraft.server.RaftServer;
 import dev.checkedraft.server.ServerBuilder;
 import io.netty.buffer.ByteBufUtil;
@@ -20,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -63,8 +69,14 @@ public final class TestNodes {
         RaftServer server = builder.open(builder.create(new DurableState(new HardState(term, null), List.of())), 0);
         server.saved(server.takeOutput().save());
         server.campaign();
+        ClusterStamp stamp = ClusterStamp.of(
+                Stream.of(from, to).sorted().toList(), new ReplicatedState(new KvStore(), new Sessions()));
         WireFrame frame = new WireFrame(
-                cluster, true, new RaftPacket(server.takeOutput().packets().get(0)));
+                cluster,
+                new Envelope(
+                        stamp,
+                        true,
+                        new RaftPacket(server.takeOutput().packets().get(0))));
         return ByteBufUtil.getBytes(frame.writeTo(Unpooled.buffer()));
     }
 

@@ -156,7 +156,7 @@ class NodesTest {
         String told = Transcript.of(Schedule.parse("nodes 2\nvoters 1\nwith node\ntimeout n1\n"));
         assertTrue(told.contains("""
                1  n1 times out
-                    -> term 1; Leader; votes n1; appends [1:no-op] at 1; commits up to 1; sends RequestVote to n2; sends AppendEntries to n2
+                    -> term 1; Leader; votes n1; appends [1:no-op 1:@cluster 3395948882924712079] at 1; commits up to 2; sends RequestVote to n2; sends AppendEntries to n2
             """), told);
     }
 }

@@ -1,11 +1,11 @@
 package dev.checkedraft.cluster.sim;
 
+import dev.checkedraft.host.disk.Backup;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.host.replica.Backup;
-import dev.checkedraft.host.table.Sessions;
+import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.sim.Server;
 import dev.checkedraft.sim.ServerProvider;
@@ -56,7 +56,7 @@ abstract sealed class PlantedBackups implements ServerProvider, Backups.Reader {
         public Backup read(NodeIdentity owner, Store store) throws StoreException {
             Backup right = super.read(owner, store);
             Map<String, String> rows = new HashMap<>(right.rows());
-            rows.remove(Sessions.RESTORED);
+            rows.remove(NodeRows.RESTORED);
             return new Backup(owner, right.term(), right.lastIndex(), right.lastTerm(), rows);
         }
     }

@@ -1,7 +1,7 @@
 package dev.checkedraft.cluster.sim;
 
+import dev.checkedraft.host.disk.RowChange.Checkpoint;
 import dev.checkedraft.host.disk.Store.Changes;
-import dev.checkedraft.host.disk.Store.Checkpoint;
 import dev.checkedraft.schedule.Setup;
 import dev.checkedraft.server.Save;
 import dev.checkedraft.sim.Server;
@@ -83,7 +83,7 @@ abstract sealed class PlantedDisks implements ServerProvider {
         public Vote() {
             super("no-vote", saved -> {
                 Save save = saved.save();
-                boolean isOnlyVote = save != null && save.entries().isEmpty() && saved.checkpoint() == null;
+                boolean isOnlyVote = save != null && save.entries().isEmpty() && saved.rows() == null;
                 return isOnlyVote ? new Changes(null, null, null) : saved;
             });
         }
@@ -93,14 +93,12 @@ abstract sealed class PlantedDisks implements ServerProvider {
     public static final class Sessions extends PlantedDisks {
         public Sessions() {
             super("no-sessions", saved -> {
-                Checkpoint whole = saved.checkpoint();
-                if (whole == null) {
+                if (!(saved.rows() instanceof Checkpoint whole)) {
                     return saved;
                 }
                 Map<String, String> rows = new TreeMap<>(whole.rows());
                 rows.keySet().removeIf(name -> name.startsWith("ses "));
-                return new Changes(
-                        saved.save(), null, new Checkpoint(whole.isInstalled(), whole.applied(), rows, rows.size()));
+                return new Changes(saved.save(), null, new Checkpoint(whole.applied(), rows, rows.size()));
             });
         }
     }
@@ -110,7 +108,7 @@ abstract sealed class PlantedDisks implements ServerProvider {
         public Log() {
             super("no-log", saved -> {
                 Save save = saved.save();
-                return save != null && save.entries().size() > 1 ? new Changes(null, null, saved.checkpoint()) : saved;
+                return save != null && save.entries().size() > 1 ? new Changes(null, null, saved.rows()) : saved;
             });
         }
     }

@@ -2,6 +2,7 @@ package dev.checkedraft.cluster.torture;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.checkedraft.cluster.FreePorts;
 import dev.checkedraft.cluster.KvClient;
@@ -9,7 +10,7 @@ import dev.checkedraft.cluster.NodeProcess;
 import dev.checkedraft.cluster.server.Member;
 import dev.checkedraft.cluster.server.Node;
 import dev.checkedraft.cluster.server.TestNodes;
-import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.DataDirectory;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.net.HostEnvironment;
@@ -52,8 +53,8 @@ class FailingDiskTest {
         return Node.start(
                 TestNodes.options("n1", "c", List.of(self), data, 1 << 20, null), log::add, new HostEnvironment() {
                     @Override
-                    public Store openStore(Path at, NodeIdentity owner) throws StoreException {
-                        return FaultyNode.store(null, at, owner);
+                    public Store openStore(DataDirectory at) throws StoreException {
+                        return new FaultyStore(at, null);
                     }
                 });
     }

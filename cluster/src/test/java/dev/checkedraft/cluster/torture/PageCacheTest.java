@@ -3,6 +3,7 @@ package dev.checkedraft.cluster.torture;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import dev.checkedraft.host.disk.DataDirectory;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
@@ -34,7 +35,7 @@ class PageCacheTest {
 
     private FaultyStore open(String at, boolean syncs) throws StoreException {
         Path data = directory.resolve(at);
-        return new FaultyStore(SqliteStore.open(data, OWNER, syncs), data, null);
+        return new FaultyStore(DataDirectory.check(data, OWNER), syncs ? null : PlantedFault.NO_SYNC);
     }
 
     /** Saves entries of 40 KB, one at a time. */
@@ -107,7 +108,7 @@ class PageCacheTest {
             save(store, 1);
             Files.createFile(directory.resolve("a").resolve(FaultyStore.FAIL_SYNC));
             assertThrows(StoreException.class, () -> save(store, 1));
-            copyAsKilled("a", "b");
+            Files.delete(copyAsKilled("a", "b").resolve(FaultyStore.FAIL_SYNC));
         }
         try (FaultyStore store = open("b", true)) {
             assertEquals(log, commands(store));

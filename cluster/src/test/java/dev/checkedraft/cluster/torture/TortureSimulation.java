@@ -17,6 +17,7 @@ import dev.checkedraft.host.disk.NodeTrace;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.replica.Input;
 import dev.checkedraft.host.replica.Metrics;
@@ -66,7 +67,7 @@ final class TortureSimulation {
     private static final int TIMEOUT_TURNS = 60;
 
     /** The nodes keep so few entries for slow followers that snapshots are sent. */
-    private static final MemoryLimits LIMITS = new MemoryLimits(10, 1_000, 2_000, Long.MAX_VALUE, 1024);
+    private static final MemoryLimits LIMITS = new MemoryLimits(10, 300, 2_000, Long.MAX_VALUE, 1024);
 
     /** How many clients only read. */
     private static final int READERS = 2;
@@ -185,12 +186,18 @@ final class TortureSimulation {
 
     private Replica start(String id) throws StoreException {
         NodeIdentity owner = new NodeIdentity("c", id, IDS);
-        Store store = FaultyNode.store(plant, data(id), owner);
+        Store store = new FaultyStore(FaultyNode.directory(plant, data(id), owner), plant);
         TraceOptions options = new TraceOptions(1 << 20, Long.MAX_VALUE, false);
         NodeTrace trace = NodeTrace.open(data(id), IDS, Voters.of(IDS), store, options);
         NodeSettings settings =
                 new NodeSettings(owner, IDS, random.nextLong() >>> 1, TIMEOUT_TURNS, LIMITS, false, false, true);
-        return Replica.start(settings, new KvStore(), new PlantedSeams(), store, trace, this::send, new Metrics());
+        return Replica.start(
+                settings,
+                new KvStore(),
+                new PlantedSeams(),
+                new Replica.Disk(store, trace, null),
+                this::send,
+                new Metrics());
     }
 
     private final class PlantedSeams implements Seams {
@@ -210,12 +217,13 @@ final class TortureSimulation {
         }
     }
 
-    private void send(PeerMessage message) {
+    private void send(Envelope envelope) {
+        PeerMessage message = envelope.message();
         if (!isolated.contains(message.from()) && !isolated.contains(message.to())) {
             boolean whole = message instanceof PeerMessage.SnapshotPart part && part.isLast();
             snapshots += whole ? 1 : 0;
             inbox(message.to())
-                    .addAll(Collections.nCopies(random.nextInt(16) == 0 ? 2 : 1, new Input.Received(message)));
+                    .addAll(Collections.nCopies(random.nextInt(16) == 0 ? 2 : 1, new Input.Received(envelope)));
         }
     }
 
@@ -261,14 +269,18 @@ final class TortureSimulation {
                 checkRefuses(other, new NodeIdentity("c", id, IDS), id + " takes the data of " + other);
             }
             List<String> five = List.of("n1", "n2", "n3", "n4", "n5");
-            checkRefuses(
-                    id, new NodeIdentity("c", id, five), id + " takes the data of a cluster of three for one of five");
+            if (node(id).server().status().role() != Status.Role.REJOINING) { // An empty disk has no data yet.
+                checkRefuses(
+                        id,
+                        new NodeIdentity("c", id, five),
+                        id + " takes the data of a cluster of three for one of five");
+            }
         }
     }
 
     private void checkRefuses(String data, NodeIdentity owner, String otherwise) throws IOException, Violation {
         try {
-            FaultyNode.store(plant, copy(data), owner).close();
+            FaultyNode.directory(plant, copy(data), owner).close();
         } catch (StoreException e) {
             return;
         }

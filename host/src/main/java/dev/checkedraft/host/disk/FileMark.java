@@ -44,17 +44,17 @@ final class FileMark {
 
     /** Whether a database has the mark, with its write-ahead log. */
     static boolean isIn(Connection db) throws SQLException {
-        return isMark(Integer.parseInt(SqliteStore.text(db, "PRAGMA schema_version")));
+        return isMark(Integer.parseInt(Sqlite.text(db, "PRAGMA schema_version")));
     }
 
     /** Marks a database. In WAL mode, the mark reaches the file with the next checkpoint. */
     static void set(Connection db) throws SQLException {
         if (!isIn(db)) {
-            SqliteStore.execute(db, "PRAGMA schema_version = " + MARK);
+            Sqlite.execute(db, "PRAGMA schema_version = " + MARK);
         }
         // Last, since a file of this version that lacks the mark counts as a backup.
-        if (Integer.parseInt(SqliteStore.text(db, "PRAGMA user_version")) < VERSION) {
-            SqliteStore.execute(db, "PRAGMA user_version = " + VERSION);
+        if (Integer.parseInt(Sqlite.text(db, "PRAGMA user_version")) < VERSION) {
+            Sqlite.execute(db, "PRAGMA user_version = " + VERSION);
         }
     }
 

@@ -4,6 +4,7 @@ import dev.checkedraft.core.DurableState;
 import dev.checkedraft.server.RaftServer;
 import dev.checkedraft.server.Save;
 import dev.checkedraft.server.ServerBuilder;
+import dev.checkedraft.server.Status;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,5 +36,16 @@ public record NodeIdentity(String cluster, String node, List<String> members) {
     /** The server's state for that of a bare core, which may have had leases. */
     public Save stateOf(DurableState core) {
         return server().leases(System::nanoTime, LEASE, Duration.ZERO).create(core);
+    }
+
+    /**
+     * The status of a server that is opened on a state.
+     *
+     * @throws IllegalArgumentException if no server of this node can be opened on it
+     */
+    Status statusOf(Save state, long applied) {
+        return server().leases(System::nanoTime, Duration.ZERO, Duration.ZERO)
+                .open(state, applied)
+                .status();
     }
 }

@@ -30,12 +30,12 @@ final class SaveCount implements Closeable {
         }
     }
 
-    /** The last number written; 0 if there is none, or the file is damaged. */
-    long read() throws IOException {
-        return number(DiskFiles.read(file, 0, BYTES));
+    /** The file with the count of a database. */
+    static Path of(Path database) {
+        return database.resolveSibling(database.getFileName() + "-saves");
     }
 
-    /** The same for a file that is not open, or is missing. */
+    /** The last number written; 0 if there is none, or the file is damaged. */
     static long read(Path file) throws IOException {
         return Files.exists(file) ? number(DiskFiles.read(file, 0, BYTES)) : 0;
     }

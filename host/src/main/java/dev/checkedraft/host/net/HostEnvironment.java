@@ -1,5 +1,6 @@
 package dev.checkedraft.host.net;
 
+import dev.checkedraft.host.disk.DataDirectory;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
@@ -10,8 +11,12 @@ import java.nio.file.Path;
 
 /** The parts of a host that tests replace. The defaults are those for production. */
 public interface HostEnvironment extends Seams {
-    default Store openStore(Path data, NodeIdentity owner) throws StoreException {
-        return SqliteStore.open(data, owner);
+    default DataDirectory checkDirectory(Path data, NodeIdentity owner) throws StoreException {
+        return DataDirectory.check(data, owner);
+    }
+
+    default Store openStore(DataDirectory directory) throws StoreException {
+        return SqliteStore.open(directory, true, SqliteStore.Fsync.REAL);
     }
 
     /** The limits for a node that may use so many bytes of the heap. */

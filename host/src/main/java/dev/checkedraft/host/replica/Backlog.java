@@ -1,63 +1,39 @@
 package dev.checkedraft.host.replica;
 
+import dev.checkedraft.host.replica.MemoryBudget.Use;
 import dev.checkedraft.server.Output;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/** The committed entries that are not applied yet, and the reads that wait for them. */
+/** The committed entries that are not applied yet. */
 final class Backlog {
-    /** A leader takes no more writes while one has waited for so many ticks to be applied. */
-    private static final int MAX_WAIT_TICKS = 20;
+    record Committed(long index, String entry) {}
 
-    /** The memory that a waiting entry takes in addition to its characters, in bytes. */
-    private static final int OVERHEAD = 100;
-
-    record Committed(long index, String entry, long tick) {
-        int bytes() {
-            return OVERHEAD + entry.length();
-        }
-    }
-
-    private record Waiting(long index, Runnable read) {}
-
-    private final long maxBytes;
+    private final MemoryBudget budget;
     private final Deque<Committed> entries = new ArrayDeque<>();
-    private final Deque<Waiting> reads = new ArrayDeque<>();
-    private long bytes = 0;
-    private long tick = 0;
 
     /** The index that the rows reach by all entries here. */
     private long lastIndex = 0;
 
-    Backlog(long maxBytes) {
-        this.maxBytes = maxBytes;
-    }
-
-    void tick() {
-        tick++;
+    Backlog(MemoryBudget budget) {
+        this.budget = budget;
     }
 
     void add(Output output) {
-        if (output.restore() != null) {
-            entries.clear();
-            bytes = 0;
+        while (output.restore() != null && !isEmpty()) {
+            take();
         }
         output.commands().forEach(command -> {
-            Committed committed =
-                    new Committed(command.index(), new String(command.bytes(), StandardCharsets.UTF_8), tick);
-            entries.addLast(committed);
-            bytes += committed.bytes();
+            String entry = new String(command.bytes(), StandardCharsets.UTF_8);
+            entries.addLast(new Committed(command.index(), entry));
+            budget.add(Use.BACKLOG, MemoryBudget.sizeOf(entry));
         });
         lastIndex = output.appliedIndex();
     }
 
     boolean isEmpty() {
         return entries.isEmpty();
-    }
-
-    long lastIndex() {
-        return lastIndex;
     }
 
     /** The index up to which no command waits. */
@@ -67,28 +43,7 @@ final class Backlog {
 
     Committed take() {
         Committed first = entries.removeFirst();
-        bytes -= first.bytes();
+        budget.release(Use.BACKLOG, MemoryBudget.sizeOf(first.entry));
         return first;
-    }
-
-    boolean isTooLong() {
-        return isOverfull() || (!entries.isEmpty() && tick - entries.getFirst().tick > MAX_WAIT_TICKS);
-    }
-
-    boolean isOverfull() {
-        return bytes > maxBytes;
-    }
-
-    /** Lets a read wait until the entry of this index is applied. */
-    void addRead(long index, Runnable read) {
-        reads.addLast(new Waiting(index, read));
-    }
-
-    boolean hasReadUpTo(long applied) {
-        return !reads.isEmpty() && reads.getFirst().index <= applied;
-    }
-
-    Runnable takeRead() {
-        return reads.removeFirst().read;
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.host.replica;
 
 import dev.checkedraft.host.message.PeerMessage.Forward;
 import dev.checkedraft.host.message.PeerMessage.Reply;
+import dev.checkedraft.host.replica.MemoryBudget.Use;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.table.RequestId;
 import dev.checkedraft.host.table.Result;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -19,7 +21,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * <p>A write takes effect at most once, however often it is forwarded. Each attempt names a term, and the leader of that
  * term appends it at most once ({@link LeaderRequests}). The next attempt begins only when this node has applied an entry
  * of a later term, and has not met the write on its way there. Terms never fall in the log, so the earlier attempt can then
- * never be committed.
+ * never be committed. {@code spec/Forwarding.tla} is the model.
  */
 final class ClientRequests {
     /** After so many ticks, a request or its reply counts as lost. Each further wait is twice as long. */
@@ -33,11 +35,8 @@ final class ClientRequests {
         final boolean isWrite;
         final String text;
         final Consumer<Result> reply;
-        int age = 0;
-        long firstTickAt = 0;
-
-        /** Once it is overdue, the index that was committed then. */
-        long lastChance = Long.MAX_VALUE;
+        final long deadline;
+        long firstTick = 0;
 
         /** The term of its attempt; 0 if none is under way. */
         long term = 0;
@@ -48,7 +47,8 @@ final class ClientRequests {
         /** Whether a snapshot has replaced entries among which it may have been. */
         boolean mayBeInSnapshot = false;
 
-        Request(RequestId id, boolean isWrite, String text, Consumer<Result> reply) {
+        Request(RequestId id, boolean isWrite, String text, Consumer<Result> reply, long deadline) {
+            this.deadline = deadline;
             this.id = id;
             this.isWrite = isWrite;
             this.text = text;
@@ -57,6 +57,7 @@ final class ClientRequests {
     }
 
     private final NodeSettings settings;
+    private final MemoryBudget budget;
     private final Consumer<Forward> forwards;
 
     /** By number, in their order. */
@@ -69,43 +70,51 @@ final class ClientRequests {
     private long tick = 0;
     private int forwardedCharacters = 0;
 
-    ClientRequests(NodeSettings settings, Consumer<Forward> forwards) {
+    ClientRequests(NodeSettings settings, MemoryBudget budget, Consumer<Forward> forwards) {
+        this.budget = budget;
         this.settings = settings;
         this.forwards = forwards;
     }
 
-    void add(Input.Write write) {
+    void add(Input.Write write, long since) {
         RequestId id = new RequestId(settings.start(), ++lastNumber);
-        add(new Request(id, true, write.proposal().entry(id, settings.limits().rowBytes()), write.reply()));
+        add(new Request(
+                id,
+                true,
+                write.proposal().entry(id, settings.limits().rowBytes()),
+                write.reply(),
+                since + settings.timeoutNanos()));
     }
 
-    void add(Input.Read read) {
-        add(new Request(new RequestId(settings.start(), ++lastNumber), false, read.question(), read.reply()));
+    void add(Input.Read read, long since) {
+        add(new Request(
+                new RequestId(settings.start(), ++lastNumber),
+                false,
+                read.question(),
+                read.reply(),
+                since + settings.timeoutNanos()));
     }
 
     private void add(Request request) {
+        request.firstTick = tick;
         open.put(request.id.number(), request);
         due.add(request);
     }
 
-    /**
-     * A request that is overdue may be among the commands that are committed, but not applied yet. So it waits for those.
-     *
-     * @param now the time, in nanoseconds. Ticks become longer while a node finds no leader
-     */
-    void tick(long now, long applied, long committed) {
+    void tick() {
         tick++;
         forwardedCharacters = 0;
         due = new ArrayList<>(open.values());
-        long timeout = settings.timeoutTicks() * NodeSettings.TICK.toNanos();
-        for (Request request : due) {
-            request.firstTickAt = request.age++ == 0 ? now : request.firstTickAt;
-            if (request.age > settings.timeoutTicks() || now - request.firstTickAt > timeout) {
-                request.lastChance = Math.min(request.lastChance, committed);
+    }
+
+    /** Ends the requests that are overdue. Ticks alone do not tell: they grow longer while a node finds no leader. */
+    void expire(long now) {
+        while (!open.isEmpty()) {
+            Request oldest = open.values().iterator().next();
+            if (tick - oldest.firstTick <= settings.timeoutTicks() && now - oldest.deadline <= 0) {
+                return;
             }
-            if (applied >= request.lastChance) {
-                finish(request, timedOut(request));
-            }
+            finish(oldest, timedOut(oldest));
         }
     }
 
@@ -120,7 +129,7 @@ final class ClientRequests {
     }
 
     /** @param appliedTerm at most the term of the last entry that this node has applied */
-    void forward(@Nullable String leader, long term, long appliedTerm) {
+    void forward(@Nullable String leader, long term, long appliedTerm, long now) {
         List<Request> requests = due;
         due = new ArrayList<>();
         for (Request request : requests) {
@@ -133,25 +142,32 @@ final class ClientRequests {
             boolean hasRoom = forwardedCharacters < MAX_CHARACTERS_PER_TICK
                     || settings.id().equals(leader);
             if (leader != null && isDue && hasRoom && open.containsKey(request.id.number())) {
-                forward(request, leader, term);
+                forward(request, leader, term, now);
             }
         }
     }
 
-    private void forward(Request request, String leader, long term) {
+    private void forward(Request request, String leader, long term, long now) {
         request.resendTicks = request.term == 0 ? RESEND_TICKS : 2 * request.resendTicks;
         request.resendAt = tick + request.resendTicks;
         request.term = term;
         forwardedCharacters += leader.equals(settings.id()) ? 0 : request.text.length();
         long oldestOpen = open.keySet().iterator().next();
-        forwards.accept(
-                new Forward(settings.id(), leader, term, request.id, oldestOpen, request.isWrite, request.text));
+        long millisLeft = TimeUnit.NANOSECONDS.toMillis(request.deadline - now);
+        int timeout = (int) Math.max(0, Math.min(Integer.MAX_VALUE, millisLeft));
+        forwards.accept(new Forward(
+                settings.id(), leader, term, request.id, oldestOpen, timeout, request.isWrite, request.text));
     }
 
     /** A refusal says nothing about another attempt than its own. */
     void handle(Reply reply) {
         Request request = named(reply.id());
-        if (request != null && request.term == reply.term()) {
+        if (request == null || request.term != reply.term()) {
+            return;
+        }
+        // This node also gets a write's result by applying it, which waits until there is room for the reply.
+        boolean canWait = request.isWrite && reply.result().text().length() > MemoryBudget.SHORT_REPLY;
+        if (!canWait || budget.hasRoom(Use.REPLIES)) {
             finish(request, reply.result());
         }
     }
@@ -175,6 +191,12 @@ final class ClientRequests {
 
     private void finish(Request request, Result result) {
         open.remove(request.id.number());
-        request.reply.accept(result);
+        if (result.text().length() > MemoryBudget.SHORT_REPLY && budget.isOverdrawn(Use.REPLIES)) {
+            Reason reason = request.isWrite ? Reason.UNKNOWN : Reason.BUSY;
+            request.reply.accept(
+                    Result.failed(reason, "no memory for the reply: earlier ones wait for their callbacks"));
+        } else {
+            request.reply.accept(result);
+        }
     }
 }

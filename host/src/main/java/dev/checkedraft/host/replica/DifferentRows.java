@@ -5,8 +5,8 @@ import dev.checkedraft.host.message.PeerMessage.Outvoted;
 import dev.checkedraft.host.message.PeerMessage.StateDigest;
 import dev.checkedraft.host.message.Transport;
 import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.snapshot.OutgoingSnapshots;
 import dev.checkedraft.host.snapshot.RecentDigests;
-import dev.checkedraft.host.snapshot.RowSnapshots;
 import dev.checkedraft.host.table.ReplicatedState;
 import dev.checkedraft.host.table.Result;
 import dev.checkedraft.server.RaftServer;
@@ -43,7 +43,7 @@ final class DifferentRows {
     private final NodeSettings settings;
     private final ReplicatedState state;
     private final RecentDigests digests;
-    private final RowSnapshots snapshots;
+    private final OutgoingSnapshots snapshots;
     private final Transport transport;
     private final Consumer<String> notices;
 
@@ -64,7 +64,7 @@ final class DifferentRows {
             NodeSettings settings,
             ReplicatedState state,
             RecentDigests digests,
-            RowSnapshots snapshots,
+            OutgoingSnapshots snapshots,
             Transport transport,
             Consumer<String> notices) {
         this.settings = settings;
@@ -204,7 +204,8 @@ final class DifferentRows {
     private static NodeFailure outvoted() {
         return new NodeFailure(
                 "a majority of the voters has other rows: " + CAUSES
-                        + "; the node stops: mend the cause, and start it with an empty directory",
+                        + "; the node stops: fix the cause, and start it with an empty directory. Keep this one: after"
+                        + " an upgrade, it may be the only one with the results that clients got",
                 null);
     }
 }

@@ -1,6 +1,6 @@
 package dev.checkedraft.host.replica;
 
-import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.table.Proposal;
 import dev.checkedraft.host.table.Result;
 import java.util.List;
@@ -12,10 +12,7 @@ public sealed interface Input {
     /** The clock advanced by one tick. */
     record Tick() implements Input {}
 
-    /** The next message from a peer is not traced. */
-    record Untraced() implements Input {}
-
-    record Received(PeerMessage message) implements Input {}
+    record Received(Envelope envelope) implements Input {}
 
     /** An operator's request to add and remove voters. The reply has the new voters, with commas between them. */
     record ChangeVoters(List<String> add, List<String> remove, Consumer<Result> reply) implements Input {}
@@ -26,4 +23,7 @@ public sealed interface Input {
     record Write(Proposal proposal, Consumer<Result> reply) implements Input {}
 
     record Read(String question, Consumer<Result> reply) implements Input {}
+
+    /** A request that was made at this time of the node's clock. Without this, its timeout begins with its turn. */
+    record Timed(Input request, long since) implements Input {}
 }

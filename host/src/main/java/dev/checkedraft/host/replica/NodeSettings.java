@@ -51,6 +51,20 @@ public record NodeSettings(
         return owner.node();
     }
 
+    long timeoutNanos() {
+        return timeoutTicks * TICK.toNanos();
+    }
+
+    /** The initial voters that are not among the nodes: they have left the cluster, or are misspelled. */
+    List<String> absentFirstVoters() {
+        return owner.members().stream().filter(voter -> !nodes.contains(voter)).toList();
+    }
+
+    /** How many bytes of writes may wait for their commit. One transaction persists them well within an election timeout. */
+    long maxUncommittedBytes() {
+        return Math.min(MAX_BYTES_IN_FLIGHT, Math.max(1 << 20, limits.keptBytes()));
+    }
+
     List<String> peers() {
         return nodes.stream().filter(node -> !node.equals(id())).toList();
     }
@@ -65,7 +79,6 @@ public record NodeSettings(
                 .seed(start)
                 .maxPacketBytes(MAX_PACKET_BYTES)
                 .maxBytesInFlight(MAX_BYTES_IN_FLIGHT)
-                .maxWaitingBytes((int) Math.min(16 << 20, Math.max(1 << 20, limits.keptBytes())))
                 .maxKeptBytes(limits.keptBytes())
                 .tailBytes(limits.tailBytes())
                 .leases(clock, lease, lease.dividedBy(5));

@@ -9,6 +9,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * A node's state after a turn.
  *
  * @param applied the index up to which the rows have applied the log
+ * @param lastCommand an index after which the log has no command
  * @param rows how many rows the service has
  * @param bytes about how much memory all rows take
  * @param digest a hash of all rows, equal on all nodes that have applied the same entries
@@ -18,6 +19,7 @@ public record NodeStatus(
         Status server,
         @Nullable String votedFor,
         long applied,
+        long lastCommand,
         int rows,
         int sessions,
         long bytes,

@@ -21,15 +21,22 @@ final class RecentLog {
     private final NavigableMap<Long, Long> terms = new TreeMap<>();
 
     private @Nullable String votedFor = null;
+    private long lastCommand = 0;
+
+    /** The last Save, as long as the log is empty. */
+    private @Nullable Save withoutEntries = null;
 
     void saved(Save save) {
         votedFor = save.votedFor();
+        withoutEntries = save.lastIndex() == 0 ? save : null;
+        lastCommand = Math.min(lastCommand, save.from() - 1);
         last.removeIf(entry -> entry.index() >= save.from() || entry.index() < save.firstIndex());
         terms.tailMap(save.from(), true).clear();
         for (LogEntry entry : save.entries()) {
             if (entry.term() != termUpTo(entry.index())) {
                 terms.put(entry.index(), entry.term());
             }
+            lastCommand = entry.isCommand() ? entry.index() : lastCommand;
             last.addLast(entry);
             if (last.size() > SHOWN) {
                 last.removeFirst();
@@ -56,5 +63,16 @@ final class RecentLog {
 
     List<LogEntry> lastEntries() {
         return List.copyOf(last);
+    }
+
+    /** An index after which the log has no command. */
+    long lastCommand() {
+        return lastCommand;
+    }
+
+    /** The whole state of a member whose log is empty; null for any other node. */
+    @Nullable
+    Save stateWithoutEntries() {
+        return withoutEntries == null ? null : Save.of(withoutEntries.header(), List.of());
     }
 }

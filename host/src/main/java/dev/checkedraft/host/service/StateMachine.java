@@ -8,11 +8,11 @@ package dev.checkedraft.host.service;
 public interface StateMachine {
     /**
      * Applies a committed command, and returns its reply, of at most {@link Table#MAX_LENGTH} characters. Each node does
-     * that, and again after a restart. <b>The reply and the changes must depend only on the command and the table</b>: put
+     * that, and perhaps again after a crash. <b>The reply and the changes must depend only on the command and the table</b>: put
      * times and random numbers into the command.
      *
      * @throws Rejection to undo the changes, and fail the request. Any other exception stops each node that applies the
-     *     command, until it is started with mended code
+     *     command, until it is started with fixed code
      */
     String apply(String command, Table table);
 

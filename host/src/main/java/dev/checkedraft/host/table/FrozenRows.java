@@ -1,6 +1,5 @@
 package dev.checkedraft.host.table;
 
-import dev.checkedraft.core.Entry;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;

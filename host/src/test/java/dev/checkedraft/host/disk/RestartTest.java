@@ -65,16 +65,16 @@ class RestartTest {
 
     /** Writes many frames to the log, in a transaction that has not ended. */
     private static void beginLargeTransaction(Connection db) throws SQLException {
-        SqliteStore.execute(db, "PRAGMA cache_size = 2");
-        SqliteStore.execute(db, "BEGIN");
-        SqliteStore.execute(db, "CREATE TABLE large AS SELECT zeroblob(1000000)");
+        Sqlite.execute(db, "PRAGMA cache_size = 2");
+        Sqlite.execute(db, "BEGIN");
+        Sqlite.execute(db, "CREATE TABLE large AS SELECT zeroblob(1000000)");
     }
 
     /** Term 1 is saved; then the node is killed during a large transaction, such as a snapshot or a VACUUM. */
     private Path killDuringLargeTransaction() throws StoreException, SQLException, IOException {
         Path directory = temporary.resolve("n1");
         try (SqliteStore store = open(directory);
-                Connection db = SqliteStore.connect(directory.resolve("raft.db"))) {
+                Connection db = Sqlite.connect(directory.resolve("raft.db"))) {
             saveTerm(store, 1);
             beginLargeTransaction(db);
             return kill(directory);
@@ -123,11 +123,11 @@ class RestartTest {
         Path directory = temporary.resolve("n1");
         Path killed;
         try (SqliteStore store = open(directory);
-                Connection db = SqliteStore.connect(directory.resolve("raft.db"))) {
+                Connection db = Sqlite.connect(directory.resolve("raft.db"))) {
             saveTerm(store, 1);
             long synced = Files.size(log(directory));
             beginLargeTransaction(db);
-            SqliteStore.execute(db, "ROLLBACK");
+            Sqlite.execute(db, "ROLLBACK");
             killed = kill(directory);
             saveTerm(store, 2);
             byte[] torn = Files.readAllBytes(log(directory));

@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.message.ClusterStamp;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.message.PeerMessage.Forward;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
@@ -38,6 +40,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the connections between nodes. */
 @Tag("real-time") // sockets
 class PeersTest {
+    private static final ClusterStamp STAMP = new ClusterStamp(1, 0, 1);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final EventLoopGroup io = new NioEventLoopGroup(1);
@@ -71,7 +74,7 @@ class PeersTest {
 
     /** Returns the port. */
     private int listen(Peers node) throws InterruptedException {
-        Channel port = node.listen(new InetSocketAddress(LOOPBACK, 0), inputs::add)
+        Channel port = node.listen(new InetSocketAddress(LOOPBACK, 0), inputs::add, STAMP::equals, () -> {})
                 .sync()
                 .channel();
         return ((InetSocketAddress) port.localAddress()).getPort();
@@ -89,21 +92,25 @@ class PeersTest {
     @Test
     void deliversFirstMessage() throws InterruptedException {
         Peers sender = peers("n1", listen(peers("n2", peer.getLocalPort())));
-        io.submit(() -> sender.send(message(1))).sync();
-        assertEquals(new Input.Received(message(1)), inputs.poll(30, TimeUnit.SECONDS));
+        io.submit(() -> sender.send(stamped(message(1)))).sync();
+        assertEquals(new Input.Received(stamped(message(1))), inputs.poll(30, TimeUnit.SECONDS));
     }
 
     /** These wait for the end of the sender's turn, but a new connection is ready only after that. */
     @Test
     void deliversFirstMessageIfItIsRequest() throws InterruptedException {
         Peers sender = peers("n1", listen(peers("n2", peer.getLocalPort())));
-        Forward read = new Forward("n1", "n2", 1, new RequestId(1, 1), 1, false, "question");
+        Forward read = new Forward("n1", "n2", 1, new RequestId(1, 1), 1, 900, false, "question");
         io.submit(() -> {
-                    sender.send(read);
+                    sender.send(stamped(read));
                     sender.flush();
                 })
                 .sync();
-        assertEquals(new Input.Received(read), inputs.poll(30, TimeUnit.SECONDS));
+        assertEquals(new Input.Received(stamped(read)), inputs.poll(30, TimeUnit.SECONDS));
+    }
+
+    private static Envelope stamped(PeerMessage message) {
+        return new Envelope(STAMP, true, message);
     }
 
     private static PeerMessage message(long number) {
@@ -114,6 +121,7 @@ class PeersTest {
         connection.setSoTimeout(30_000);
         DataInputStream in = new DataInputStream(connection.getInputStream());
         return WireFrame.parse(Unpooled.wrappedBuffer(in.readNBytes(in.readInt())))
+                .envelope()
                 .message();
     }
 
@@ -121,14 +129,14 @@ class PeersTest {
     @Test
     void replacesConnectionToSilentPeer() throws Exception {
         Peers sender = peers("n1", peer.getLocalPort());
-        io.submit(() -> sender.send(message(1))).sync();
+        io.submit(() -> sender.send(stamped(message(1)))).sync();
         try (Socket first = peer.accept()) {
             assertEquals(message(1), next(first));
             clock.addAndGet(Peers.SILENCE_NANOS);
-            io.submit(() -> sender.send(message(2))).sync();
+            io.submit(() -> sender.send(stamped(message(2)))).sync();
             assertEquals(message(2), next(first));
             clock.incrementAndGet();
-            io.submit(() -> sender.send(message(3))).sync();
+            io.submit(() -> sender.send(stamped(message(3)))).sync();
             assertEquals(-1, first.getInputStream().read());
             try (Socket second = peer.accept()) {
                 assertEquals(message(3), next(second));
@@ -142,7 +150,7 @@ class PeersTest {
         PeerMessage question = new StateRequest("n2", "n1", 1);
         Peers node = peers("n1", peer.getLocalPort());
         int port = listen(node);
-        io.submit(() -> node.send(message(1))).sync();
+        io.submit(() -> node.send(stamped(message(1)))).sync();
         try (Socket first = peer.accept()) {
             assertEquals(message(1), next(first));
             for (int count = 1; count <= 2; count++) {
@@ -150,10 +158,10 @@ class PeersTest {
                 try (Socket connection = new Socket(LOOPBACK, port)) {
                     clock.addAndGet(Peers.SILENCE_NANOS);
                     write(connection, question);
-                    assertEquals(new Input.Received(question), inputs.poll(30, TimeUnit.SECONDS));
+                    assertEquals(new Input.Received(stamped(question)), inputs.poll(30, TimeUnit.SECONDS));
                 }
             }
-            io.submit(() -> node.send(message(2))).sync();
+            io.submit(() -> node.send(stamped(message(2)))).sync();
             assertEquals(-1, first.getInputStream().read());
             try (Socket second = peer.accept()) {
                 assertEquals(message(2), next(second));
@@ -164,7 +172,7 @@ class PeersTest {
     private static void write(Socket connection, PeerMessage message) throws IOException {
         connection
                 .getOutputStream()
-                .write(ByteBufUtil.getBytes(new WireFrame("c", true, message).writeTo(Unpooled.buffer())));
+                .write(ByteBufUtil.getBytes(new WireFrame("c", stamped(message)).writeTo(Unpooled.buffer())));
     }
 
     /** Otherwise, heartbeats and clients would wait for a name server, too. */
@@ -181,9 +189,9 @@ class PeersTest {
             }
             return InetAddress.getLoopbackAddress();
         });
-        io.submit(() -> sender.send(message(1))).sync();
+        io.submit(() -> sender.send(stamped(message(1)))).sync();
         assertTrue(io.submit(() -> {}).await(30, TimeUnit.SECONDS));
         answer.countDown();
-        assertEquals(new Input.Received(message(1)), inputs.poll(30, TimeUnit.SECONDS));
+        assertEquals(new Input.Received(stamped(message(1))), inputs.poll(30, TimeUnit.SECONDS));
     }
 }

@@ -2,6 +2,7 @@ package dev.checkedraft.host.net;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -10,13 +11,17 @@ import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.SplitMix64;
 import dev.checkedraft.core.Voters;
+import dev.checkedraft.host.message.ClusterStamp;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.message.PeerMessage.Forward;
+import dev.checkedraft.host.message.PeerMessage.HasState;
 import dev.checkedraft.host.message.PeerMessage.NoState;
 import dev.checkedraft.host.message.PeerMessage.Outvoted;
 import dev.checkedraft.host.message.PeerMessage.RaftPacket;
 import dev.checkedraft.host.message.PeerMessage.Reply;
 import dev.checkedraft.host.message.PeerMessage.SnapshotPart;
+import dev.checkedraft.host.message.PeerMessage.SnapshotProbe;
 import dev.checkedraft.host.message.PeerMessage.SnapshotTaken;
 import dev.checkedraft.host.message.PeerMessage.StateDigest;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
@@ -33,6 +38,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -85,13 +91,22 @@ class WireFrameTest {
     private static final List<PeerMessage> MESSAGES = List.of(
             new RaftPacket(VOTE),
             new Forward(
-                    "a", "b", 1, ID, 2, true, Proposal.write(3, 4, "é € 😀 \0").entry(ID, 35)),
-            new Forward("a", "b", 1, ID, 2, false, ""),
+                    "a",
+                    "b",
+                    1,
+                    ID,
+                    2,
+                    900,
+                    true,
+                    Proposal.write(3, 4, "é € 😀 \0").entry(ID, 35)),
+            new Forward("a", "b", 1, ID, 2, 900, false, ""),
             new Reply("a", "b", 1, ID, Result.done("€")),
             new Reply("a", "b", 1, ID, Result.failed(Reason.FULL, "why")),
             new SnapshotPart("a", "b", 1, 5, SNAPSHOT, 3, List.of(Map.entry("k", "€"), Map.entry("", "")), false),
             new SnapshotPart("a", "b", -1, 5, null, 0, List.of(), true),
-            new SnapshotTaken("a", "b", 1, 2),
+            new SnapshotTaken("a", "b", 1, 2, 3),
+            new SnapshotProbe("a", "b", 1, 2),
+            new HasState("a", "b", 1, true),
             new StateDigest("a", "b", 1, Long.MIN_VALUE),
             new PeerMessage.DigestRequest("a", "b", 1, 2),
             new Outvoted("a", "b", 1, -1),
@@ -100,7 +115,8 @@ class WireFrameTest {
 
     /** A frame without its length. */
     private static byte[] bytes(PeerMessage message) {
-        ByteBuf frame = new WireFrame("c", true, message).writeTo(Unpooled.buffer());
+        ByteBuf frame =
+                new WireFrame("c", new Envelope(new ClusterStamp(7, 8, 9), true, message)).writeTo(Unpooled.buffer());
         assertEquals(frame.readableBytes() - Integer.BYTES, frame.readInt());
         return ByteBufUtil.getBytes(frame);
     }
@@ -125,7 +141,8 @@ class WireFrameTest {
     @Test
     void readsEachKindOfMessageBack() throws WireFrame.RefusedException {
         for (PeerMessage message : MESSAGES) {
-            assertEquals(new WireFrame("c", true, message), parse(bytes(message)));
+            assertEquals(
+                    new WireFrame("c", new Envelope(new ClusterStamp(7, 8, 9), true, message)), parse(bytes(message)));
         }
         assertEquals(
                 Set.of(PeerMessage.class.getPermittedSubclasses()),
@@ -135,7 +152,8 @@ class WireFrameTest {
     /** Other nodes of this version send and expect these bytes. */
     @Test
     void keepsFormatOfFrame() {
-        String fields = "02 01 00000001 63 08 00000001 61 00000001 62 0000000000000001 0000000000000002 00000000";
+        String fields = "03 01 00000001 63 0000000000000007 0000000000000008 0000000000000009"
+                + " 08 00000001 61 00000001 62 0000000000000001 0000000000000002 00000000";
         assertArrayEquals(sealed(HexFormat.of().parseHex(fields.replace(" ", ""))), bytes(new NoState("a", "b", 1, 2)));
     }
 
@@ -161,7 +179,7 @@ class WireFrameTest {
         assertRefused(bytes(new RaftPacket(SNAPSHOT)), "the rows that belong to a snapshot");
         assertRefused(bytes(new SnapshotPart("a", "b", 1, 5, VOTE, 0, List.of(), true)), "the packet of a snapshot");
         assertRefused(bytes(new SnapshotPart("c", "b", 1, 5, SNAPSHOT, 0, List.of(), true)), "from this sender");
-        assertRefused(bytes(new SnapshotTaken("a", "b", 1, -1)), "not below 0");
+        assertRefused(bytes(new SnapshotTaken("a", "b", 1, 0, -1)), "not below 0");
         Map<String, String> entries = Map.of(
                 "@5.6.z drop",
                 "write, session, open or expire",
@@ -172,7 +190,7 @@ class WireFrameTest {
                 "@5.6.z write " + "x".repeat(Table.MAX_LENGTH + 1),
                 "a shorter command");
         entries.forEach(
-                (entry, problem) -> assertRefused(bytes(new Forward("a", "b", 1, ID, 2, true, entry)), problem));
+                (entry, problem) -> assertRefused(bytes(new Forward("a", "b", 1, ID, 2, 900, true, entry)), problem));
     }
 
     @Test
@@ -195,8 +213,25 @@ class WireFrameTest {
             } catch (RuntimeException e) {
                 throw new AssertionError("seed " + seed, e);
             }
-            assertEquals(read.message(), parse(bytes(read.message())).message(), "seed " + seed);
+            if (read != null) {
+                PeerMessage message = read.envelope().message();
+                assertEquals(message, parse(bytes(message)).envelope().message(), "seed " + seed);
+            }
         }
         assertTrue(refused > 1_000 && refused < 3_600, refused + " refused");
+    }
+
+    @Test
+    void skipsKindsAndToleratesReasonsOfLaterReleases() throws WireFrame.RefusedException {
+        byte[] frame = bytes(new Reply("a", "b", 1, ID, Result.failed(Reason.FULL, "why")));
+        frame[new String(frame, StandardCharsets.ISO_8859_1).indexOf("FULL")] = 'D';
+        assertEquals(
+                new Reply("a", "b", 1, ID, Result.failed(Reason.UNKNOWN, "why")),
+                parse(sealed(frame)).envelope().message());
+        int kindAt = 2 + Integer.BYTES + "c".length() + 3 * Long.BYTES;
+        for (int kind : List.of(12, 127, 255)) {
+            frame[kindAt] = (byte) kind;
+            assertNull(parse(sealed(frame)));
+        }
     }
 }

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Test;
 
 /** Requests at any node, and that a write takes effect once however often it is forwarded. */
 class ForwardingTest {
+    private static final int ID_ROW_BYTES = 217;
+
     private final TestCluster cluster = new TestCluster("abc", id -> new Appender());
 
     private String rowAtLeader() {
@@ -134,7 +136,7 @@ class ForwardingTest {
                 return !command.equals("clear");
             }
         });
-        shrinking.limits = new MemoryLimits(100, 0, 0, 1, 10);
+        shrinking.limits = new MemoryLimits(100, 0, 0, ID_ROW_BYTES + 100, 10);
         shrinking.start().write("a", "x");
         assertEquals(Reason.FULL, shrinking.write("b", "y").result.reason());
         assertEquals(Result.done(""), shrinking.write("a", "clear").result);
@@ -147,7 +149,7 @@ class ForwardingTest {
 
     @Test
     void burstStopsAtTheLimitOnAllNodes() {
-        cluster.limits = new MemoryLimits(100, 0, 0, 1000, 10);
+        cluster.limits = new MemoryLimits(100, 0, 0, ID_ROW_BYTES + 1000, 10);
         List<Request> burst = cluster.start().burst("b", Collections.nCopies(50, "x".repeat(100)));
         assertEquals(
                 8, burst.stream().filter(write -> write.result.reason() == null).count());
@@ -158,7 +160,7 @@ class ForwardingTest {
 
     @Test
     void writeThatHasFilledTheTableMayBeRepeated() {
-        cluster.limits = new MemoryLimits(100, 0, 0, 400, 10);
+        cluster.limits = new MemoryLimits(100, 0, 0, ID_ROW_BYTES + 400, 10);
         cluster.start();
         long session = Long.parseLong(write("b", Proposal.openSession()).text());
         assertEquals(Result.done("x"), write("b", Proposal.write(session, 1, "x")));

@@ -9,7 +9,7 @@ import dev.checkedraft.host.disk.SqliteStore;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.disk.TraceOptions;
-import dev.checkedraft.host.message.PeerMessage;
+import dev.checkedraft.host.message.Envelope;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ class IdleClusterTest {
     @TempDir
     Path directory;
 
-    private final Queue<PeerMessage> network = new ArrayDeque<>();
+    private final Queue<Envelope> network = new ArrayDeque<>();
 
     private NodeIdentity identity(String id) {
         return new NodeIdentity("idle", id, IDS);
@@ -51,8 +51,8 @@ class IdleClusterTest {
             for (Replica node : nodes) {
                 node.turn(List.of(new Input.Tick()));
             }
-            for (PeerMessage sent = network.poll(); sent != null; sent = network.poll()) {
-                nodes.get(IDS.indexOf(sent.to())).turn(List.of(new Input.Received(sent)));
+            for (Envelope sent = network.poll(); sent != null; sent = network.poll()) {
+                nodes.get(IDS.indexOf(sent.message().to())).turn(List.of(new Input.Received(sent)));
             }
         }
     }
@@ -92,7 +92,7 @@ class IdleClusterTest {
             assertTrue(bytes[1] < MAX_UNSAVED_BYTES, id + ": " + bytes[1] + " bytes are not saved");
             longest = Math.max(longest, bytes[0]);
             try (Replica restarted = start(killed, id, false)) {
-                assertEquals(1, restarted.status().server().lastIndex());
+                assertEquals(2, restarted.status().server().lastIndex()); // a no-op and the cluster ID
             }
         }
         assertTrue(longest > 5 * MAX_UNSAVED_BYTES, longest + " bytes");

@@ -5,12 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.host.disk.RowChange.Checkpoint;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.table.Assignments;
 import dev.checkedraft.host.table.Result;
-import dev.checkedraft.server.Save;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -119,10 +119,10 @@ class LeaderTest {
     /** Its directory was put back, as from an image of a machine. It has lost entries that it had acknowledged. */
     @Test
     void followerWithOlderCopyOfItsDataStops() throws StoreException {
-        Save older = cluster.store("b").state();
+        Store.Changes older = imageOf("b");
         assertNull(cluster.await(cluster.write("a", "k=v")).reason());
         cluster.loseDisk("b");
-        cluster.store("b").save(new Store.Changes(older, null, null));
+        cluster.store("b").save(older);
         cluster.start("b", false);
         cluster.sent.clear();
         cluster.run(30);
@@ -135,14 +135,16 @@ class LeaderTest {
     /** The others have lost acknowledged data, and continuing would make it worse. */
     @Test
     void stopsIfLeaderContradictsCommittedEntry() throws StoreException {
-        Map<String, Save> older = new TreeMap<>();
-        names("abcd").forEach(id -> older.put(id, cluster.store(id).state()));
+        Map<String, Store.Changes> older = new TreeMap<>();
+        for (String id : names("abcd")) {
+            older.put(id, imageOf(id));
+        }
         assertNull(cluster.await(cluster.write("a", "k=v")).reason());
         cluster.run(NodeSettings.HEARTBEAT);
         cluster.isolate("e");
         for (String id : older.keySet()) {
             cluster.loseDisk(id);
-            cluster.store(id).save(new Store.Changes(older.get(id), null, null));
+            cluster.store(id).save(older.get(id));
             cluster.start(id, false);
         }
         cluster.run(60);
@@ -151,5 +153,14 @@ class LeaderTest {
         assertEquals(Set.of("e"), cluster.failures.keySet());
         String why = cluster.failures.get("e").getMessage();
         assertTrue(why.contains("committed") && why.contains("some node has lost saved data"), why);
+    }
+
+    /** The transaction that gives an empty store the present content of a node's. */
+    private Store.Changes imageOf(String id) throws StoreException {
+        Store.Machine rows = cluster.store(id).machine();
+        return new Store.Changes(
+                cluster.store(id).state(),
+                null,
+                new Checkpoint(rows.applied(), rows.rows(), rows.rows().size()));
     }
 }

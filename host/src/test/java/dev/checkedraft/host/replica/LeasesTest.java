@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.host.disk.MemoryStore;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.service.StateMachine;
 import dev.checkedraft.host.service.Table;
@@ -41,7 +42,7 @@ class LeasesTest {
         }
     }
 
-    private record InTransit(PeerMessage message, long arrives) {}
+    private record InTransit(Envelope envelope, long arrives) {}
 
     private static final class Simulation {
         final Random random;
@@ -101,7 +102,13 @@ class LeasesTest {
                         return (long) (now * speed * 1e6);
                     }
                 };
-                return Replica.start(settings, new Counter(), clock, disk, null, Simulation.this::send, new Metrics());
+                return Replica.start(
+                        settings,
+                        new Counter(),
+                        clock,
+                        new Replica.Disk(disk, null, null),
+                        Simulation.this::send,
+                        new Metrics());
             }
 
             void turn() throws StoreException {
@@ -119,11 +126,12 @@ class LeasesTest {
             }
         }
 
-        private void send(PeerMessage message) {
+        private void send(Envelope envelope) {
+            PeerMessage message = envelope.message();
             int from = IDS.indexOf(message.from());
             int to = IDS.indexOf(message.to());
             if (from != isolated && to != isolated) {
-                network.add(new InTransit(message, now + 1 + random.nextInt(random.nextInt(20) == 0 ? 300 : 5)));
+                network.add(new InTransit(envelope, now + 1 + random.nextInt(random.nextInt(20) == 0 ? 300 : 5)));
             }
         }
 
@@ -131,7 +139,9 @@ class LeasesTest {
         void run(long millis) throws StoreException {
             for (; now < millis; now++) {
                 network.removeIf(sent -> sent.arrives <= now
-                        && nodes.get(IDS.indexOf(sent.message.to())).inbox.add(new Input.Received(sent.message)));
+                        && nodes.get(IDS.indexOf(sent.envelope.message().to()))
+                                .inbox
+                                .add(new Input.Received(sent.envelope)));
                 faults();
                 Node asked = nodes.get(random.nextInt(IDS.size()));
                 if (random.nextInt(10) == 0) {

@@ -9,6 +9,8 @@ import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
 import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.RowChange.Install;
+import dev.checkedraft.host.disk.RowChange.Stage;
 import dev.checkedraft.host.disk.Store;
 import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.table.Assignments;
@@ -47,7 +49,9 @@ class RepairTest {
         Save state = new NodeIdentity("test", id, IDS)
                 .server()
                 .create(new DurableState(new HardState(1, null), snapshot, List.of()));
-        cluster.store(id).save(new Store.Changes(state, null, new Store.Checkpoint(true, APPLIED, rows, rows.size())));
+        cluster.store(id)
+                .save(new Store.Changes(
+                        state, null, new Install(new Stage(1, List.copyOf(rows.entrySet())), APPLIED, rows.size())));
     }
 
     /** The writes are so few that nothing but a repair saves the rows. */

@@ -28,13 +28,22 @@ class SlowApplyTest {
             }
         });
         long begun = cluster.start().now;
+        cluster.diskNanos = id -> NodeSettings.TICK.toNanos();
         List<Request> burst = cluster.burst("a", Collections.nCopies(1500, "x"));
-        assertTrue(cluster.now - begun < NodeSettings.TICK.toNanos());
-        Request read = cluster.read("a", "");
-        cluster.run(25);
+        cluster.run(1);
+        assertTrue(cluster.now - begun < 2 * NodeSettings.TICK.toNanos());
+        cluster.runUntil(() -> cluster.now - begun > 2_600_000_000L);
         assertEquals(Reason.BUSY, cluster.write("a", "y").result.reason());
-        assertEquals(Result.done("x".repeat(1500)), cluster.await(read));
-        assertTrue(burst.stream().allMatch(write -> write.result.reason() == null));
+        cluster.runUntil(() -> burst.stream().allMatch(write -> write.result != null));
+        int done = (int)
+                burst.stream().filter(write -> write.result.reason() == null).count();
+        assertEquals(
+                1500 - done,
+                burst.stream()
+                        .filter(write -> write.result.reason() == Reason.BUSY)
+                        .count());
+        assertTrue(done > 200, done + " done");
+        assertEquals(Result.done("x".repeat(done)), cluster.await(cluster.read("a", "")));
         // A restart would apply commands again for at most a second.
         assertTrue(cluster.node("a").state().applied()
                         - cluster.store("a").machine().applied()

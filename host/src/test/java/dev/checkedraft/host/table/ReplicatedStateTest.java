@@ -160,7 +160,9 @@ class ReplicatedStateTest {
         assertEquals(Reason.FULL, full.reason());
         assertTrue(full.text().contains("10 sessions") && full.text().contains("expireSessions"), full.text());
 
-        assertEquals(Result.done("9"), apply(Proposal.parse(Proposal.expireSessions(1).entry(new RequestId(1, 1), 1000))));
+        assertEquals(
+                Result.done("9"),
+                apply(Proposal.parse(Proposal.expireSessions(1).entry(new RequestId(1, 1), 1000))));
         assertNull(apply(limited).reason());
         assertEquals(first, apply(Proposal.write(1, 1, "a=1")));
         assertEquals(Reason.NO_SESSION, apply(Proposal.write(10, 1, "a=1")).reason());
@@ -177,8 +179,8 @@ class ReplicatedStateTest {
     @Test
     void frozenRowsIgnoreLaterChanges() {
         Random random = new Random(3);
-        Runnable change = () -> apply(Proposal.write(
-                "k" + random.nextInt(20) + "=" + (random.nextBoolean() ? "" : "v" + random.nextInt(3))));
+        Runnable change = () -> apply(
+                Proposal.write("k" + random.nextInt(20) + "=" + (random.nextBoolean() ? "" : "v" + random.nextInt(3))));
         for (int round = 0; round < 300; round++) {
             change.run();
             Map<String, String> expected = Map.copyOf(state.rows().all());

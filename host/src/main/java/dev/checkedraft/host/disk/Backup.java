@@ -1,16 +1,11 @@
-package dev.checkedraft.host.replica;
+package dev.checkedraft.host.disk;
 
 import dev.checkedraft.core.DurableState;
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.core.Voters;
-import dev.checkedraft.host.disk.DatabaseFiles;
-import dev.checkedraft.host.disk.DiskFiles;
-import dev.checkedraft.host.disk.NodeIdentity;
-import dev.checkedraft.host.disk.SqliteStore;
-import dev.checkedraft.host.disk.Store;
-import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.host.disk.TraceReset;
+import dev.checkedraft.host.disk.RowChange.Install;
+import dev.checkedraft.host.disk.RowChange.Stage;
 import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.host.table.Proposal;
 import dev.checkedraft.host.table.ReplicatedState;
@@ -20,10 +15,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A copy of a node's database, with which a new cluster can start. All nodes then have the same rows, as a
@@ -36,6 +32,8 @@ import java.util.Map;
  * @param rows the rows of the new nodes, after this entry
  */
 public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTerm, Map<String, String> rows) {
+    static final String NO_DATA = "expected the data of a node that has run, found none";
+
     /**
      * Reads and checks a backup, or the database of a node that has stopped, without changing it.
      *
@@ -45,43 +43,48 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
      */
     public static Backup read(Path file, Path directory, ReplicatedState state, boolean asIs)
             throws StoreException, IOException {
-        // Without siblings, which a store of the first version would take for the other nodes.
-        Path parent = Files.createTempDirectory(Files.createDirectories(directory), "backup");
-        Path copy = Files.createDirectory(parent.resolve("copy"));
+        Path copy = Files.createTempDirectory(Files.createDirectories(directory), "backup");
         try {
             DatabaseFiles.copy(file, copy, asIs);
-            NodeIdentity owner = SqliteStore.owner(copy);
-            List<String> members = owner.members().isEmpty() ? List.of(owner.node()) : owner.members();
-            NodeIdentity opened = new NodeIdentity(owner.cluster(), owner.node(), members);
-            try (Store store = SqliteStore.open(copy, opened, false)) {
-                return of(owner, store, state);
-            }
+            Map<String, String> rows = new LinkedHashMap<>();
+            NodeData data = NodeData.read(copy.resolve(SqliteStore.FILE), null, rows::put);
+            return of(data.owner(), data.state(), new Store.Machine(data.applied(), rows), state);
         } catch (StoreException e) {
             // The user does not know the copy.
             String problem = String.valueOf(e.getMessage()).replace(copy.resolve(SqliteStore.FILE) + ": ", "");
             throw new StoreException(problem.startsWith(file + ": ") ? problem : file + ": " + problem);
         } finally {
             DiskFiles.delete(copy);
-            Files.delete(parent);
         }
     }
 
     /** The backup of what a store had when it was opened. */
     public static Backup of(NodeIdentity owner, Store store, ReplicatedState state) throws StoreException {
-        Save saved = store.state();
+        return of(owner, store.state(), store.machine(), state);
+    }
+
+    private static Backup of(NodeIdentity owner, @Nullable Save saved, Store.Machine machine, ReplicatedState state)
+            throws StoreException {
         if (saved == null || saved.lastIndex() == 0) {
-            throw new StoreException("expected the data of a node that has run, found none");
+            throw new StoreException(NO_DATA);
         }
-        Store.Machine machine = store.machine();
         state.load(machine.applied(), machine.rows());
         for (LogEntry entry : saved.entries()) {
             if (entry.isCommand() && entry.index() > state.applied()) {
-                state.apply(entry.index(), Proposal.parse(new String(entry.bytes(), StandardCharsets.UTF_8)));
+                state.apply(entry.index(), proposalIn(entry));
             }
         }
-        Map<String, String> rows = new HashMap<>(state.rows().all());
-        rows.put(NodeRows.RESTORED, "");
+        Map<String, String> rows = new LinkedHashMap<>(state.rows().all());
+        // This is deterministic, so each machine may restore the backup by itself. The digest covers the old ID.
+        rows.put(
+                NodeRows.RESTORED,
+                saved.lastIndex() + " " + saved.lastTerm() + " " + state.rows().digest());
+        rows.remove(NodeRows.CLUSTER_ID);
         return new Backup(owner, saved.term(), saved.lastIndex(), saved.lastTerm(), rows);
+    }
+
+    static Proposal proposalIn(LogEntry command) {
+        return Proposal.parse(new String(command.bytes(), StandardCharsets.UTF_8));
     }
 
     /** The number of the service's rows and of sessions. */
@@ -93,7 +96,9 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
     public void restore(Store store, NodeIdentity node) throws StoreException {
         Snapshot snapshot = new Snapshot(lastIndex, lastTerm, Voters.of(node.members()));
         Save first = node.server().create(new DurableState(new HardState(term, null), snapshot, List.of()));
-        store.save(new Store.Changes(first, null, new Store.Checkpoint(true, lastIndex, rows, rows.size())));
+        List<Map.Entry<String, String>> all = new ArrayList<>();
+        rows.forEach((name, text) -> all.add(Map.entry(name, text)));
+        store.save(new Store.Changes(first, null, new Install(new Stage(1, all), lastIndex, rows.size())));
     }
 
     /** Creates a directory for each voter of a new cluster, with the beginning of its trace. */

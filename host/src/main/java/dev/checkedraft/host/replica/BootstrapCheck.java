@@ -7,7 +7,6 @@ import dev.checkedraft.host.message.Transport;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * Finds out whether a node with an empty disk belongs to a new cluster. Until then, its server rejoins: the disk may have
@@ -18,58 +17,44 @@ import java.util.function.Consumer;
  * it. So if all say that they are empty in the second round, and are in the same starts as in the first, then all were
  * empty when the second round began.
  */
-final class EmptyNode {
-    /** After so many ticks, the operator is told what the node waits for. */
-    private static final int LONG_TICKS = 60;
-
+final class BootstrapCheck {
     private final NodeSettings settings;
     private final Transport transport;
-    private final Consumer<String> notices;
 
     /** The starts that have answered the previous round, and the present one. */
     private Map<String, Long> before = Map.of();
 
     private Map<String, Long> answered = new HashMap<>();
     private long question;
-    private long tick = 0;
-    private boolean hasAskedToRejoin = false;
 
-    EmptyNode(NodeSettings settings, Transport transport, Consumer<String> notices) {
+    BootstrapCheck(NodeSettings settings, Transport transport) {
         this.settings = settings;
         this.transport = transport;
-        this.notices = notices;
         question = SplitMix64.mix(settings.start());
     }
 
-    void tick() {
-        if (tick % NodeSettings.HEARTBEAT == 0) {
-            ask();
-        }
-        if (++tick == LONG_TICKS) {
-            List<String> others = settings.peers().stream()
-                    .filter(peer -> !answered.containsKey(peer))
-                    .toList();
-            notices.accept("its disk is empty: it takes part once a leader has sent it the cluster's state, or once "
-                    + others + (others.size() == 1 ? " has" : " have") + " answered with an empty disk, too");
-        }
-    }
-
-    private void ask() {
+    void ask() {
         settings.peers().forEach(peer -> transport.send(new StateRequest(settings.id(), peer, question)));
     }
 
-    /** A leader has been told that this node has lost its disk. It rejoins from then on, even if the cluster is new. */
-    void askedToRejoin() {
-        hasAskedToRejoin = true;
+    long question() {
+        return question;
+    }
+
+    /** The peers that have not said in this round that they are empty. */
+    List<String> awaited() {
+        return settings.peers().stream()
+                .filter(peer -> !answered.containsKey(peer))
+                .toList();
     }
 
     /** Records that another node's disk is empty, too. Returns whether the cluster is new. */
     boolean showsNewCluster(NoState answer) {
-        if (hasAskedToRejoin || answer.question() != question) {
+        if (answer.question() != question || !settings.absentFirstVoters().isEmpty()) {
             return false;
         }
         answered.put(answer.from(), answer.start());
-        if (!answered.keySet().containsAll(settings.peers())) {
+        if (!awaited().isEmpty()) {
             return false;
         } else if (answered.equals(before)) {
             return true;

@@ -1,0 +1,90 @@
+package dev.checkedraft.host.disk;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+
+/** A node's directory that is locked and validated. Only its lock file is written until a store is opened on it. */
+public final class DataDirectory implements Closeable {
+    private final Path path;
+    private final NodeIdentity owner;
+    private final DirectoryLock lock;
+    private final NodeData data;
+
+    private DataDirectory(Path path, NodeIdentity owner, DirectoryLock lock, NodeData data) {
+        this.path = path;
+        this.owner = owner;
+        this.lock = lock;
+        this.data = data;
+    }
+
+    /**
+     * Locks and validates a directory, which may be empty or missing.
+     *
+     * @throws StoreException if the data belongs to another node, is damaged, or is in use
+     */
+    public static DataDirectory check(Path path, NodeIdentity owner) throws StoreException {
+        try {
+            DiskFiles.makeDirectories(path, DiskFiles::sync);
+            DirectoryLock lock = DirectoryLock.take(path);
+            try {
+                return new DataDirectory(path, owner, lock, read(path, owner));
+            } catch (IOException | StoreException | RuntimeException | Error e) {
+                lock.close();
+                throw e;
+            }
+        } catch (IOException e) {
+            throw new StoreException(path + ": cannot be opened: " + e);
+        }
+    }
+
+    private static NodeData read(Path path, NodeIdentity owner) throws IOException, StoreException {
+        Path file = path.resolve(SqliteStore.FILE);
+        Path inner = path.resolve(owner.node());
+        if (Files.exists(file)) {
+            return NodeData.read(file, owner, (name, text) -> {});
+        } else if (Files.exists(inner.resolve(SqliteStore.FILE))) {
+            throw new StoreException(
+                    path + ": expected the directory of one node, found that of a cluster: use " + inner);
+        } else if (Files.exists(WriteAheadLog.of(file))
+                || Files.exists(SaveCount.of(file))
+                || Files.exists(path.resolve(NodeTrace.file(1)))) {
+            throw new StoreException(file + ": missing, although this node ran here before");
+        }
+        return NodeData.empty(owner);
+    }
+
+    /** Checks that the directory has the trace of all earlier runs. */
+    public void checkTrace() throws StoreException {
+        NodeTrace.check(path, data.state(), data.hardState().tail());
+    }
+
+    /** The voters as far as this directory knows. Some may have been removed while the node was down. */
+    public Set<String> voters() {
+        return data.voters();
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    NodeIdentity owner() {
+        return owner;
+    }
+
+    NodeData data() {
+        return data;
+    }
+
+    DirectoryLock lock() {
+        return lock;
+    }
+
+    /** Unlocks the directory. Closing its store does that, too. */
+    @Override
+    public void close() throws IOException {
+        lock.close();
+    }
+}

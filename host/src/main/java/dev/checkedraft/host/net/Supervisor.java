@@ -1,0 +1,133 @@
+package dev.checkedraft.host.net;
+
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.replica.NodeFailure;
+import dev.checkedraft.host.replica.NodeStatus;
+import dev.checkedraft.host.replica.Replica;
+import dev.checkedraft.host.table.ReplicatedState;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.concurrent.CompletableFuture;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/**
+ * Watches a node's thread from another one. However that thread ends, the supervisor frees the port and the directory, and
+ * reports the cause. It outlasts a full heap by retrying.
+ */
+public final class Supervisor {
+    private static final long PERIOD_MILLIS = 100;
+
+    private final NodeLoop loop;
+    private final HostOptions options;
+    private final CompletableFuture<@Nullable Void> stopped = new CompletableFuture<>();
+
+    /** What this thread has run into, and so probably what has killed the other. Netty does not tell. */
+    private @Nullable Throwable lastError = null;
+
+    private boolean hasToldListener = false;
+    private boolean hasTriedCheckpoint = false;
+
+    public Supervisor(NodeLoop loop, HostOptions options) {
+        this.loop = loop;
+        this.options = options;
+    }
+
+    /** Begins the node's turns. */
+    public void start(NodeLoop.Listener listener) {
+        Thread turns = loop.run(listener);
+        Thread thread = new Thread(
+                () -> supervise(turns, listener),
+                "supervisor of " + options.node().id());
+        thread.setDaemon(false);
+        thread.start();
+    }
+
+    /** Completes when the port and the directory are free again; with the cause, if the node has failed. */
+    public CompletableFuture<@Nullable Void> stopped() {
+        return stopped;
+    }
+
+    private void supervise(Thread turns, NodeLoop.Listener listener) {
+        while (!stopped.isDone()) {
+            try {
+                turns.join(PERIOD_MILLIS);
+                if (turns.isAlive()) {
+                    watch(listener);
+                } else {
+                    cleanUp(listener);
+                }
+            } catch (Throwable e) { // No other thread would clean up.
+                lastError = e;
+            }
+        }
+    }
+
+    private void watch(NodeLoop.Listener listener) {
+        if (loop.isStopping()) {
+            loop.stop();
+        }
+        listener.watch();
+    }
+
+    private void cleanUp(NodeLoop.Listener listener) throws InterruptedException {
+        if (!loop.isStopping()) {
+            loop.fail(new IllegalStateException(
+                    "the node's thread has died of an error, such as an OutOfMemoryError", lastError));
+        }
+        if (!hasToldListener) {
+            listener.ended();
+            hasToldListener = true;
+        }
+        closeReplica(loop.drain());
+        Throwable failure = loop.failure();
+        if (failure == null) {
+            warnOfUnappliedCommands();
+            stopped.complete(null);
+        } else {
+            Throwable cause = failure.getCause() instanceof OutOfMemoryError full ? full : failure;
+            options.log().accept(explanation(cause));
+            stopped.completeExceptionally(
+                    cause instanceof StoreException ? new IOException(cause.getMessage(), cause) : cause);
+        }
+    }
+
+    private void closeReplica(boolean isDiskDrained) {
+        Throwable failure = loop.failure();
+        try (Replica replica = loop.replica()) {
+            if (isDiskDrained
+                    && !hasTriedCheckpoint
+                    && (failure == null || failure instanceof ReplicatedState.ApplyFailure)) {
+                hasTriedCheckpoint = true;
+                Thread.interrupted(); // An interrupt would close the store's files.
+                replica.writeLastCheckpoint();
+            }
+        } catch (StoreException | RuntimeException | Error e) { // the future must end in any case
+            loop.fail(e);
+        }
+    }
+
+    private void warnOfUnappliedCommands() {
+        NodeStatus last = loop.status();
+        if (last.applied() < last.lastCommand()) {
+            options.log()
+                    .accept("has stopped with unapplied commands after index " + last.applied()
+                            + ": the next start may apply them, so its state machine must treat them alike");
+        }
+    }
+
+    private static String explanation(Throwable cause) {
+        if (cause instanceof StoreException) {
+            return cause.getMessage() + "; the node stops, because it could save nothing more";
+        } else if (cause instanceof NodeFailure) {
+            return String.valueOf(cause.getMessage());
+        } else if (cause instanceof ReplicatedState.ApplyFailure) {
+            return cause.getMessage() + "; the node stops: start it with a state machine that applies or rejects it";
+        } else if (cause instanceof OutOfMemoryError) {
+            return "out of memory, which has to hold all rows: " + cause.getMessage() + "; give the JVM a larger heap";
+        }
+        StringWriter stack = new StringWriter();
+        cause.printStackTrace(new PrintWriter(stack));
+        return "internal error: " + stack.toString().strip();
+    }
+}

@@ -1,0 +1,61 @@
+package dev.checkedraft.host.replica;
+
+import dev.checkedraft.server.Status;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Tells the operator when a peer or a quorum cannot be reached, and when that has ended. */
+final class Reachability {
+    /** Shorter outages, such as an election or a quick restart, are not reported. */
+    private static final int LONG_TICKS = 40;
+
+    private final List<String> peers;
+    private final Consumer<String> notices;
+    private final Map<String, Long> heardAt = new HashMap<>();
+    private final Set<String> unreachable = new HashSet<>();
+    private long tick = 0;
+    private long leadingTicks = 0;
+    private long leaderlessTicks = 0;
+
+    Reachability(List<String> peers, Consumer<String> notices) {
+        this.peers = peers;
+        this.notices = notices;
+    }
+
+    void heard(String peer) {
+        heardAt.put(peer, tick);
+        if (unreachable.remove(peer)) {
+            notices.accept(peer + " is reachable again");
+        }
+    }
+
+    void tick(Status status) {
+        tick++;
+        leadingTicks = status.role() == Status.Role.LEADER ? leadingTicks + 1 : 0;
+        if (leadingTicks > LONG_TICKS) { // Followers do not talk to each other.
+            silentPeers().stream()
+                    .filter(unreachable::add)
+                    .forEach(peer -> notices.accept(peer + " is unreachable: check that it runs, and its address"));
+        }
+        if (status.leader() != null) {
+            if (leaderlessTicks >= LONG_TICKS) {
+                notices.accept("has a quorum again: " + status.leader() + " leads");
+            }
+            leaderlessTicks = 0;
+        } else if (status.role() != Status.Role.REJOINING && ++leaderlessTicks == LONG_TICKS) {
+            List<String> silent = silentPeers();
+            notices.accept("has no leader: requests fail until it reaches a quorum of the voters " + status.voters()
+                    + (silent.isEmpty() ? "" : "; unreachable: " + String.join(", ", silent)));
+        }
+    }
+
+    private List<String> silentPeers() {
+        return peers.stream()
+                .filter(peer -> tick - heardAt.getOrDefault(peer, 0L) >= LONG_TICKS)
+                .toList();
+    }
+}

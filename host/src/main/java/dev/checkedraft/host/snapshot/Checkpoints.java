@@ -1,0 +1,86 @@
+package dev.checkedraft.host.snapshot;
+
+import dev.checkedraft.host.disk.RowChange.Checkpoint;
+import dev.checkedraft.host.service.Table;
+import dev.checkedraft.host.table.ReplicatedState;
+import dev.checkedraft.server.RaftServer;
+
+/**
+ * Decides when a node persists its rows. A checkpoint stands for the server's snapshot, so it keeps the log short. It also
+ * keeps a restart, perhaps with new code, from applying the same commands again.
+ */
+public final class Checkpoints {
+    /** Persisting so many rows, or bytes of them, takes well under an election timeout. */
+    private static final int MAX_ROWS = 8192;
+
+    private static final long MAX_BYTES = 4 << 20;
+
+    /** For how long an applied command may stay without a checkpoint. */
+    private static final long MAX_AGE_NANOS = 1_000_000_000;
+
+    /** What the server counts for an entry in addition to its length. */
+    private static final int ENTRY_OVERHEAD = 16;
+
+    private final ReplicatedState state;
+    private final MemoryLimits limits;
+    private final OutgoingSnapshots outgoing;
+    private long savedIndex;
+    private long unsavedEntryBytes = 0;
+    private long firstUnsavedAt = 0;
+    private boolean isRequested = false;
+
+    public Checkpoints(ReplicatedState state, MemoryLimits limits, OutgoingSnapshots outgoing) {
+        this.state = state;
+        this.limits = limits;
+        this.outgoing = outgoing;
+        savedIndex = state.applied();
+    }
+
+    /** Counts a command that was applied at this time, in nanoseconds. */
+    public void applied(int bytes, long now) {
+        firstUnsavedAt = unsavedEntryBytes == 0 ? now : firstUnsavedAt;
+        unsavedEntryBytes += bytes;
+        outgoing.applied(ENTRY_OVERHEAD + bytes);
+    }
+
+    /** Asks for a checkpoint as soon as the disk is free. */
+    public void request() {
+        isRequested = true;
+    }
+
+    /** Whether a restart would replay a command, or lose a repair. */
+    public boolean hasUnsaved() {
+        return isRequested || unsavedEntryBytes > 0;
+    }
+
+    public boolean isDue(long now) {
+        return isRequested || isFull() || (unsavedEntryBytes > 0 && now - firstUnsavedAt >= MAX_AGE_NANOS);
+    }
+
+    /** Whether so much has changed that further commands must wait for a checkpoint to begin. */
+    public boolean isFull() {
+        return state.applied() - savedIndex >= limits.checkpointEntries()
+                || unsavedEntryBytes >= Math.max(Table.MAX_LENGTH, limits.tailBytes())
+                || state.rows().changedRows() >= MAX_ROWS
+                || state.rows().changedBytes() >= MAX_BYTES;
+    }
+
+    /** Returns the changed rows. */
+    public Checkpoint take() {
+        markSaved();
+        return new Checkpoint(
+                state.applied(), state.rows().takeChanges(), state.rows().size());
+    }
+
+    /** Notes that the present rows are persisted. */
+    public void markSaved() {
+        savedIndex = state.applied();
+        unsavedEntryBytes = 0;
+        isRequested = false;
+    }
+
+    /** Compacts the server's log. The present rows must be persisted with its next Save, or before it. */
+    public void compact(RaftServer server) {
+        server.compact(outgoing.compactionLimit(server.status()));
+    }
+}

@@ -1,0 +1,10 @@
+package dev.checkedraft.host.snapshot;
+
+import dev.checkedraft.host.disk.RowChange;
+
+/** Persists changes to staged rows in their order, without waiting. */
+@FunctionalInterface
+public interface RowWriter {
+    /** @param whenDurable runs on the node's thread */
+    void write(RowChange change, Runnable whenDurable);
+}

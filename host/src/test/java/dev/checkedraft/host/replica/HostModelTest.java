@@ -1,0 +1,124 @@
+package dev.checkedraft.host.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.replica.ModelOperator.Action;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.Tag;
+import net.jqwik.api.statistics.Statistics;
+
+/**
+ * Compares replicas with an independent {@link HostModel}, in a user's default configuration: asynchronous writes, no trace
+ * and no repair. Replies and rows are checked after log replay, checkpoints, snapshots, and backups with restores.
+ */
+class HostModelTest {
+    /** An action, and the ticks that pass after it. */
+    record Step(Action action, int ticks) {}
+
+    @Provide
+    Arbitrary<List<Step>> steps() {
+        Arbitrary<Action> actions = Arbitraries.oneOf(
+                Arbitraries.of(Action.class),
+                Arbitraries.of(Action.class),
+                Arbitraries.of(Action.HEAL, Action.HEAL, Action.BURST));
+        return Combinators.combine(actions, Arbitraries.of(0, 1, 3, 8, 20, 40))
+                .as(Step::new)
+                .list()
+                .ofMaxSize(70)
+                .withSizeDistribution(RandomDistribution.uniform());
+    }
+
+    @Property(tries = 80, edgeCases = EdgeCasesMode.NONE)
+    void agreesWithModelInMemory(@ForAll long seed, @ForAll("steps") List<Step> steps)
+            throws IOException, StoreException {
+        Set<String> reached = run(seed, steps, null);
+        require(reached, 70, "write", "read", "INVALID", "CONFLICT", "NO_SESSION", "Checkpoint", "Install", "kill");
+        require(
+                reached,
+                25,
+                "FULL",
+                "UNKNOWN",
+                "Stage",
+                
+                "apply throws",
+                "replaced disk",
+                "replaced machine");
+        require(reached, 3, "BUSY", "truncation", "restore", "old machine", "Discard");
+    }
+
+    @Property(tries = 6, edgeCases = EdgeCasesMode.NONE)
+    void agreesWithModelOnSqlite(@ForAll long seed, @ForAll("steps") List<Step> steps)
+            throws IOException, StoreException {
+        Path root = Files.createTempDirectory("host-model");
+        try {
+            require(
+                    run(seed, steps, root),
+                    10,
+                    "write",
+                    "Checkpoint",
+                    "Stage",
+                    "Install",
+                    "kill",
+                    "power failure",
+                    "restore");
+        } finally {
+            try (Stream<Path> files = Files.walk(root)) {
+                files.sorted(Comparator.reverseOrder())
+                        .forEach(file -> file.toFile().delete());
+            }
+        }
+    }
+
+    @Property(tries = 2000, edgeCases = EdgeCasesMode.NONE)
+    @Tag("long") // some minutes
+    void agreesWithModelInManyRuns(@ForAll long seed, @ForAll("steps") List<Step> steps)
+            throws IOException, StoreException {
+        agreesWithModelInMemory(seed, steps);
+    }
+
+    private static Set<String> run(long seed, List<Step> steps, Path root) throws IOException, StoreException {
+        Set<String> reached = new HashSet<>();
+        ModelRun run = new ModelRun(seed, reached::add);
+        try (ModelOperator operator = new ModelOperator(run, root)) {
+            run.settle();
+            for (Step step : steps) {
+                operator.perform(step.action);
+                run.run(step.ticks);
+            }
+            if (root != null) {
+                operator.perform(Action.BACK_UP);
+                operator.perform(Action.RESTORE);
+            }
+            run.settle();
+            run.cluster.run(250);
+            run.cluster.names.forEach(
+                    id -> assertEquals(0, run.cluster.node(id).budget().total(), id + " leaks memory"));
+        }
+        return reached;
+    }
+
+    /** Fails the property unless so many percent of its runs reach each of these events. */
+    private static void require(Set<String> reached, int percent, String... events) {
+        for (String event : events) {
+            Statistics.label(event)
+                    .collect(reached.contains(event))
+                    .coverage(coverage -> coverage.check(true).percentage(share -> share >= percent));
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package dev.checkedraft.host.replica;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
+
+import dev.checkedraft.host.disk.MemoryStore;
+import dev.checkedraft.host.disk.RowChange.Checkpoint;
+import dev.checkedraft.host.disk.RowChange.Stage;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.replica.TestCluster.Request;
+import dev.checkedraft.host.snapshot.MemoryLimits;
+import dev.checkedraft.host.table.Result;
+import dev.checkedraft.server.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What waits for a transaction, and what does not. */
+class SlowDiskTest {
+    private static final long TICK = NodeSettings.TICK.toNanos();
+
+    private final TestCluster cluster = new TestCluster("abc", id -> new Appender());
+
+    @Test
+    void readsDoNotWaitForTheDiskAndSteadyWritesTakeTwoTransactions() {
+        cluster.start().diskNanos = id -> 4 * TICK;
+        long term = cluster.status("a").term();
+        List<Request> writes = new ArrayList<>();
+        for (int tick = 0; tick < 100; tick++) {
+            writes.add(cluster.write("a", "x"));
+            assertNull(writes.get(tick).result);
+            assertNotNull(cluster.read("b", "").result);
+            assertTrue(tick < 8 || writes.get(tick - 8).result != null, "tick " + tick);
+            cluster.run(1);
+        }
+        assertEquals(term, cluster.status("a").term());
+    }
+
+    @Test
+    void leaderWhoseDiskHangsIsReplacedWithinTwoSeconds() {
+        cluster.start().diskNanos = id -> id.equals("a") ? 1000 * TICK : 0;
+        Request write = cluster.write("b", "x");
+        cluster.run(40);
+        assertNotEquals("a", cluster.leader());
+        assertEquals(Result.done("x"), write.result);
+    }
+
+    @Test
+    void checkpointFollowsOneSecondAfterTheFirstUnsavedCommand() throws StoreException {
+        cluster.start().write("a", "x");
+        long first = cluster.node("a").state().applied();
+        for (int tick = 0; tick < 21; tick++) {
+            cluster.run(1);
+            cluster.write("a", "x");
+        }
+        for (String id : cluster.names) {
+            assertTrue(cluster.store(id).machine().applied() >= first, id);
+        }
+    }
+
+    /** The gate stays closed after the switch on disk, because a new term has to be persisted, too. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void noCheckpointOverwritesAnInstalledSnapshot(boolean closes) throws StoreException {
+        cluster.limits = new MemoryLimits(5, 0, 0, Long.MAX_VALUE, 1024);
+        cluster.start().write("a", "x");
+        cluster.run(2);
+        long appliedAt = cluster.now;
+        cluster.isolate("c");
+        for (int k = 0; k < 40; k++) {
+            cluster.write("a", "y");
+            cluster.run(1);
+            cluster.now = appliedAt; // So c has no checkpoint yet.
+        }
+        cluster.diskNanos = id -> id.equals("c") ? 1000 * TICK : 0;
+        cluster.heal();
+        cluster.runUntil(() -> cluster.status("c").lastIndex() > 40);
+        cluster.elect("b");
+        cluster.run(25);
+        cluster.writeTransaction("c");
+        if (closes) {
+            cluster.close("c");
+        } else {
+            cluster.turn("c", List.of());
+            cluster.writeTransaction("c");
+        }
+        assertEquals("x" + "y".repeat(40), cluster.store("c").machine().rows().get("key all"));
+    }
+
+    @Test
+    void nothingIsWrittenOrAcknowledgedAfterAFailedTransaction() throws StoreException {
+        List<Runnable> tasks = new ArrayList<>();
+        Store store = new MemoryStore();
+        DiskQueue queue = new DiskQueue(store, null, tasks::add, new Metrics());
+        queue.submit(null, new Stage(1, null), () -> fail("acknowledged"));
+        queue.submit(null, new Checkpoint(1, Map.of(), 0), () -> fail("acknowledged"));
+        tasks.forEach(Runnable::run);
+        assertThrows(NullPointerException.class, queue::poll);
+        assertThrows(NullPointerException.class, () -> queue.writeLast(new Checkpoint(2, Map.of(), 0)));
+        assertEquals(0, store.machine().applied());
+    }
+
+    @Test
+    void nodeIsRejoiningUntilItsSnapshotIsDurable() {
+        cluster.start().loseDisk("c");
+        cluster.diskNanos = id -> 5 * TICK;
+        cluster.start("c", false);
+        cluster.runUntil(() -> cluster.status("c").role() != Status.Role.REJOINING);
+        assertNotNull(cluster.store("c").state());
+    }
+}
