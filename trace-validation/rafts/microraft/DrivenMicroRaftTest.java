@@ -2,6 +2,8 @@ package microraft;
 
 import dev.checkedraft.conform.ConformOptions;
 import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.conform.ScheduleCoverage;
+import dev.checkedraft.conform.ScheduleGenerator;
 import dev.checkedraft.examples.ExampleSchedules;
 import dev.checkedraft.examples.ReportedFieldsCheck;
 import dev.checkedraft.port.Extra;
@@ -16,6 +18,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** MicroRaft 0.9 under the schedules of {@code raft conform}. README.md explains each bug. */
 class DrivenMicroRaftTest {
+    /** With membership changes, the runs find that a removed server votes for itself. */
+    private static final ConformOptions FIXED_MEMBERS =
+            ConformOptions.DEFAULT.withNodes(3).withExtras(Set.of(Extra.TRANSFER, Extra.READS, Extra.SNAPSHOTS));
+
     static List<Path> schedules() throws IOException {
         return ExampleSchedules.in("microraft");
     }
@@ -35,10 +41,14 @@ class DrivenMicroRaftTest {
     @Test
     @Tag("rafts") // random runs
     void randomRunsOfThreeFixedServersConform() {
-        // With changes of members, the runs find that a removed server votes for itself.
-        Set<Extra> extras = Set.of(Extra.TRANSFER, Extra.READS, Extra.SNAPSHOTS);
-        ConformOptions options =
-                ConformOptions.DEFAULT.withNodes(3).withRuns(100, 200).withExtras(extras);
-        Conformance.drive(DrivenMicroRaft::new, options).mustConform();
+        Conformance.drive(DrivenMicroRaft::new, FIXED_MEMBERS.withRuns(100, 200))
+                .mustConform();
+    }
+
+    @Test
+    @Tag("rafts") // random runs
+    void generatedSchedulesReachCommitsLeaderChangesAndTruncations() {
+        ScheduleCoverage.of(ScheduleGenerator.forExisting(DrivenMicroRaft::new, FIXED_MEMBERS), 100)
+                .assertAtLeast(90, 55, 15);
     }
 }

@@ -1,29 +1,49 @@
 package example;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
 import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.ConformReport;
 import dev.checkedraft.conform.Conformance;
 import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.testkit.Schedules;
 import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
-import org.junit.jupiter.api.Test;
+import net.jqwik.api.Tag;
 
 class TinyRaftTest {
-    @Test
-    void conforms() {
-        Conformance.check(TinyRaft::new, ConformOptions.DEFAULT.withRuns(50, 200))
-                .mustConform();
-    }
+    private static final ConformOptions OPTIONS = ConformOptions.DEFAULT;
 
-    @Property(tries = 100, seed = "1")
-    void conformsUnderAnySchedule(@ForAll("schedules") Schedule schedule) {
-        Conformance.replay(TinyRaft::new, ConformOptions.DEFAULT, schedule).mustConform();
+    @Example
+    void conforms() {
+        Conformance.check(TinyRaft::new, OPTIONS.withRuns(50, 200)).mustConform();
     }
 
     @Provide
     Arbitrary<Schedule> schedules() {
-        return Schedules.of(3, 150);
+        return Schedules.forPort(TinyRaft::new, OPTIONS);
+    }
+
+    @Property(tries = 100)
+    @Tag("long") // checks each step of 300 runs
+    void conformsUnderAnySchedule(@ForAll("schedules") Schedule schedule) {
+        Conformance.replay(TinyRaft::new, OPTIONS, schedule).mustConform();
+    }
+
+    @Example
+    void rejectsCandidateWithStaleLog() {
+        Schedule saved = Schedule.parse("""
+                nodes 2
+                timeout n1
+                deliver n1 n2 RequestVote 1
+                deliver n2 n1 RequestVoteResponse 1
+                timeout n2
+                deliver n2 n1 RequestVote 1
+                """);
+        ConformReport report = Conformance.replay(TinyRaft::new, OPTIONS, saved).mustConform();
+        assertEquals(5, report.schedule().size(), () -> "the schedule is stale: " + report.details());
     }
 }

@@ -12,7 +12,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
-/** The property that PROPERTIES.md shows, as a pattern for new ones. */
+/** A pattern for new properties of the core. */
 class ExamplePropertyTest {
     @Property(tries = 200, shrinking = ShrinkingMode.OFF)
     void nodesAgreeOnCommittedEntries(@ForAll long seed) {

@@ -91,15 +91,6 @@ class PagesTest {
         assertEquals(List.of(), missing);
     }
 
-    @Test
-    void propertiesPageShowsTheExampleThatRuns() throws IOException {
-        String source =
-                Files.readString(HOME.resolve("impl/src/test/java/dev/checkedraft/sim/ExamplePropertyTest.java"));
-        String property = source.substring(source.indexOf("    @Property"), source.lastIndexOf('}'));
-        String shown = "```java\n" + property.stripTrailing().stripIndent() + "\n```";
-        assertTrue(Files.readString(HOME.resolve("docs/PROPERTIES.md")).contains(shown), shown);
-    }
-
     private static boolean isValid(Path page, String target) throws IOException {
         int hash = target.indexOf('#');
         String path = hash < 0 ? target : target.substring(0, hash);

@@ -241,6 +241,11 @@ final class Investigation {
                 + ". It does not find all harm, so this may still be a serious bug.");
     }
 
+    /** Shrinks the schedule of one finding, without a search for a worse one. */
+    FailedRun shorten(FailedRun failed) throws InterruptedException {
+        return shorten(failed, budget);
+    }
+
     private FailedRun shorten(FailedRun failed, long inputs) throws InterruptedException {
         Failure failure = failed.failure();
         if (failure.kind().isUndecided()) {

@@ -1,0 +1,136 @@
+package dev.checkedraft.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.reporting.ReportEntry;
+import org.junit.platform.launcher.TestExecutionListener;
+import org.junit.platform.launcher.TestIdentifier;
+import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
+import org.junit.platform.launcher.core.LauncherFactory;
+
+/** Runs one test of the package {@code example} with jqwik, on an edited copy of the sources, and keeps its outcome. */
+final class ExampleRun implements TestExecutionListener {
+    static final Path SOURCES = Path.of("src/test/java/example");
+
+    /** Replaces text that occurs exactly once in a class. */
+    record Edit(String className, String text, String replacement) {}
+
+    private Throwable failure = null;
+    private String report = "";
+
+    private ExampleRun() {}
+
+    static Path source(String className) {
+        return SOURCES.resolve(className + ".java");
+    }
+
+    /** @param test such as {@code BankTest#matchesModel} */
+    static ExampleRun of(String test, List<Edit> edits, int seed, Path scratch)
+            throws IOException, ClassNotFoundException {
+        String[] names = test.split("#", 2);
+        Map<String, String> sources = new HashMap<>();
+        sources.put(
+                names[0],
+                Files.readString(source(names[0])).replace("@Property(", "@Property(seed = \"" + seed + "\", "));
+        for (Edit edit : edits) {
+            String source = sources.getOrDefault(edit.className, Files.readString(source(edit.className)));
+            assertEquals(2, source.split(Pattern.quote(edit.text), -1).length, "expected one match for " + edit);
+            sources.put(edit.className, source.replace(edit.text, edit.replacement));
+        }
+        ExampleRun run = new ExampleRun();
+        try (URLClassLoader loader = compile(sources, Files.createTempDirectory(scratch, "example"))) {
+            run.launch(loader.loadClass("example." + names[0]), names[1]);
+        }
+        return run;
+    }
+
+    /** Returns a loader with its own copy of the whole package, so that the unedited classes use the edited ones. */
+    private static URLClassLoader compile(Map<String, String> sources, Path folder) throws IOException {
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-parameters", "-d", folder.toString()));
+        for (Map.Entry<String, String> source : sources.entrySet()) {
+            arguments.add(Files.writeString(folder.resolve(source.getKey() + ".java"), source.getValue())
+                    .toString());
+        }
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments.toArray(String[]::new)));
+        URL unedited = ExampleRun.class.getProtectionDomain().getCodeSource().getLocation();
+        return new URLClassLoader(new URL[] {folder.toUri().toURL(), unedited}, ExampleRun.class.getClassLoader()) {
+            @Override
+            protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
+                boolean isNewExample = name.startsWith("example.") && findLoadedClass(name) == null;
+                return isNewExample ? findClass(name) : super.loadClass(name, resolve);
+            }
+        };
+    }
+
+    private void launch(Class<?> testClass, String name) {
+        Method method = Stream.of(testClass.getDeclaredMethods())
+                .filter(each -> each.getName().equals(name))
+                .findFirst()
+                .orElseThrow();
+        LauncherFactory.create()
+                .execute(
+                        LauncherDiscoveryRequestBuilder.request()
+                                .selectors(selectMethod(testClass, method))
+                                .configurationParameter("jqwik.database", "")
+                                .configurationParameter("jqwik.reporting.usejunitplatform", "true")
+                                // The default is a time limit, which would depend on the machine.
+                                .configurationParameter("jqwik.shrinking.default", "FULL")
+                                .build(),
+                        this);
+    }
+
+    @Override
+    public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+        report += String.join("\n", entry.getKeyValuePairs().values());
+    }
+
+    @Override
+    public void executionFinished(TestIdentifier test, TestExecutionResult result) {
+        if (test.isTest()) {
+            failure = result.getThrowable().orElse(null);
+        }
+    }
+
+    boolean hasFailed() {
+        return failure != null;
+    }
+
+    String message() {
+        return String.valueOf(failure.getMessage());
+    }
+
+    /** The number of the try that failed. */
+    int tries() {
+        return Integer.parseInt(reported("tries = (\\d+)", "1"));
+    }
+
+    /** The length of the shrunk parameter {@code steps}; 0 if the test has none. */
+    int steps() {
+        String list = reported("steps:\\s*\\[([^]]*)]", "");
+        return list.isBlank() ? 0 : list.split(",", -1).length;
+    }
+
+    private String reported(String pattern, String otherwise) {
+        return Pattern.compile(pattern)
+                .matcher(report)
+                .results()
+                .map(found -> found.group(1))
+                .findFirst()
+                .orElse(otherwise);
+    }
+}

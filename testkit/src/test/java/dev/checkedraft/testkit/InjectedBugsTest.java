@@ -1,0 +1,119 @@
+package dev.checkedraft.testkit;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.testkit.ExampleRun.Edit;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Injects the bugs of {@code example-bugs.txt} into the examples, and checks that the tests which users copy find them. */
+class InjectedBugsTest {
+    private static final int SEEDS = 3;
+
+    @TempDir
+    Path scratch;
+
+    private record Bug(String name, String test, List<Edit> edits) {
+        static Bug parse(String paragraph) {
+            List<String> lines =
+                    paragraph.lines().map(line -> line.replace("\\n", "\n")).toList();
+            List<Edit> edits = new ArrayList<>();
+            for (int k = 2; k < lines.size(); k += 3) {
+                edits.add(new Edit(lines.get(k), lines.get(k + 1), lines.get(k + 2)));
+            }
+            return new Bug(lines.get(0), lines.get(1), edits);
+        }
+    }
+
+    private static List<Bug> bugs(String testPrefix) throws IOException {
+        List<Bug> bugs = Stream.of(Files.readString(Path.of("src/test/resources/example-bugs.txt"))
+                        .split("\n\n"))
+                .filter(paragraph -> !paragraph.startsWith("#"))
+                .map(Bug::parse)
+                .filter(bug -> bug.test.startsWith(testPrefix))
+                .toList();
+        assertFalse(bugs.isEmpty(), testPrefix);
+        return bugs;
+    }
+
+    /** Runs the test of each bug with each seed, and returns the runs that found their bug. */
+    private List<ExampleRun> detections(String testPrefix, int seeds, int allowedMisses)
+            throws IOException, ClassNotFoundException {
+        List<ExampleRun> found = new ArrayList<>();
+        List<String> missed = new ArrayList<>();
+        for (Bug bug : bugs(testPrefix)) {
+            for (int seed = 1; seed <= seeds; seed++) {
+                ExampleRun run = ExampleRun.of(bug.test, bug.edits, seed, scratch);
+                String name = bug.name + ", seed " + seed;
+                if (run.hasFailed()) {
+                    found.add(run);
+                    System.out.println(name + ": try " + run.tries() + ": "
+                            + run.message().lines().findFirst().orElse(""));
+                } else {
+                    missed.add(name);
+                }
+            }
+        }
+        System.out.println("found " + found.size() + ", missed " + missed);
+        assertTrue(missed.size() <= allowedMisses, "missed: " + missed);
+        return found;
+    }
+
+    private static int printedDecisions(ExampleRun run) {
+        assertTrue(run.message().startsWith("does not conform"), run.message());
+        return Schedule.parse(run.message().substring(run.message().lastIndexOf("\nnodes ")))
+                .size();
+    }
+
+    private static int medianDecisions(List<ExampleRun> runs) {
+        List<Integer> sizes =
+                runs.stream().map(InjectedBugsTest::printedDecisions).sorted().toList();
+        System.out.println("decisions after shrinking: " + sizes);
+        return sizes.get(sizes.size() / 2);
+    }
+
+    @Test
+    void propertyAndRegressionTestFindAnElectionBug() throws IOException, ClassNotFoundException {
+        Bug bug = bugs("TinyRaftTest").get(0);
+        assertTrue(printedDecisions(ExampleRun.of(bug.test, bug.edits, 1, scratch)) <= 25);
+        assertEquals(
+                5, printedDecisions(ExampleRun.of("TinyRaftTest#rejectsCandidateWithStaleLog", bug.edits, 1, scratch)));
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void findsBugsInARaftImplementation() throws IOException, ClassNotFoundException {
+        assertTrue(medianDecisions(detections("TinyRaftTest", SEEDS, 3)) <= 12);
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void findsBugsInAProgramThatEmbedsTheServer() throws IOException, ClassNotFoundException {
+        assertTrue(medianDecisions(detections("ListNodeTest", 1, 0)) <= 60);
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void findsBugsInAStore() throws IOException, ClassNotFoundException {
+        detections("TableStoreTest", SEEDS, 0);
+    }
+
+    @Test
+    @Tag("planted") // a search for each bug
+    void findsBugsInAServiceAndItsClient() throws IOException, ClassNotFoundException {
+        int longest =
+                detections("Bank", SEEDS, 0).stream().mapToInt(ExampleRun::steps).max().orElseThrow();
+        System.out.println("most steps after shrinking: " + longest);
+        assertTrue(0 < longest && longest <= 15, "steps: " + longest);
+    }
+}

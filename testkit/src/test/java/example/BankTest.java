@@ -1,0 +1,112 @@
+package example;
+
+import static dev.checkedraft.host.SimulatedHost.Step.BUSY;
+import static dev.checkedraft.host.SimulatedHost.Step.DROP_SESSION;
+import static dev.checkedraft.host.SimulatedHost.Step.LOSE_REPLY;
+import static dev.checkedraft.host.SimulatedHost.Step.LOSE_REQUEST;
+import static dev.checkedraft.host.SimulatedHost.Step.OK;
+import static dev.checkedraft.host.SimulatedHost.Step.POSTPONE;
+import static dev.checkedraft.host.SimulatedHost.Step.STOPPED;
+import static dev.checkedraft.host.SimulatedHost.Step.TIME_OUT;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import dev.checkedraft.host.SimulatedHost;
+import dev.checkedraft.host.SimulatedHost.Step;
+import dev.checkedraft.host.service.RaftException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Combinators;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.RandomDistribution;
+import net.jqwik.api.Tag;
+
+class BankTest {
+    private static final List<String> ACCOUNTS = List.of("ann", "anna", "bob");
+
+    record Transfer(int teller, String from, String to, int amount) {}
+
+    @Provide
+    Arbitrary<List<Step>> steps() {
+        return Arbitraries.of(OK, POSTPONE, BUSY, STOPPED, LOSE_REQUEST, LOSE_REPLY, TIME_OUT)
+                .list()
+                .ofMaxSize(60)
+                .withSizeDistribution(RandomDistribution.uniform()); // jqwik prefers short lists otherwise
+    }
+
+    @Provide
+    Arbitrary<List<Transfer>> transfers() {
+        Arbitrary<String> accounts = Arbitraries.of(ACCOUNTS);
+        return Combinators.combine(Arbitraries.of(0, 1), accounts, accounts, Arbitraries.of(10, 30, 60, 100, -1))
+                .as(Transfer::new)
+                .list()
+                .ofMaxSize(30)
+                .withSizeDistribution(RandomDistribution.uniform());
+    }
+
+    @Property(tries = 1000)
+    @Tag("long") // about 100,000 requests
+    void matchesModel(@ForAll("transfers") List<Transfer> transfers, @ForAll("steps") List<Step> steps) {
+        SimulatedHost host = new SimulatedHost(Bank::new, steps);
+        List<Teller> tellers = List.of(new Teller(() -> host), new Teller(() -> host));
+        Map<String, Long> model = new TreeMap<>();
+        ACCOUNTS.forEach(account -> model.put(account, 100L));
+        for (Transfer t : transfers) {
+            Teller teller = tellers.get(t.teller);
+            assertEquals(model.get(t.from), teller.balance(t.from), host::toString);
+            boolean isValid = 0 <= t.amount && t.amount <= model.get(t.from);
+            assertEquals(isValid, teller.transfer(t.from, t.to, t.amount), host::toString);
+            if (isValid) {
+                model.put(t.from, model.get(t.from) - t.amount);
+                model.put(t.to, model.get(t.to) + t.amount);
+            }
+            assertEquals(model.get(t.to), teller.balance(t.to), host::toString);
+        }
+        host.run(); // empties the queue: requests that timed out may still take effect
+        model.forEach((account, sum) -> assertEquals(sum, tellers.get(0).balance(account), host::toString));
+    }
+
+    @Provide
+    Arbitrary<List<String>> words() {
+        return Arbitraries.of("ann", "10", "-1", "", "99999999999999999999")
+                .list()
+                .ofMaxSize(4);
+    }
+
+    @Property(tries = 1000)
+    void noCommandStopsTheCluster(@ForAll("words") List<String> words) {
+        SimulatedHost host = new SimulatedHost(Bank::new, List.of());
+        host.write(String.join(" ", words)).exceptionally(rejection -> "").join();
+    }
+
+    @Property(tries = 100)
+    void concurrentTransfersNeverOverdraw(@ForAll("steps") List<Step> steps) {
+        SimulatedHost host = new SimulatedHost(Bank::new, steps);
+        List<Boolean> results = new ArrayList<>();
+        Runnable client = () -> results.add(new Teller(() -> host).transfer("ann", "bob", 60));
+        host.run(client, client);
+        assertEquals(1, Collections.frequency(results, true), host::toString);
+        assertEquals(40, new Teller(() -> host).balance("ann"), host::toString);
+    }
+
+    @Example
+    void busyRetryDoesNotMeanFailure() {
+        matchesModel(List.of(new Transfer(0, "ann", "bob", 10)), List.of(OK, OK, LOSE_REPLY, BUSY));
+    }
+
+    @Example
+    void expiredSessionDoesNotPayTwice() {
+        SimulatedHost host = new SimulatedHost(Bank::new, List.of(OK, LOSE_REPLY, DROP_SESSION));
+        Teller teller = new Teller(() -> host);
+        assertThrows(RaftException.class, () -> teller.transfer("ann", "bob", 10));
+        assertEquals(90, teller.balance("ann"));
+    }
+}

@@ -1,0 +1,32 @@
+package example;
+
+import dev.checkedraft.conform.ConformOptions;
+import dev.checkedraft.conform.Conformance;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.testkit.Schedules;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.Example;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
+
+class ListNodeTest {
+    private static final ConformOptions OPTIONS = ConformOptions.DEFAULT;
+
+    @Example
+    void conforms() {
+        Conformance.drive(ListNodeAdapter::new, OPTIONS.withRuns(50, 200)).mustConform();
+    }
+
+    @Provide
+    Arbitrary<Schedule> schedules() {
+        return Schedules.forExisting(ListNodeAdapter::new, OPTIONS);
+    }
+
+    @Property(tries = 1000)
+    @Tag("long") // a late fsync loses data in only a few of 1,000 runs
+    void keepsEveryAppliedValue(@ForAll("schedules") Schedule schedule) {
+        Conformance.redrive(ListNodeAdapter::new, OPTIONS, schedule).mustConform();
+    }
+}

@@ -1,0 +1,101 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.conform.FailureLog.FailedRun;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.existing.ExistingAdapter;
+import dev.checkedraft.existing.RaftServer;
+import dev.checkedraft.port.Port;
+import dev.checkedraft.port.PortLines;
+import dev.checkedraft.schedule.LinkedSchedule;
+import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.sim.search.Rng;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Generates the test kit's schedules by running the implementation under test, one run of {@link Conformance} each. Internal. */
+public final class ScheduleGenerator {
+    private final Supplier<TestCluster> clusters;
+    private final Function<Schedule, ConformReport> replay;
+    private final ConformOptions options;
+
+    /**
+     * A run that has generated a schedule.
+     *
+     * @param fails whether it ends in a finding that fails the test. It is then already shrunk
+     */
+    public record Sample(RunResult run, boolean fails) {}
+
+    private ScheduleGenerator(
+            Supplier<TestCluster> clusters, Function<Schedule, ConformReport> replay, ConformOptions options) {
+        this.clusters = clusters;
+        this.replay = replay;
+        this.options = options;
+    }
+
+    public static ScheduleGenerator forPort(Supplier<? extends Port> nodes, ConformOptions options) {
+        return new ScheduleGenerator(
+                () -> TestCluster.ofPort(PortLines.pipes(nodes), options),
+                schedule -> Conformance.replay(nodes, options, schedule),
+                options);
+    }
+
+    public static ScheduleGenerator forExisting(Supplier<? extends RaftServer> servers, ConformOptions options) {
+        return new ScheduleGenerator(
+                () -> TestCluster.of(ExistingAdapter.of(servers), null, options),
+                schedule -> Conformance.redrive(servers, options, schedule),
+                options);
+    }
+
+    /**
+     * Makes a random run with its stories, and returns the worst failure among them, or else the run. A failure is shrunk
+     * here, because jqwik limits its own shrinking by the clock.
+     *
+     * @throws AssertionError if a run fails but its replay passes, so that a property would miss the failure
+     */
+    public Sample generate(long seed) {
+        try (TestCluster cluster = clusters.get()) {
+            RandomRun plan = RandomRun.any(options.withSeed(seed), new Rng(seed), false);
+            RunResult run = cluster.run(plan);
+            FailureLog log = new FailureLog(options);
+            log.add(0, run);
+            if (!log.hasEnded()) {
+                cluster.stories(plan).forEach(story -> log.add(0, story));
+            }
+            for (FailedRun failed : log.findings()) {
+                if (options.acceptance().fails(failed.failure())) {
+                    FailedRun shortest = new Investigation(cluster, options, line -> {}).shorten(failed);
+                    checkReproducible(shortest);
+                    return new Sample(shortest.result(), true);
+                }
+            }
+            return new Sample(run, false);
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private void checkReproducible(FailedRun failed) {
+        Schedule schedule = failed.result().schedule().schedule();
+        if (replay.apply(schedule).verdict() == ConformReport.Verdict.CONFORMS) {
+            throw new AssertionError(
+                    "a run failed, but its replay passes: " + failed.failure().text()
+                            + "\nLook for randomness that does not come from the seed, and for state shared between servers."
+                            + " The schedule:\n" + schedule.text());
+        }
+    }
+
+    /** The decisions of a candidate that still apply, with their messages renumbered. */
+    public LinkedSchedule relink(LinkedSchedule candidate) {
+        try (TestCluster cluster = clusters.get()) {
+            return cluster.replayUntil(failure -> false, candidate, false, false)
+                    .schedule();
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        }
+    }
+
+    private static IllegalStateException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new IllegalStateException("interrupted while generating a schedule", cause);
+    }
+}
