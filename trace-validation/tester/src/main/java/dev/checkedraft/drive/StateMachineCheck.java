@@ -1,6 +1,9 @@
 package dev.checkedraft.drive;
 
 import dev.checkedraft.core.Entry;
+import dev.checkedraft.drive.CommittedLog.Comparison;
+import dev.checkedraft.drive.CommittedLog.Differs;
+import dev.checkedraft.drive.CommittedLog.Unknown;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.safety.rules.Checked;
 import dev.checkedraft.safety.rules.Checked.Subject;
@@ -13,12 +16,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
-/** Checks that all state machines apply the same values, in the order of the log, and that reads see them. */
+/** Checks that all state machines apply the values of the committed log, in its order, and that reads see them. */
 public final class StateMachineCheck {
-    /** The name of a finding in which two nodes apply different values at one index. */
+    /** The name of a finding in which a node applies another value than another node did, or than the log has. */
     public static final String DIFFERENT_VALUES = "DifferentValues";
 
-    /** The name of a finding in which a node goes past a value that another has applied. */
+    /** The name of a finding in which a node goes past a value that another has applied, or that is committed. */
     public static final String SKIPPED_VALUE = "SkippedValue";
 
     private static final String HIDDEN = "a message without a description may have brought a snapshot";
@@ -34,7 +37,7 @@ public final class StateMachineCheck {
      * What is wrong with an applied value.
      *
      * @param text continues a sentence after the server's name
-     * @param loss the name of the finding if state machines now lack a value that another has applied; otherwise null
+     * @param loss the name of the finding if state machines now lack a committed value; otherwise null
      */
     public record Fault(String text, @Nullable String loss) {
         public boolean isLoss() {
@@ -80,6 +83,8 @@ public final class StateMachineCheck {
     private final long[] arrivedEnds;
 
     private final Checked checked = new Checked();
+
+    final CommittedLog committedLog = new CommittedLog();
 
     /** For each node, the snapshots that it has installed, and that its state machine may not have loaded yet. */
     private final Map<Integer, List<Snapshot>> installed = new HashMap<>();
@@ -247,6 +252,7 @@ public final class StateMachineCheck {
         } else if (index <= before) {
             fault = fault(index, value, "but had already applied index " + before, null);
         }
+        Fault againstLog = null;
         for (long skipped = Math.max(had + 1, index - MOST_SKIPPED);
                 skipped < index && (fault == null || !fault.isLoss());
                 skipped++) {
@@ -263,7 +269,23 @@ public final class StateMachineCheck {
                 } else if (fault == null && before > 0) {
                     fault = fault(index, value, why, null);
                 }
+            } else if (!mayHaveIt
+                    && !isHidden
+                    && againstLog == null
+                    && committedLog.compare(node, skipped, Entry.NO_OP) instanceof Differs differs) {
+                String why = "but skipped " + text(differs.committed()) + ", which the committed log has at index ";
+                againstLog = fault(index, value, why + skipped, SKIPPED_VALUE);
             }
+        }
+        Comparison comparison = committedLog.compare(node, index, value == null ? Entry.NO_OP : value);
+        if (comparison instanceof Differs differs && againstLog == null) {
+            String why = "where the committed log has " + text(differs.committed());
+            againstLog = fault(index, value, why, value == null ? SKIPPED_VALUE : DIFFERENT_VALUES);
+        } else if (comparison instanceof Unknown unknown && whyNot.equals(Checked.FULLY)) {
+            whyNot = unknown.reason();
+        }
+        if (againstLog != null && (fault == null || !fault.isLoss())) {
+            fault = againstLog;
         }
         if (value == null) {
             return fault != null && fault.isLoss() ? fault : null;

@@ -123,7 +123,8 @@ class StateMachineCheckTest {
         StateMachineCheck three = withTwoValues();
         three.isOffered(2, 2);
         assertNull(three.applies(2, 3, "z", 9));
-        assertEquals(2, three.checked().checked(Subject.APPLIED));
+        String lines = String.join("\n", three.checked().lines());
+        assertTrue(lines.contains("1 of 3 applied values, because a server may have loaded a snapshot"), lines);
     }
 
     @Test

@@ -6,7 +6,7 @@ import java.util.stream.Collectors;
 
 /** How bad a finding is, by the evidence for it. The worst grade comes first. */
 public enum Grade {
-    /** Two servers apply different values at one index, a server skips an applied value, or a read misses one. */
+    /** A server replaces or skips a committed value, or a read misses an applied one. */
     LOSES_DATA,
     /** A message or a disk breaks one of the rules from which the safety of Raft is proved. */
     UNSAFE,
