@@ -8,6 +8,7 @@ import dev.checkedraft.host.message.PeerMessage.NoState;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
 import dev.checkedraft.host.table.ReplicatedState;
 import java.util.HashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -83,7 +84,7 @@ final class ClusterFilter {
 
     /** Whether the sender is of the cluster that this node belongs to or joins. */
     boolean isOwn(ClusterStamp sender) {
-        return isRejoining ? sender.equals(chosen) : sender.isCompatible(chosen == null ? own() : chosen);
+        return isRejoining ? Objects.equals(sender, chosen) : sender.isCompatible(chosen == null ? own() : chosen);
     }
 
     /** Probes cross the borders of clusters. They have no effect on a node that has entries. */
