@@ -43,7 +43,7 @@ final class NodeEvents implements NodeLoop.Listener {
     private void tell(HostStatus now) {
         try {
             listener.accept(now);
-        } catch (RuntimeException | Error e) { // whatever a listener throws
+        } catch (Throwable e) { // whatever a listener throws
             log.accept("the listener of onLeaderChange has thrown " + e);
         }
     }

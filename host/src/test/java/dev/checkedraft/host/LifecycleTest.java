@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.checkedraft.host.disk.DiskFiles;
 import dev.checkedraft.host.disk.NodeTrace;
@@ -160,7 +161,7 @@ class LifecycleTest {
         new Hosts(data, "ab").builder("a").start(new Counter(1)).close();
         assertRefusedWithoutChange("found none", backUp);
         try (RaftHost bootstrapped = start(1)) {
-            assertEquals("0", bootstrapped.read("").join());
+            assertEquals("1", bootstrapped.write(bootstrapped.openSession().join(), 1, "x").join());
         }
         assertRefusedWithoutChange("has the data of another cluster", backUp);
     }
@@ -176,13 +177,19 @@ class LifecycleTest {
         }
         assertRefusedWithoutChange(
                 "exists already", () -> RaftHost.restore(backup, data, List.of("b", "a"), new Counter(2)));
-        DiskFiles.delete(data.resolve("a"));
+        Path old = Files.move(data.resolve("a"), data.resolve("old"));
+        Path lagging = Files.createDirectory(data.resolve("lagging"));
+        Files.copy(backup, lagging.resolve("raft.db"));
+        RaftHost.backup(old, data.resolve("newer.db"));
+        assertRefusedWithoutChange("newer.db: has ", () -> RaftHost.backup(lagging, data.resolve("newer.db")));
         RaftHost.restore(backup, data, List.of("a"), new Counter(2));
         for (int start = 0; start < 2; start++) {
             try (RaftHost host = start(2)) {
                 assertEquals("2", host.write(session, 2, "x").join());
+                RaftHost.backup(data.resolve("a"), backup);
             }
         }
+        assertRefusedWithoutChange("another cluster", () -> RaftHost.backup(old, backup));
     }
 
     @Test
@@ -239,7 +246,7 @@ class LifecycleTest {
 
     @Test
     void threadThatEndsOutsideATurnStopsTheNodeAndFreesItsDirectory() throws IOException {
-        RaftHost host = hosts.start(hosts.builder("a"), new Tally() {
+        RaftHost host = hosts.start(hosts.builder("a").log(line -> fail("a logger may throw")), new Tally() {
             @Override
             public String query(String question, Table table) {
                 var unused = ThreadExecutorMap.currentExecutor().shutdownGracefully(0, 0, TimeUnit.SECONDS);

@@ -78,9 +78,17 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
         // This is deterministic, so each machine may restore the backup by itself. The digest covers the old ID.
         rows.put(
                 NodeRows.RESTORED,
-                saved.lastIndex() + " " + saved.lastTerm() + " " + state.rows().digest());
+                (generation(rows.get(NodeRows.RESTORED)) + 1) + " " + saved.lastIndex() + " " + saved.lastTerm() + " " + state.rows().digest());
         rows.remove(NodeRows.CLUSTER_ID);
         return new Backup(owner, saved.term(), saved.lastIndex(), saved.lastTerm(), rows);
+    }
+
+    /** Through how many restores the data with this row has come. Before database version 6, the row was empty. */
+    static long generation(@Nullable String restored) {
+        if (restored == null) {
+            return 0;
+        }
+        return restored.isEmpty() ? 1 : Long.parseLong(restored.split(" ", 2)[0]);
     }
 
     static Proposal proposalIn(LogEntry command) {

@@ -11,6 +11,8 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Objects;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Writes a backup of a node's database, also while the node runs. It replaces an earlier one only if it can be restored. */
 public final class BackupWriter {
@@ -18,7 +20,19 @@ public final class BackupWriter {
     private static final class Summary {
         String clusterId = "";
         boolean hasClientData = false;
+        @Nullable String restored = null;
         long saves = 0;
+        long lastTerm = 0;
+        long lastIndex = 0;
+
+        /** Data from before the cluster had an ID may be of any cluster with its origin. */
+        boolean isOfClusterOf(Summary earlier) {
+            return Objects.equals(restored, earlier.restored) && (earlier.clusterId.isEmpty() || clusterId.equals(earlier.clusterId));
+        }
+
+        boolean isBehind(Summary other) {
+            return lastTerm == other.lastTerm ? lastIndex < other.lastIndex : lastTerm < other.lastTerm;
+        }
     }
 
     private BackupWriter() {}
@@ -52,6 +66,7 @@ public final class BackupWriter {
         NodeData data = NodeData.read(database, null, (name, text) -> {
             summary.hasClientData |= NodeRows.isClientData(name);
             summary.clusterId = name.equals(NodeRows.CLUSTER_ID) ? text : summary.clusterId;
+            summary.restored = name.equals(NodeRows.RESTORED) ? text : summary.restored;
         });
         Save state = data.state();
         if (state == null || state.lastIndex() == 0) {
@@ -61,6 +76,8 @@ public final class BackupWriter {
                 .anyMatch(
                         entry -> entry.isCommand() && !(Backup.proposalIn(entry).operation() instanceof SetClusterId));
         summary.saves = data.hardState().saves();
+        summary.lastTerm = state.lastTerm();
+        summary.lastIndex = state.lastIndex();
         return summary;
     }
 
@@ -70,19 +87,23 @@ public final class BackupWriter {
                     target + ": has the -wal or -saves file of another copy beside it, so the backup could"
                             + " not be restored: choose another name");
         }
-        // A cluster that has lost all its disks bootstraps again, and is then valid but empty.
-        if (!source.hasClientData && hasDataOfOtherCluster(target, source.clusterId)) {
-            throw new StoreException(database + ": is empty, while " + target
-                    + " has the data of another cluster: restore that file, or move it away");
+        Summary earlier = summaryOfBackup(target);
+        if (!earlier.hasClientData || Backup.generation(source.restored) > Backup.generation(earlier.restored)) {
+            return;
+        } else if (!source.isOfClusterOf(earlier)) {
+            // A cluster that has lost all its disks bootstraps again, and is then valid but empty.
+            throw new StoreException(target + ": has the data of another cluster than " + database
+                    + ": restore that file, move it away, or choose another name");
+        } else if (source.isBehind(earlier)) {
+            throw new StoreException(target + ": has newer data than " + database + ": back up the leader, or choose another name");
         }
     }
 
-    private static boolean hasDataOfOtherCluster(Path backup, String clusterId) throws IOException {
+    private static Summary summaryOfBackup(Path backup) throws IOException {
         try {
-            Summary earlier = Files.exists(backup) ? validate(backup) : new Summary();
-            return earlier.hasClientData && (clusterId.isEmpty() || !earlier.clusterId.equals(clusterId));
+            return Files.exists(backup) ? validate(backup) : new Summary();
         } catch (StoreException e) {
-            return false; // It is not a usable backup.
+            return new Summary(); // It is not a usable backup.
         }
     }
 

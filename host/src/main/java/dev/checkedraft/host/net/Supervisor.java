@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -17,6 +18,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class Supervisor {
     private static final long PERIOD_MILLIS = 100;
+    private static final int RESERVE_BYTES = 1 << 20;
+    private static final int MAX_HEAP_PROBES = 50;
 
     private final NodeLoop loop;
     private final HostOptions options;
@@ -25,6 +28,10 @@ public final class Supervisor {
     /** What this thread has run into, and so probably what has killed the other. Netty does not tell. */
     private @Nullable Throwable lastError = null;
 
+    /** Is freed for the cleanup. */
+    private final AtomicReference<byte @Nullable []> reserve = new AtomicReference<>(new byte[RESERVE_BYTES]);
+
+    private int heapProbes = 0;
     private boolean hasToldListener = false;
     private boolean hasTriedCheckpoint = false;
 
@@ -49,28 +56,36 @@ public final class Supervisor {
     }
 
     private void supervise(Thread turns, NodeLoop.Listener listener) {
+        boolean isRetry = false;
         while (!stopped.isDone()) {
             try {
-                turns.join(PERIOD_MILLIS);
+                if (isRetry) {
+ Thread.sleep(PERIOD_MILLIS);
+}
+ turns.join(PERIOD_MILLIS);
                 if (turns.isAlive()) {
                     watch(listener);
                 } else {
                     cleanUp(listener);
                 }
+                isRetry = false;
             } catch (Throwable e) { // No other thread would clean up.
                 lastError = e;
+ isRetry = true;
             }
         }
     }
 
     private void watch(NodeLoop.Listener listener) {
         if (loop.isStopping()) {
+            makeRoom();
             loop.stop();
         }
         listener.watch();
     }
 
     private void cleanUp(NodeLoop.Listener listener) throws InterruptedException {
+        makeRoom();
         if (!loop.isStopping()) {
             loop.fail(new IllegalStateException(
                     "the node's thread has died of an error, such as an OutOfMemoryError", lastError));
@@ -90,6 +105,17 @@ public final class Supervisor {
             stopped.completeExceptionally(
                     cause instanceof StoreException ? new IOException(cause.getMessage(), cause) : cause);
         }
+    }
+
+    /**
+     * Throws while the heap is full, since closing a file cannot be retried once it has run out of memory. If the heap stays
+     * full, the node's own rows are the likely cause, and the reserve has to do.
+     */
+    private void makeRoom() {
+        if (reserve.get() != null && heapProbes++ < MAX_HEAP_PROBES) {
+            reserve.set(new byte[RESERVE_BYTES]);
+        }
+        reserve.set(null);
     }
 
     private void closeReplica(boolean isDiskDrained) {

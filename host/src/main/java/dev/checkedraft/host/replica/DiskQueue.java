@@ -15,6 +15,11 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** A node's transactions, from when it submits them until it has seen that they are durable. */
 final class DiskQueue {
+    /** The limits on when a transaction counts as hung. The upper one is below the server's own. */
+    private static final int MIN_HUNG_TICKS = 12;
+
+    private static final int MAX_HUNG_TICKS = 55;
+
     private final Store store;
     private final @Nullable NodeTrace trace;
     private final @Nullable Executor thread;
@@ -29,7 +34,10 @@ final class DiskQueue {
     /** After a failure, nothing more is written. */
     private volatile @Nullable Throwable failure = null;
 
+    /** For how long the disk has been working on this transaction, and about how long the slowest recent one took. */
     private long waitedTicks = 0;
+
+    private long usualTicks = 0;
 
     /** @param thread null to write each transaction when it is submitted */
     DiskQueue(Store store, @Nullable NodeTrace trace, @Nullable Executor thread, Metrics metrics) {
@@ -69,6 +77,7 @@ final class DiskQueue {
     void poll() throws StoreException {
         throwFailure();
         for (int count = finished.getAndSet(0); count > 0; count--) {
+            usualTicks = Math.max(waitedTicks, usualTicks * 3 / 4);
             waitedTicks = 0;
             metrics.transactions.increment();
             open.removeFirst().run();
@@ -96,9 +105,14 @@ final class DiskQueue {
         waitedTicks += isIdle() ? 0 : 1;
     }
 
-    /** For how many ticks the disk has been working on one transaction. */
-    long waitedTicks() {
-        return waitedTicks;
+    /** Whether the current transaction has lasted through a whole tick. */
+    boolean isSlow() {
+        return waitedTicks > 0;
+    }
+
+    /** Whether it takes much longer than usual. If all disks are slow, another leader would be no better. */
+    boolean isHung() {
+        return waitedTicks >= Math.min(MAX_HUNG_TICKS, Math.max(MIN_HUNG_TICKS, 2 * usualTicks));
     }
 
     boolean isIdle() {

@@ -29,9 +29,6 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * for the disk, and packets wait until their lines are written, since a trace reports nothing that a crash can undo.
  */
 final class ServerDriver {
-    /** A leader stops its heartbeats once a transaction has taken so many ticks, so that another node takes over. */
-    private static final int HUNG_DISK_TICKS = 12;
-
     /** A change to staged rows, which waits for the end of the turn. */
     record RowTransaction(RowChange change, Runnable whenDurable) {}
 
@@ -119,6 +116,18 @@ final class ServerDriver {
         }
     }
 
+    /** The server's timers pause while an election waits for this node's disk, or that hangs: no peer is to blame. */
+    void tick() {
+        if (!disk.isHung() && !(disk.isSlow() && isElecting(server().status()))) {
+            server().tick();
+        }
+        disk.tick();
+    }
+
+    private boolean isElecting(Status status) {
+        return status.leader() == null || (status.role() == Status.Role.LEADER && log.termUpTo(status.commitIndex()) < status.term());
+    }
+
     /**
      * Takes the server's Outputs, submits their Saves and sends their packets. Returns them for the rest of the work.
      *
@@ -174,9 +183,10 @@ final class ServerDriver {
         file.write();
     }
 
+    /** A leader whose disk hangs stops its heartbeats, so that another node takes over. */
     private void send(List<Packet> packets) {
         boolean isHungLeader =
-                disk.waitedTicks() >= HUNG_DISK_TICKS && server().status().role() == Status.Role.LEADER;
+                disk.isHung() && server().status().role() == Status.Role.LEADER;
         for (Packet packet : packets) {
             hasSent = true;
             String snapshot = packet.snapshot();

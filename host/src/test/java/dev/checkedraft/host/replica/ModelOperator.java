@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import dev.checkedraft.host.disk.Backup;
 import dev.checkedraft.host.disk.NodeIdentity;
 import dev.checkedraft.host.disk.StoreException;
-import dev.checkedraft.host.table.NodeRows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -182,9 +181,8 @@ final class ModelOperator implements AutoCloseable {
         while (expected.index < disk.lastIndex) {
             expected = expected.after(disk.log.get(expected.index + 1));
         }
-        if (file != null
-                && run.history.at(disk.checkpointIndex).rows().keySet().stream().noneMatch(NodeRows::isClientData)) {
-            Files.deleteIfExists(file); // A node without data may refuse to replace it.
+        if (file != null) {
+            Files.deleteIfExists(file); // A node that lags would refuse to replace it.
         }
         backup = disk.backUp(run.identity(id), file);
         backedUp = expected.restoredAs(backup.rows().get("restored"));

@@ -117,4 +117,16 @@ class SlowDiskTest {
         cluster.runUntil(() -> cluster.status("c").role() != Status.Role.REJOINING);
         assertNotNull(cluster.store("c").state());
     }
+
+    @ParameterizedTest
+    @ValueSource(ints = {14, 24, 36, 46})
+    void leaderStaysIfAllDisksAreSlow(int ticks) {
+        cluster.start().diskNanos = id -> ticks * TICK;
+        long term = cluster.status("a").term();
+        for (int k = 0; k < 20; k++) {
+            assertNull(cluster.await(cluster.write("b", "x")).reason());
+            cluster.run(7 * k);
+        }
+        assertEquals(term, cluster.status("a").term());
+    }
 }

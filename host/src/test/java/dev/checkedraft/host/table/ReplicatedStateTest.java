@@ -195,4 +195,18 @@ class ReplicatedStateTest {
             assertEquals(expected, found, "seed 3, round " + round);
         }
     }
+
+    @Test
+    void repliesFarBeyondTheLimitStopAllSessionWritesOfThisRelease() {
+        Map<String, String> sessions = new HashMap<>();
+        for (int number = 1; number <= 100; number++) {
+            sessions.put("ses " + number, "1 " + number + " " + "x".repeat(60_000));
+        }
+        state.load(100, sessions);
+        assertNull(apply(new Proposal(null, 1000, new Write(1, 2, "a="))).reason());
+        apply(Proposal.parse(Proposal.clusterIdEntry(7)));
+        assertEquals(Reason.FULL, apply(new Proposal(null, 1000, new Write(1, 3, "a="))).reason());
+        assertNull(apply(new Proposal(null, 1000, new Write(0, 0, "a="))).reason());
+        assertNull(apply(new Proposal(null, 5_000_000, new Write(1, 3, "a="))).reason());
+    }
 }
