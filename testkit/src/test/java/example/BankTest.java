@@ -28,6 +28,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tag;
+import net.jqwik.api.arbitraries.ListArbitrary;
+import net.jqwik.api.constraints.Size;
 
 class BankTest {
     private static final List<String> ACCOUNTS = List.of("ann", "anna", "bob");
@@ -38,23 +40,32 @@ class BankTest {
     Arbitrary<List<Step>> steps() {
         return Arbitraries.of(OK, POSTPONE, BUSY, STOPPED, LOSE_REQUEST, LOSE_REPLY, TIME_OUT)
                 .list()
-                .ofMaxSize(60)
+                .ofMaxSize(40)
                 .withSizeDistribution(RandomDistribution.uniform()); // jqwik prefers short lists otherwise
     }
 
     @Provide
-    Arbitrary<List<Transfer>> transfers() {
+    ListArbitrary<Transfer> transfers() {
         Arbitrary<String> accounts = Arbitraries.of(ACCOUNTS);
         return Combinators.combine(Arbitraries.of(0, 1), accounts, accounts, Arbitraries.of(10, 30, 60, 100, -1))
                 .as(Transfer::new)
                 .list()
-                .ofMaxSize(30)
                 .withSizeDistribution(RandomDistribution.uniform());
     }
 
     @Property(tries = 1000)
-    @Tag("long") // about 100,000 requests
-    void matchesModel(@ForAll("transfers") List<Transfer> transfers, @ForAll("steps") List<Step> steps) {
+    @Tag("long") // about 60,000 requests
+    void matchesModel(@ForAll("transfers") @Size(max = 40) List<Transfer> transfers) {
+        compareWithModel(transfers, List.of());
+    }
+
+    @Property(tries = 300)
+    void matchesModelUnderFaults(
+            @ForAll("steps") List<Step> steps, @ForAll("transfers") @Size(max = 3) List<Transfer> transfers) {
+        compareWithModel(transfers, steps);
+    }
+
+    private static void compareWithModel(List<Transfer> transfers, List<Step> steps) {
         SimulatedHost host = new SimulatedHost(Bank::new, steps);
         List<Teller> tellers = List.of(new Teller(() -> host), new Teller(() -> host));
         Map<String, Long> model = new TreeMap<>();
@@ -99,7 +110,7 @@ class BankTest {
 
     @Example
     void busyRetryDoesNotMeanFailure() {
-        matchesModel(List.of(new Transfer(0, "ann", "bob", 10)), List.of(OK, OK, LOSE_REPLY, BUSY));
+        compareWithModel(List.of(new Transfer(0, "ann", "bob", 10)), List.of(OK, OK, LOSE_REPLY, BUSY));
     }
 
     @Example

@@ -10,6 +10,7 @@ import dev.checkedraft.host.table.Texts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
@@ -82,7 +82,7 @@ public final class SimulatedHost implements RaftClient {
     private final Thread owner = Thread.currentThread();
 
     /** One line for each step so far. A foreign thread reads it when it is refused. */
-    private final List<String> history = new CopyOnWriteArrayList<>();
+    private final List<String> history = Collections.synchronizedList(new ArrayList<>());
 
     /** The dependent stages that have not been checked for failed assertions. */
     private final Collection<SimulatedFuture<?>> stages = new ConcurrentLinkedQueue<>();

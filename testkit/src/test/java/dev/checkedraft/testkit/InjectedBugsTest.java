@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -111,9 +112,10 @@ class InjectedBugsTest {
     @Test
     @Tag("planted") // a search for each bug
     void findsBugsInAServiceAndItsClient() throws IOException, ClassNotFoundException {
-        int longest =
-                detections("Bank", SEEDS, 0).stream().mapToInt(ExampleRun::steps).max().orElseThrow();
-        System.out.println("most steps after shrinking: " + longest);
+        List<Integer> steps =
+                detections("Bank", SEEDS, 0).stream().map(ExampleRun::steps).toList();
+        int longest = Collections.max(steps);
+        System.out.println("steps after shrinking: " + steps);
         assertTrue(0 < longest && longest <= 15, "steps: " + longest);
     }
 }
