@@ -48,7 +48,8 @@ final class Assumptions {
             throw theorem.error("the proof needs ASSUME " + unstated.get(0) + " in the theorem's module");
         }
         for (String name : used) {
-            if (!spec.assumptions().contains(name) && !isDefinition(proof.assumption(name), proof, spec)) {
+            SemanticNode formula = proof.assumption(name);
+            if (!spec.assumes(formula) && !isDefinition(formula, proof, spec)) {
                 throw theorem.error(
                         "the proof assumes " + name + ", but the theorem does not: move that ASSUME to its module");
             }
@@ -67,12 +68,6 @@ final class Assumptions {
 
     private static boolean isDefinition(SemanticNode formula, SpecTree proof, SpecTree spec) {
         List<String> constants = DEFINITIONS.get(proof.text(formula));
-        return constants != null && constants.stream().noneMatch(spec::knows) && isStandard(formula);
-    }
-
-    /** Whether a formula uses only constants and standard operators, so that its text determines its meaning. */
-    private static boolean isStandard(SemanticNode node) {
-        return Nodes.ownDefinition(node) == null
-                && Nodes.children(node).stream().allMatch(Assumptions::isStandard);
+        return constants != null && constants.stream().noneMatch(spec::knows) && Nodes.isStandard(formula);
     }
 }

@@ -79,6 +79,7 @@ final class Claims {
     static Claims read(Path folder, String name) throws IOException {
         Path file = folder.resolve(name + ".json");
         Plan written = Plan.read(file);
+        checkNames(file, written);
         Set<String> unplanned = new HashSet<>();
         written.claims().stream().filter(claim -> claim.sort() == null).forEach(claim -> unplanned.add(claim.name()));
         Plan own = unplanned.isEmpty() ? written : withSorts(written, folder.resolveSibling(""));
@@ -95,6 +96,10 @@ final class Claims {
                         file + ": inherits names " + from.plan() + ", expected a name like RaftInduction");
             }
             Claims other = read(folder, from.plan());
+            if (!other.plan.history().isEmpty()) {
+                // Its claims hold only together with steps that its next-state relation does not contain.
+                throw new IOException(file + ": cannot inherit from " + from.plan() + ", which has the key history");
+            }
             base = other;
             for (Claim claim : other.all()) {
                 if (from.as().isEmpty() && claim.sort() == Sort.STEP) {
@@ -109,6 +114,19 @@ final class Claims {
         Claims claims = new Claims(file, own, base, taken, provedOf, unplanned);
         claims.check();
         return claims;
+    }
+
+    private static void checkNames(Path file, Plan plan) throws IOException {
+        if (!plan.module().matches("\\w+")) {
+            throw new IOException(file + ": expected the name of a module, found " + plan.module());
+        }
+        List<String> names = new ArrayList<>(List.of(plan.init()));
+        plan.claims().forEach(claim -> names.add(claim.name()));
+        plan.refinements().forEach(refinement -> names.add(refinement.name()));
+        if (names.contains(Obligation.CONSISTENT)) {
+            // Obligations of that name pass if the solver finds no proof.
+            throw new IOException(file + ": the name " + Obligation.CONSISTENT + " is reserved: choose another");
+        }
     }
 
     /** A claim without a sort is about steps if it has a prime, and otherwise an invariant. */
@@ -172,9 +190,10 @@ final class Claims {
         return Lists.join(List.copyOf(taken.values()), plan.claims());
     }
 
-    /** The relation of which the proof that this one builds on shows that it is well defined, see {@link ActionPath.Relation}. */
-    String defined() {
-        return extended == null ? instance() : extended.next();
+    /** The steps of which the claims are proved. */
+    ActionPath.Relation relation() {
+        String known = extended == null ? instance() : extended.next();
+        return new ActionPath.Relation(plan.next(), plan.actions(), known, plan.history());
     }
 
     /** The assumptions on which the claims depend. Those of a refinement count if claims are inherited through it. */
@@ -188,12 +207,17 @@ final class Claims {
         return names.stream().distinct().toList();
     }
 
-    /** Checks that claims inherited through an instance are those that the other plan proves. */
-    void checkInstance(SpecTree tree) {
+    /** Checks that the inherited claims are those that the other plan proves. */
+    void checkInherited(SpecTree tree) {
+        if (!extended().isEmpty() && tree.variables(extended()).isEmpty()) {
+            throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended());
+        }
         Plan base = instantiated;
         if (base != null) {
             ProofModules.checkInstance(tree, instance(), base);
         }
+        // A claim that is LOCAL there could be defined anew by a proof that builds on this one.
+        taken.keySet().forEach(tree::definition);
     }
 
     /** The assumptions of the module of which this one has an instance, which are to be shown. */
@@ -223,9 +247,6 @@ final class Claims {
             return;
         }
         List<String> variables = tree.variables(extended.module());
-        if (variables.isEmpty()) {
-            throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended.module());
-        }
         if (!step.isKnown() && !step.leaves(variables)) {
             throw new UntranslatableException(file + ": " + step.action() + " is no step of " + extended.next()
                     + ", but does not say that it leaves all variables of " + extended.module() + " unchanged");

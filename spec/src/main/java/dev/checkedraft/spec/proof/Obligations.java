@@ -112,6 +112,7 @@ final class Obligations {
     List<Obligation> all(Predicate<String> actions) {
         if (actions.test("Init")) {
             init();
+            assumptionsAreDefined();
         }
         if (actions.test("")) {
             consequences();
@@ -151,6 +152,9 @@ final class Obligations {
     private void ofStep(ActionPath step, int number) {
         if (plan.impossible().contains(step.toString())) {
             impossible(IMPOSSIBLE, step, number);
+            if (chosen.test(DEFINED)) {
+                guardsAreDefined(step, number);
+            }
         } else if (!step.isUndefined()) {
             known.check(step, spec.tree);
             consistent(step, number);
@@ -176,11 +180,9 @@ final class Obligations {
                 continue;
             }
             types(first, Place.initial(TYPES, first.translator));
-            List<Term> defined = List.of(first.guardsAreDefined(), first.effectsAreDefined());
-            showTogether(
-                    Place.initial(DEFINED, first.translator),
-                    defined,
-                    assuming(first.translator, first.guards, List.of()));
+            Place at = Place.initial(DEFINED, first.translator);
+            showTogether(at, List.of(first.guardsAreDefined()), query -> {});
+            showTogether(at, List.of(first.effectsAreDefined()), assuming(first.translator, first.guards, List.of()));
             consistent(first, Place.initial(Obligation.CONSISTENT, first.translator));
         }
         Translator state = spec.state();
@@ -270,9 +272,11 @@ final class Obligations {
     }
 
     private void step(ActionPath step, int number) {
+        // The comparison pays off only where most variables are UNCHANGED, including the histories.
+        boolean skipsUntouched = step.isKnown() || !plan.history().isEmpty();
         for (Claim claim : claims) {
             Help help = known.of(step, claim.helpFor(step.action()));
-            boolean isAssumed = step.isKnown() && help.uses().contains(claim.name());
+            boolean isAssumed = skipsUntouched && help.uses().contains(claim.name());
             if (claim.sort() != Sort.CONSEQUENCE && !(isAssumed && isUntouched(claim, step.translator))) {
                 Place at = Place.of(claim.name(), step, number, help.uses());
                 Moment moment = claim.sort() == Sort.STEP ? Moment.BEFORE : Moment.AFTER;
@@ -320,7 +324,7 @@ final class Obligations {
         match.witnesses()
                 .forEach((name, expression) ->
                         names.put(name, expressions.meaning(expression, translator, step.names())));
-        Term taken = new StepRefinement(translator, match.is(), names, refinement.next(), step.passed)
+        Term taken = new StepRefinement(spec.tree, translator, match.is(), names, refinement.next(), step.passed)
                 .of(spec.tree.definition(refinement.next()).getBody(), Environment.of(Moment.BEFORE));
         for (String name : match.witnesses().keySet()) {
             if (names.get(name) instanceof Translation.Scalar witness) {
@@ -376,11 +380,28 @@ final class Obligations {
         });
     }
 
+    /** Adds the obligations that each assumption is well-defined if those before it hold. */
+    private void assumptionsAreDefined() {
+        Translator state = spec.state();
+        List<String> names = chosen.test(DEFINED) ? known.assumed() : List.of();
+        for (int k = 0; k < names.size(); k++) {
+            Place at = Place.initial(DEFINED, state).with(names.get(k));
+            for (Term goal : NormalForm.goals(spec.assumptionIsDefined(names.get(k), state))) {
+                add(at, goal.toString(), names.subList(0, k), query -> query.addNegation(goal));
+            }
+        }
+    }
+
+    private void guardsAreDefined(ActionPath step, int number) {
+        Place at = Place.of(DEFINED, step, number, plan.defined());
+        showTogether(at, List.of(step.guardsAreDefined()), assuming(step.translator, List.of(), plan.defined()));
+    }
+
     /** Adds the obligations that a step is well-defined. */
     private void definedInStep(ActionPath step, int number) {
         Translator translator = step.translator;
         Place at = Place.of(DEFINED, step, number, plan.defined());
-        showTogether(at, List.of(step.guardsAreDefined()), assuming(translator, List.of(), plan.defined()));
+        guardsAreDefined(step, number);
         showTogether(at, List.of(step.effectsAreDefined()), assuming(translator, step.guards, known.definedInStep()));
     }
 
@@ -414,10 +435,14 @@ final class Obligations {
 
     /** Adds an obligation, whose query has the assumptions on constants and what {@code formulas} adds. */
     private void add(Place at, String goal, Consumer<Query> formulas) {
+        add(at, goal, plan.assumptions(), formulas);
+    }
+
+    private void add(Place at, String goal, List<String> assumptions, Consumer<Query> formulas) {
         String text = "";
         if (withText) {
             Query query = new Query(at.translator.symbols, theory);
-            assume(query, at.translator, plan.assumptions());
+            assume(query, at.translator, assumptions);
             formulas.accept(query);
             text = query.text(spec.kinds);
         }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import dev.checkedraft.spec.manifest.JsonFile;
 import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.translation.ActionPath;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
@@ -21,6 +22,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param module the module that defines the claims
  * @param init the operator for the initial states
  * @param next the operator for the next-state relation
+ * @param history the default step of the history variables, see {@link ActionPath.Relation}; "" if {@code next} has them
  * @param actions the operators whose disjuncts name the actions
  * @param assumptions the assumptions on constants that every proof uses
  * @param kinds the operators that give the type of each variable
@@ -40,6 +42,7 @@ record Plan(
         String module,
         String init,
         String next,
+        @JsonSetter(nulls = Nulls.AS_EMPTY) String history,
 
         @JsonFormat(with = JsonFormat.Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
         Set<String> actions,
@@ -74,6 +77,7 @@ record Plan(
                 module,
                 init,
                 next,
+                history,
                 union(base.actions, actions),
                 Lists.join(base.assumptions, assumptions),
                 Lists.join(base.kinds, kinds),
@@ -96,6 +100,7 @@ record Plan(
                 module,
                 init,
                 next,
+                history,
                 actions,
                 assumptions,
                 kinds,

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -27,9 +28,14 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
     private static final Pattern NAME = Pattern.compile("(?<![.!\\w\"\\\\])[A-Za-z]\\w*(?![\\w\"])");
     private static final Set<String> WORDS = Set.of("IF", "THEN", "ELSE", "LET", "IN", "TRUE", "FALSE", "DOMAIN");
 
-    /** Parses a module together with these expressions. */
-    static PlanExpressions read(Path folder, String module, Set<String> expressions) throws IOException {
+    /** Parses a plan's module together with its expressions. */
+    static PlanExpressions read(Path folder, Plan plan) throws IOException {
+        String module = plan.module();
+        Set<String> expressions = plan.expressions();
         SpecTree plain = SpecTree.read(folder, module);
+        // A plan that inherits these names looks them up without the expressions.
+        List.of(plan.init(), plan.next()).forEach(plain::definition);
+        plan.claims().forEach(claim -> plain.definition(claim.name()));
         if (expressions.isEmpty()) {
             return new PlanExpressions(plain, Map.of());
         }
@@ -49,7 +55,12 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
         try {
             Files.writeString(
                     file, "---- MODULE " + module + "Expressions ----\nEXTENDS " + module + "\n" + text + "====\n");
-            return new PlanExpressions(SpecTree.read(folder, file), operators);
+            SpecTree tree = SpecTree.read(folder, file);
+            if (!tree.addsOnly(operators.values())) {
+                throw new IOException(
+                        "the plan of " + module + ": expected one expression in each hint, case and witness");
+            }
+            return new PlanExpressions(tree, operators);
         } finally {
             Files.deleteIfExists(file);
             Files.delete(directory);

@@ -3,14 +3,15 @@ package dev.checkedraft.spec.proof;
 import dev.checkedraft.spec.proof.smt.Term;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.Nodes;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.Environment;
 import dev.checkedraft.spec.proof.translation.Translation;
 import dev.checkedraft.spec.proof.translation.Translator;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tla2sany.semantic.FormalParamNode;
 import tla2sany.semantic.LetInNode;
@@ -28,8 +29,8 @@ final class StepRefinement {
     private final Translator translator;
     private final String action;
     private final Map<String, Translation> witnesses;
-    /** The definitions that hold of the step, as the relation calls them. */
-    private final Set<String> given;
+    /** The instance's definitions that hold of the step, as the numbers of their bodies in the instantiated module. */
+    private final Set<Integer> given = new HashSet<>();
 
     private int instances;
 
@@ -40,17 +41,24 @@ final class StepRefinement {
      * @param passed the definitions that hold of the step
      */
     StepRefinement(
-            Translator translator, String action, Map<String, Translation> witnesses, String next, Set<String> passed) {
+            SpecTree tree,
+            Translator translator,
+            String action,
+            Map<String, Translation> witnesses,
+            String next,
+            Set<String> passed) {
         this.translator = translator;
         this.action = action;
         this.witnesses = witnesses;
         String instance = next.substring(0, next.lastIndexOf('!') + 1);
-        given = instance.isEmpty()
-                ? Set.of()
-                : passed.stream()
-                        .filter(name -> name.startsWith(instance))
-                        .map(name -> name.substring(instance.length()))
-                        .collect(Collectors.toSet());
+        for (String name : passed) {
+            if (!instance.isEmpty()
+                    && name.startsWith(instance)
+                    && tree.defines(name)
+                    && tree.definition(name).getBody() instanceof SubstInNode body) {
+                given.add(body.getBody().getUid());
+            }
+        }
     }
 
     /**
@@ -95,10 +103,10 @@ final class StepRefinement {
     }
 
     private boolean isGiven(SemanticNode part) {
+        OpDefNode definition = Nodes.ownDefinition(part);
         return instances == 1
-                && part instanceof OpApplNode application
-                && application.getArgs().length == 0
-                && given.contains(Nodes.operator(part));
+                && definition != null
+                && given.contains(definition.getBody().getUid());
     }
 
     private Term bound(OpApplNode node, Environment env) {
@@ -106,6 +114,9 @@ final class StepRefinement {
         Environment inner = env;
         FormalParamNode[][] groups = node.getBdedQuantSymbolLists();
         for (int group = 0; group < groups.length; group++) {
+            if (node.isBdedQuantATuple()[group]) {
+                throw Nodes.unknown(node, "a tuple of bound names");
+            }
             Translation.Set set = translator.set(node.getBdedQuantBounds()[group], env);
             for (FormalParamNode symbol : groups[group]) {
                 Translation witness = witnesses.get(symbol.getName().toString());

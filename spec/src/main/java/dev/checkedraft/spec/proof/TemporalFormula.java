@@ -38,14 +38,20 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
                 always.add(new Part(args[0], env));
             } else if (Nodes.isConjunction(node)) {
                 Stream.of(args).forEach(arg -> add(arg, env));
-            } else if (definition != null) {
+            } else if (definition != null && Stream.of(args).noneMatch(TemporalFormula::hasAlways)) {
                 add(definition.getBody(), Environment.parameters(definition.getParams(), args, env, env));
             } else {
                 throw Nodes.unknown(node, "a temporal formula other than P /\\ [][A]_v");
             }
+        } else if (hasAlways(node)) {
+            throw Nodes.unknown(node, "a temporal formula other than P /\\ [][A]_v");
         } else {
             (isOfStep(node) ? always : initial).add(new Part(node, env));
         }
+    }
+
+    private static boolean hasAlways(SemanticNode node) {
+        return Nodes.uses(node, List.of("[]"));
     }
 
     private static boolean isOfStep(SemanticNode node) {

@@ -26,8 +26,7 @@ final class Trials {
         this.known = known;
         this.expressions = expressions;
         this.spec = spec;
-        Plan plan = known.plan();
-        this.steps = spec.steps(new ActionPath.Relation(plan.next(), plan.actions(), known.defined()));
+        this.steps = spec.steps(known.relation());
     }
 
     List<String> actions() {

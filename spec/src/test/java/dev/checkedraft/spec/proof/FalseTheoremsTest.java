@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A proof module cannot exclude a behaviour of its spec. Each test edits a small true theorem into a false one. */
 class FalseTheoremsTest {
@@ -74,6 +75,26 @@ class FalseTheoremsTest {
         edit(SPEC, "x' = x", step);
         edit(PROOF, "h' = h", history);
         assertRejected("Count", reason);
+        addHistoryByPlan();
+        assertRejected("Count", reason);
+        edit(PLAN, "ProofNext", "Next");
+        assertRejected("Count", reason);
+    }
+
+    /** Otherwise, an instance or an extension could replace the history, and keep the claims about it. */
+    @Test
+    void nothingIsInheritedFromAPlanThatAddsHistories() throws Exception {
+        addHistoryByPlan();
+        assertEquals("proved", outcome("Count"));
+        instance("CountInduction WITH h <- y");
+        assertRejected("Other", "cannot inherit from CountInduction");
+        edit("proof/OtherInduction.json", "B!", "");
+        assertRejected("Other", "cannot inherit from CountInduction");
+    }
+
+    private void addHistoryByPlan() throws IOException {
+        edit(PROOF, "Next /\\ History", "Next");
+        edit(PLAN, "\"kinds\"", "\"history\": \"History\", \"kinds\"");
     }
 
     @ParameterizedTest
@@ -158,6 +179,174 @@ class FalseTheoremsTest {
         edit(SPEC, "Claim == x = 0", "Claim == \\E i \\in Server : x = 0");
         edit("Other.tla", "Claim == x = 0", "Claim == x = 0 /\\ OnAppend");
         assertRejected("Other", "replaces the constant Server");
+    }
+
+    @Test
+    void aTypeWithoutNilExcludesNoStep() throws Exception {
+        edit(SPEC, "x' = x", "x' = y");
+        edit(PROOF, "VARIABLE h", "CONSTANT Nil\nASSUME Nil \\notin Server\nVARIABLE h");
+        edit(PROOF, "h \\in Nat", "h \\in Server");
+        edit(PROOF, "h = 0", "h = CHOOSE i \\in Server : TRUE");
+        edit(PROOF, "h' = h", "h' = IF y = 0 THEN h ELSE Nil");
+        assertRejected("Count", "TYPES");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            "name": "Claim";  "name": "CONSISTENT";                                    is reserved
+            "CountInduction"; "proof/Count";                                           expected the name of a module
+            "name": "Claim";  "name": "Claim", "witnesses": {"n": "0 Forged == TRUE"}; expected one expression
+            "claims": [;      "claims": [{"name": "Expression0", "sort": "invariant", "witnesses": {"n": "TRUE"}},; no operator
+            """)
+    void aPlanDefinesNothing(String before, String after, String reason) throws Exception {
+        edit(PLAN, before, after);
+        assertRejected("Count", reason);
+    }
+
+    @Test
+    void noVariableIsASymbolOfTheTranslation() throws Exception {
+        edit(PROOF, "VARIABLE h", "VARIABLES h, isConfiguration");
+        edit(PROOF, "h \\in Nat", "h \\in Nat /\\ isConfiguration \\in Nat");
+        assertRejected("Count", "no variable can be called isConfiguration");
+    }
+
+    @Test
+    void anAssumptionIsNotKnownByItsText() throws Exception {
+        edit(SPEC, "VARIABLES", "LOCAL Convenient == TRUE\nASSUME Convenient\nVARIABLES");
+        aProofAddsNoAssumption();
+    }
+
+    @Test
+    void aPlanWithOnlyImpossibleStepsMustStillExtendItsBase() throws Exception {
+        instance("CountInduction WITH h <- 0");
+        plan("Other", """
+                "inherits": [{"plan": "CountInduction", "as": ""}], "init": "Init", "next": "Next", "impossible": [""]""");
+        assertRejected("Other", "does not extend CountInduction");
+    }
+
+    @Test
+    void anInstanceWithinTheProvedModuleInheritsNothing() throws Exception {
+        module("Forged", "VARIABLE x\nProofNext == x' = 1");
+        edit(PROOF, "VARIABLE h", "VARIABLE h\nB == INSTANCE Forged");
+        instance("CountInduction");
+        Files.delete(folder.resolve("Other.tla"));
+        module(
+                "OtherInduction",
+                "CONSTANTS Server, OnAppend\nVARIABLES x, y, h\nINSTANCE CountInduction\nASSUME IsFiniteSet(Server) /\\ Server # {}");
+        assertRejected("Other", "is not an INSTANCE of CountInduction");
+    }
+
+    @Test
+    void aRefinementDoesNotMistakeALetForADefinition() throws Exception {
+        instance("CountInduction");
+        edit("Other.tla", "x' = x", "x' = 1");
+        edit(SPEC, "x' = x /\\ ", "");
+        edit(SPEC, ": Step", ": LET History == x' = x IN Step /\\ History");
+        edit("OtherInduction.tla", "B ==", "VARIABLE h\nB ==");
+        edit(
+                "OtherInduction.tla",
+                "TypeOK ==",
+                "MoreInit == Init /\\ B!First\nMoreNext == Next /\\ B!History\nTypeOK == h \\in Nat /\\");
+        edit("proof/OtherInduction.json", "\"Init\", \"next\": \"Next\"", "\"MoreInit\", \"next\": \"MoreNext\"");
+        assertRejected("Other", "open: [Refines]");
+    }
+
+    @Test
+    void aWitnessStaysOutOfArguments() throws Exception {
+        edit(SPEC, "Claim == x = 0", "Not(b) == ~b\nClaim == Not(\\E n \\in Nat : n < y)");
+        claimIsConsequence("\"named\": [\"Not\"]");
+        edit(PLAN, "\"consequence\"", "\"consequence\", \"witnesses\": {\"n\": \"y\"}");
+        assertRejected("Count", "open: [Claim]");
+    }
+
+    @Test
+    void aNamedOperatorKeepsTheParameterOfItsInstance() throws Exception {
+        module("Library", "CONSTANT c\nIsZero == c = 0\nP == IsZero");
+        edit(
+                SPEC,
+                "Claim == x = 0",
+                "I(a) == INSTANCE Library WITH c <- a\nClaim == \\A a \\in {0}, b \\in {y} : I(a)!P => I(b)!P");
+        claimIsConsequence("\"named\": [\"IsZero\"], \"closed\": [\"IsZero\"]");
+        assertRejected("Count", "open: [Claim]");
+    }
+
+    private void claimIsConsequence(String moreKeys) throws IOException {
+        edit(PLAN, "\"invariant\", \"uses\": [\"TypeOK\", \"Claim\"]", "\"consequence\"");
+        edit(PLAN, "\"kinds\"", moreKeys + ", \"kinds\"");
+    }
+
+    @Test
+    void noOtherInstanceSharesTheInheritedPrefix() throws Exception {
+        module("Forged", "Lie == FALSE");
+        module("Helper", "B == INSTANCE Forged");
+        instance("CountInduction WITH h <- 0");
+        edit("OtherInduction.tla", "B ==", "INSTANCE Helper\nB ==");
+        assertRejected("Other", "needs a name of its own");
+    }
+
+    @Test
+    void aNestedModuleRedefinesNothing() throws Exception {
+        module("Helper", "---- MODULE Inner ----\nNext == FALSE\n====");
+        edit(PROOF, "EXTENDS Count", "EXTENDS Count, Helper");
+        assertRejected("Count", "a nested MODULE");
+    }
+
+    @Test
+    void tabsDoNotShiftAnAssumptionIntoAComment() throws Exception {
+        edit(SPEC, " /\\ Server # {}", "\nASSUME\n\t\t\tTRUE = TRUE \\*       Server # {}");
+        assertRejected("Count", "needs ASSUME Server # {}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"LET z == 0 IN [](y = z)", "Id([](y = 0))"})
+    void noAlwaysIsTakenForTheInitialState(String hidden) throws Exception {
+        edit(SPEC, "THEOREM Spec =>", "Id(p) == p\nLie == [][x' = x]_x /\\ " + hidden + "\nTHEOREM Spec => Lie /\\");
+        edit(PLAN, "\"claims\": [", "\"claims\": [{\"name\": \"Lie\", \"sort\": \"step\"},");
+        assertRejected("Count", "a temporal formula other than");
+    }
+
+    @Test
+    void chooseKnowsOnlyTheStandardOrder() throws Exception {
+        module("Helper", "a >= b == FALSE\nBad == CHOOSE a \\in {0} : \\A b \\in {0} : a >= b");
+        edit(SPEC, "x' = x", "x' = 1");
+        edit(PROOF, "VARIABLE h", "VARIABLE h\nH == INSTANCE Helper\nBad == H!Bad");
+        edit(
+                PLAN,
+                "\"Claim\"]",
+                "\"Claim\"], \"help\": [{\"action\": \"Step\", \"because\": \"\", \"hints\": [\"Bad\"]}]");
+        assertRejected("Count", "open: [Claim]");
+    }
+
+    /** The translation takes Odd for FALSE, although TLA+ leaves it open. */
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+            Init ==;   Init == (OnAppend \\/ Odd) /\\;            "named": []
+            Step ==;   Step == Odd /\\;                           "impossible": ["Step"]
+            VARIABLES; ASSUME Sane == OnAppend \\/ Odd VARIABLES; "assumptions": ["Sane"]
+            """)
+    void anUndefinedConditionExcludesNothing(String before, String after, String key) throws Exception {
+        edit(SPEC, "OnAppend", "OnAppend, NoOp\nOdd == \\E v \\in NoOp : \\E i \\in v : i \\notin Server");
+        edit(SPEC, before, after);
+        edit(PLAN, "\"kinds\"", key + ", \"kinds\"");
+        assertRejected("Count", "DEFINED");
+    }
+
+    @Test
+    void aProofRedefinesNoSelectedName() throws Exception {
+        edit(SPEC, "Claim == x = 0", "All == LET Claim == y = 0 IN Claim");
+        edit(SPEC, "[]Claim", "[]All!:!Claim");
+        edit(PROOF, "VARIABLE h", "VARIABLE h\nClaim == x = 0");
+        assertRejected("Count", "a subexpression selector");
+    }
+
+    @Test
+    void anIfTakesNoFieldForASet() throws Exception {
+        edit(SPEC, "OnAppend", "OnAppend, NoOp");
+        edit(
+                SPEC,
+                "Claim == x = 0",
+                "Claim == (IF OnAppend THEN [f |-> NoOp] ELSE [f |-> {Server}]).f \\subseteq SUBSET Server");
+        assertRejected("Count", "IF between a set and");
     }
 
     /** Writes a copy of the spec, Other, whose proof inherits the claim through an instance. */

@@ -7,11 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
-import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.SemanticNode;
-import tla2sany.st.SyntaxTreeConstants;
-import tla2sany.st.TreeNode;
 
 /**
  * The formulas that the plan brings to the statement: policies, and invariants of loops. The plan is not trusted, so it
@@ -19,9 +15,6 @@ import tla2sany.st.TreeNode;
  */
 final class PlanFormulas {
     private static final String MODULE = "LoopsOfThePlan";
-
-    /** The parts of a module's syntax tree are its first line, its EXTENDS, its body and its last line. */
-    private static final int BODY = 2;
 
     private PlanFormulas() {}
 
@@ -54,22 +47,10 @@ final class PlanFormulas {
                         text.append(plan.operatorOf(loop) + "(done, old, new) ==\n" + formula.indent(4)));
         Path file = Cleanup.temporaryDirectory("loops").resolve(MODULE + ".tla");
         SpecTree tree = SpecTree.read(folder, Files.writeString(file, text + "====\n"));
-        if (!addsOnlyInvariants(tree, plan)) {
+        if (!tree.addsOnly(plan.loops().keySet().stream().map(plan::operatorOf).toList())) {
             String expected = "expected one formula for each loop, and no definition or assumption after it";
             throw new Refusal("proof/RaftCode.json: \"loops\": " + expected + "; use LET to name a part");
         }
         return tree;
-    }
-
-    /** Asks the parser, since a formula could close any brackets that were put around its text. */
-    private static boolean addsOnlyInvariants(SpecTree tree, CodePlan plan) {
-        ModuleNode module = tree.modules().stream()
-                .filter(one -> one.getName().toString().equals(MODULE))
-                .findFirst()
-                .orElseThrow();
-        TreeNode[] units = module.getTreeNode().heirs()[BODY].heirs();
-        return units.length == plan.loops().size()
-                && Stream.of(units).allMatch(unit -> unit.isKind(SyntaxTreeConstants.N_OperatorDefinition))
-                && plan.loops().keySet().stream().map(plan::operatorOf).allMatch(tree::defines);
     }
 }

@@ -188,6 +188,8 @@ public final class NormalForm {
                 }
             }
         }
-        return Term.map(term, part -> part.sort().equals(Term.BOOL) ? witness(part, name, witness) : part);
+        // In the argument of an atom, a stronger formula may make the whole weaker.
+        boolean isMonotonic = term instanceof Quantified || Term.applies(term, "and") || Term.applies(term, "or");
+        return isMonotonic ? Term.map(term, part -> witness(part, name, witness)) : term;
     }
 }

@@ -106,10 +106,11 @@ public final class Symbols {
 
     /** Keeps a name for a variable of the spec. */
     public void reserve(String variable) {
-        if (!reserved.add(variable)) {
+        if (isTaken(variable)) {
             throw new UntranslatableException(
                     "no variable can be called " + variable + ", which means something else to the solver");
         }
+        reserved.add(variable);
     }
 
     boolean isTaken(String name) {

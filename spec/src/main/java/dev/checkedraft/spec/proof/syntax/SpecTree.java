@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -35,6 +36,8 @@ import tla2sany.semantic.SemanticNode;
 import tla2sany.semantic.SubstInNode;
 import tla2sany.semantic.ThmOrAssumpDefNode;
 import tla2sany.st.Location;
+import tla2sany.st.SyntaxTreeConstants;
+import tla2sany.st.TreeNode;
 import util.SimpleFilenameToStream;
 import util.ToolIO;
 import util.UniqueString;
@@ -47,6 +50,9 @@ public final class SpecTree {
     /** TLC also replaces the definitions of a module with one of these names, so it would read another spec. */
     private static final Set<String> OVERRIDDEN_BY_TLC =
             Set.of("AnySet", "Bags", "Randomization", "Strings", "TransitiveClosure");
+
+    /** The parts of a module's syntax tree are its first line, its EXTENDS, its body and its last line. */
+    private static final int BODY = 2;
 
     private final ModuleNode module;
     private final List<ModuleNode> modules;
@@ -211,6 +217,23 @@ public final class SpecTree {
         return modules;
     }
 
+    /**
+     * Whether the module's own text has nothing but the definitions of these operators. This asks the parser, since a
+     * formula that is pasted into a module could close any brackets around it.
+     */
+    public boolean addsOnly(Collection<String> operators) {
+        TreeNode[] units = module.getTreeNode().heirs()[BODY].heirs();
+        return units.length == operators.size()
+                && Stream.of(units).allMatch(unit -> unit.isKind(SyntaxTreeConstants.N_OperatorDefinition))
+                && operators.stream().allMatch(this::defines);
+    }
+
+    /** Whether this very formula is an ASSUME of the module, or of one that it extends. */
+    public boolean assumes(SemanticNode formula) {
+        return Stream.of(module.getAssumptions())
+                .anyMatch(one -> one.getAssume().getUid() == formula.getUid());
+    }
+
     /** Whether this module has that name, or extends one that has. */
     public boolean includes(String name) {
         return module.getName().equals(name) || !extended(name).isEmpty();
@@ -230,7 +253,11 @@ public final class SpecTree {
 
     public static boolean isStandard(OpDefNode definition) {
         ModuleNode module = definition.getOriginallyDefinedInModuleNode();
-        return module != null && STANDARD.contains(module.getName().toString());
+        return module != null && isStandard(module);
+    }
+
+    public static boolean isStandard(ModuleNode module) {
+        return STANDARD.contains(module.getName().toString());
     }
 
     /** Whether {@link #definition} has an operator with this name. */
@@ -324,11 +351,13 @@ public final class SpecTree {
                 .toList();
     }
 
-    /** The conjuncts of all assumptions, as written. */
+    /** The conjuncts of all assumptions that use only standard operators, as written. */
     public Set<String> assumed() {
         Set<String> conjuncts = new LinkedHashSet<>();
         for (AssumeNode assumption : module.getAssumptions()) {
-            Nodes.conjuncts(assumption.getAssume()).forEach(part -> conjuncts.add(text(part)));
+            Nodes.conjuncts(assumption.getAssume()).stream()
+                    .filter(Nodes::isStandard)
+                    .forEach(part -> conjuncts.add(text(part)));
         }
         return conjuncts;
     }
@@ -378,6 +407,20 @@ public final class SpecTree {
         });
     }
 
+    /** SANY's columns count a tab as far as the next multiple of eight. */
+    private static String withoutTabs(String line) {
+        int tab = line.indexOf('\t');
+        return tab < 0 ? line : withoutTabs(line.substring(0, tab) + " ".repeat(8 - tab % 8) + line.substring(tab + 1));
+    }
+
+    /** Whether a definition is one of this module or of one that it extends, and not of a LET or within an instance. */
+    public boolean isOwn(OpDefNode definition) {
+        return Stream.concat(
+                        Stream.of(module), extended(definition.getLocation().source()).stream())
+                .map(one -> one.getContext().getSymbol(definition.getName()))
+                .anyMatch(definition::equals);
+    }
+
     /** The source text of a node, on one line. */
     public String text(SemanticNode node) {
         Location at = node.getLocation();
@@ -387,7 +430,7 @@ public final class SpecTree {
         }
         StringBuilder text = new StringBuilder();
         for (int line = at.beginLine(); line <= at.endLine(); line++) {
-            String whole = file.get(line - 1);
+            String whole = withoutTabs(file.get(line - 1));
             int from = line == at.beginLine() ? at.beginColumn() - 1 : 0;
             int to = line == at.endLine() ? Math.min(at.endColumn(), whole.length()) : whole.length();
             text.append(' ').append(whole, from, to);

@@ -96,7 +96,9 @@ final class ChooseExpression {
                 || all.getBdedQuantSymbolLists().length != 1
                 || all.getBdedQuantSymbolLists()[0].length != 1
                 || !(all.getArgs()[0] instanceof OpApplNode comparison)
-                || !comparisons.contains(Nodes.operator(comparison))) {
+                || !comparisons.contains(Nodes.operator(comparison))
+                || Nodes.definition(comparison) == null
+                || Nodes.ownDefinition(comparison) != null) {
             return false;
         }
         Variable x = translator.symbols.variable("x", kind);

@@ -121,6 +121,13 @@ public final class TranslatedSpec {
                 samples.add(scalar.term());
             }
         });
+        for (String quorum : List.of("ElectionQuorum", "CommitQuorum")) {
+            if (tree.knows(quorum)) {
+                // An ASSUME about all of its domain may be contradictory for the sizes that bySize adds.
+                samples.add(Term.apply(quorum, Term.INT, Term.number(0)));
+                samples.add(Term.apply(quorum, Term.INT, Term.number(-1)));
+            }
+        }
         return samples;
     }
 
@@ -136,6 +143,16 @@ public final class TranslatedSpec {
         translator.isAssumption = true;
         try {
             return translator.formula(tree.assumption(name), Environment.of(Moment.BEFORE));
+        } finally {
+            translator.isAssumption = false;
+        }
+    }
+
+    /** The condition that an assumption is well-defined. */
+    public Term assumptionIsDefined(String name, Translator translator) {
+        translator.isAssumption = true;
+        try {
+            return new Definedness(translator, Set.of()).ofWhole(tree.assumption(name), Environment.of(Moment.BEFORE));
         } finally {
             translator.isAssumption = false;
         }

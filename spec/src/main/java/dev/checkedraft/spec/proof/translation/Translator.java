@@ -171,8 +171,12 @@ public class Translator {
         return named.contains(operator);
     }
 
-    /** Whether an expression is a constant of the spec, possibly under the name of an argument. */
+    /** Whether an expression is a constant of the spec, possibly under the name of an argument or a definition. */
     boolean isConstant(SemanticNode node, Environment env) {
+        OpDefNode definition = Nodes.ownDefinition(node);
+        if (definition != null && definition.getArity() == 0 && !definition.getInRecursive()) {
+            return isConstant(definition.getBody(), env);
+        }
         return node instanceof OpApplNode application
                 && (env.find(application.getOperator()) instanceof Lazy lazy
                         ? isConstant(lazy.node, lazy.env)
@@ -212,7 +216,7 @@ public class Translator {
         }
         if (operator.getKind() == ASTConstants.ConstantDeclKind) {
             Translation value = constants.get(name);
-            if (value == null) {
+            if (value == null || arguments.length > 0) {
                 throw Nodes.unknown(node, "the constant " + name);
             }
             return value;
@@ -287,10 +291,12 @@ public class Translator {
         }
         // Within an instance of a module, the meaning of an operator also depends on the substitutions.
         List<Integer> substitutions = env.substitutions();
-        Use use = substitutions == null
-                ? null
-                : new Use(definition.getUid(), substitutions, kinds, env.moment(), isAssumption);
-        Operator operator = use == null ? null : operators.get(use);
+        if (substitutions == null) {
+            // It depends on a parameter of the instance, which would be no argument of the symbol.
+            return eval(definition.getBody(), env);
+        }
+        Use use = new Use(definition.getUid(), substitutions, kinds, env.moment(), isAssumption);
+        Operator operator = operators.get(use);
         if (operator == null) {
             Set<String> earlier = takeRead();
             try {
@@ -300,9 +306,7 @@ public class Translator {
                 return eval(definition.getBody(), env);
             }
             read = earlier;
-            if (use != null) {
-                operators.put(use, operator);
-            }
+            operators.put(use, operator);
         }
         read.addAll(operator.read);
         return operator.applied.apply(arguments);

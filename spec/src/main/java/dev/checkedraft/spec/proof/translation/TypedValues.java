@@ -58,11 +58,19 @@ public final class TypedValues {
 
     /**
      * The condition that a value has this type, as far as its sort does not say so: a function is defined for all arguments,
-     * unless the type is that of partial functions.
+     * unless the type is that of partial functions, and a server is not Nil.
      */
     Term fits(Translation value, Kind kind) {
-        if (!(kind instanceof Kind.Fun function) || !(value instanceof Mapping mapping)) {
-            return Term.TRUE;
+        if (kind instanceof Kind.SetOf) {
+            return isSet(value);
+        }
+        if (!(kind instanceof Kind.Fun function)) {
+            // An equation converts any other value to the type, or refuses it.
+            return value instanceof Scalar || value instanceof Translation.Set ? isOf(value, kind) : Term.TRUE;
+        }
+        if (!(value instanceof Mapping mapping)) {
+            // It is << >>.
+            return function.partial() ? Term.TRUE : Term.FALSE;
         }
         return all("x", function.argument(), x -> {
             Term inside = mapping.domain().has(x);
@@ -409,7 +417,7 @@ public final class TypedValues {
         if (a instanceof Mapping x && b instanceof Mapping y) {
             return new Mapping(
                     (Translation.Set) ite(condition, x.domain(), y.domain()),
-                    value -> ite(condition, x.at(value), y.at(value)));
+                    value -> iteOfParts(condition, x.at(value), y.at(value)));
         }
         if (a instanceof Translation.Set || b instanceof Translation.Set) {
             Translation.Set x = set(a);
@@ -423,13 +431,22 @@ public final class TypedValues {
         if (a instanceof Translation.Rec x
                 && b instanceof Translation.Rec y
                 && x.fields().keySet().equals(y.fields().keySet())) {
-            return Translation.Rec.of(x.fields(), (name, value) -> ite(condition, value, field(y, name)));
+            return Translation.Rec.of(x.fields(), (name, value) -> iteOfParts(condition, value, field(y, name)));
         }
         Kind kind = Kinds.common(kind(a), kind(b));
         if (kind.equals(Kinds.UNKNOWN)) {
             throw new UntranslatableException("IF between values of no known type");
         }
         return new Scalar(Term.ite(condition, term(a, kind), term(b, kind)), kind);
+    }
+
+    /** {@link Definedness} demands that a value is a configuration only if the IF itself takes it for a set. */
+    private Translation iteOfParts(Term condition, Translation a, Translation b) {
+        boolean hasSet = a instanceof Translation.Set || b instanceof Translation.Set;
+        if (hasSet && !Term.and(isSet(a), isSet(b)).equals(Term.TRUE)) {
+            throw new UntranslatableException("IF between a set and an entry's value, within a record or function");
+        }
+        return ite(condition, a, b);
     }
 
     /** A value that is {@code value} under a condition, and otherwise open. */
