@@ -2,7 +2,7 @@
 (***************************************************************************)
 (* The decisions of the Java class core.Guard: a variable for each field,  *)
 (* and an operator for each method, mostly with the same name. RaftCode    *)
-(* proves that the methods do what these operators say. GuardedReads calls *)
+(* proves that the methods do what these operators say. Cluster.tla calls  *)
 (* the same operators in a cluster with clocks and a network.              *)
 (*                                                                         *)
 (* A leader sends a Confirm with its last round and the time. A server in  *)

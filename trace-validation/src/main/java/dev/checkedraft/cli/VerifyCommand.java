@@ -136,7 +136,7 @@ final class VerifyCommand implements Callable<Integer> {
         ExecutorService writer = Executors.newSingleThreadExecutor();
         try {
             Queue<Future<List<Obligation>>> written = new ArrayDeque<>();
-            for (String name : missing == null ? ProveCommand.SPECS : List.<String>of()) {
+            for (String name : missing == null ? ProveCommand.VERIFIED : List.<String>of()) {
                 written.add(writer.submit(() -> obligations(name)));
             }
             Future<CodeProving> code = missing == null ? writer.submit(VerifyCommand::codeProving) : null;
@@ -146,7 +146,7 @@ final class VerifyCommand implements Callable<Integer> {
                 System.out.println("proof    not tried: " + missing);
             }
             for (int k = 0; !written.isEmpty(); k++) {
-                holds &= prove(ProveCommand.SPECS.get(k), written.remove().get());
+                holds &= prove(ProveCommand.VERIFIED.get(k), written.remove().get());
             }
             return code == null ? holds : proveCode(code.get()) && holds;
         } catch (ExecutionException e) {

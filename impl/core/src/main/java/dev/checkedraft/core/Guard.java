@@ -7,7 +7,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Takes every decision on which reads and leases depend (sections 6.4 and 6.4.1 of Ongaro's thesis). Each
- * method is proved to do what {@code spec/Guard.tla} says, and {@code spec/GuardedReads.tla} has the duties of its
+ * method is proved to do what {@code spec/Guard.tla} says, and {@code spec/Cluster.tla} has the duties of its
  * caller. Internal: it serves {@code server.RaftServer}.
  *
  * <p>A leader sends {@link Confirm}s. A server that responds shows that it is still in the leader's term, and may also

@@ -1,7 +1,7 @@
 package dev.checkedraft.server;
 
 /**
- * What a leader demands before a server that has lost its disk may take part again ({@code spec/Rejoin.tla}).
+ * What a leader demands before a server that has lost its disk may take part again ({@code spec/Cluster.tla}).
  *
  * @param start the name of that server's start. What an earlier start was told does not count
  * @param barrier the index of the leader's next entry when it heard of this start. The lost disk has neither

@@ -10,7 +10,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * stepping down are fences, too. From a fence until all up to it is durable, the gate is closed: no packet leaves, no read is confirmed, and no further entry counts as committed.
  *
  * <p>While the gate is open, the disk differs from the memory only in lacking the entries after {@link #savedIndex}. So
- * all may leave, with each acknowledgement and commit index lowered to that. {@code spec/SendingEarly.tla} is the model.
+ * all may leave, with each acknowledgement and commit index lowered to that. {@code spec/Cluster.tla} is the model.
  *
  * <p>The caller of a started server keeps the rule itself. There, each Save counts as durable at once.
  */

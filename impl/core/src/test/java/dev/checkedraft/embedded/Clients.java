@@ -51,15 +51,15 @@ final class Clients implements Host.Listener {
 
     long write(Host host, int padding) {
         String value = "v" + ++values + ".".repeat(padding);
-        return add(Kind.WRITE, host, value, host.server.propose(Host.bytes(value)));
+        return add(Kind.WRITE, host, value, host.probe.write(value, () -> host.server.propose(Host.bytes(value))));
     }
 
     long read(Host host) {
-        return add(Kind.READ, host, "", host.server.readIndex());
+        return add(Kind.READ, host, "", host.probe.read(host.server::readIndex));
     }
 
     long change(Host host, Set<String> voters) {
-        return add(Kind.CHANGE, host, voters, host.server.changeVoters(voters));
+        return add(Kind.CHANGE, host, voters, host.probe.change(voters, () -> host.server.changeVoters(voters)));
     }
 
     long transfer(Host host, String successor) {

@@ -34,25 +34,7 @@ public interface Evaluator {
      */
     static Evaluator of(Path folder, String module, String init, String next, List<String> constants)
             throws IOException {
-        Path config = Files.createTempFile("checked-raft-", ".cfg");
-        try {
-            // Each state has its own values for them.
-            Files.writeString(
-                    config,
-                    constants.stream()
-                            .map(name -> "CONSTANT " + name + " = " + name + "\n")
-                            .collect(Collectors.joining("", "INIT " + init + "\nNEXT " + next + "\n", "")));
-            return (Evaluator) new Loader()
-                    .loadClass(Loader.INSIDE + "Evaluator")
-                    .getConstructor(Path.class, String.class, Path.class)
-                    .newInstance(folder, module, config);
-        } catch (InvocationTargetException e) {
-            throw new IOException("TLC cannot load " + module + ".tla: " + e.getCause(), e);
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("TLC's evaluator is missing", e);
-        } finally {
-            Files.delete(config);
-        }
+        return (Evaluator) Loader.load("Evaluator", folder, module, init, next, constants);
     }
 
     /** Defines its own copies of TLC's classes, and of those that use them. */
@@ -65,6 +47,30 @@ public interface Evaluator {
 
         private Loader() {
             super(Evaluator.class.getClassLoader());
+        }
+
+        /** Creates an instance of the class "Tlc" + {@code type} for a module, in a new loader. */
+        static Object load(String type, Path folder, String module, String init, String next, List<String> constants)
+                throws IOException {
+            Path config = Files.createTempFile("checked-raft-", ".cfg");
+            try {
+                // Each state has its own values for them.
+                Files.writeString(
+                        config,
+                        constants.stream()
+                                .map(name -> "CONSTANT " + name + " = " + name + "\n")
+                                .collect(Collectors.joining("", "INIT " + init + "\nNEXT " + next + "\n", "")));
+                return new Loader()
+                        .loadClass(INSIDE + type)
+                        .getConstructor(Path.class, String.class, Path.class)
+                        .newInstance(folder, module, config);
+            } catch (InvocationTargetException e) {
+                throw new IOException("TLC cannot load " + module + ".tla: " + e.getCause(), e);
+            } catch (ReflectiveOperationException e) {
+                throw new LinkageError("TLC's evaluator is missing", e);
+            } finally {
+                Files.delete(config);
+            }
         }
 
         @Override

@@ -21,7 +21,7 @@ class GuardedReadsProofTest {
     private Path directory;
 
     @Test
-    @Tag("proof") // raft verify proves the same, but does not fail for an obligation near its limit
+    @Tag("proof") // raft prove proves the same, but does not fail for an obligation near its limit
     void allIsProved() throws Exception {
         Proving.check(Proving.all(PLAN));
     }

@@ -98,7 +98,9 @@ class PlanTest {
                 "RaftRunsInduction",
                 "RaftProgressInduction",
                 "RaftStandingInduction",
-                "SendingEarlyInduction"
+                "SendingEarlyInduction",
+                "PositionsInduction",
+                "ClusterInduction"
             })
     @Tag("proof") // each path through each action
     void falseIsProvedOfNoStep(String plan) throws Exception {
@@ -186,7 +188,7 @@ class PlanTest {
         right.all().stream().filter(isStep).map(Claim::name).forEach(all::add);
         String never = switch (plan) {
             case "RaftMessagesInduction" -> "\\E a \\in acked? : a.term # a.term";
-            case "RejoinInduction" -> "\\A i \\in Server : currentTerm?[i] # currentTerm?[i]";
+            case "RejoinInduction", "PositionsInduction" -> "\\A i \\in Server : currentTerm?[i] # currentTerm?[i]";
             default -> "\\A i \\in Server : commitIndex?[i] # commitIndex?[i]";
         };
         Path spec = with(

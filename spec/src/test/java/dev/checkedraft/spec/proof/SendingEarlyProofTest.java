@@ -29,7 +29,7 @@ class SendingEarlyProofTest {
     private Path directory;
 
     @Test
-    @Tag("proof") // raft verify proves the same, but does not fail for an obligation near its limit
+    @Tag("proof") // raft prove proves the same, but does not fail for an obligation near its limit
     void allIsProved() throws Exception {
         Proving.check(Proving.all(PLAN));
     }

@@ -1,0 +1,76 @@
+package dev.checkedraft.server;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import dev.checkedraft.embedded.Fault;
+import dev.checkedraft.embedded.RandomCluster;
+import dev.checkedraft.embedded.ServerPropertyTest;
+import dev.checkedraft.spec.evaluation.Stepper;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import net.jqwik.api.Arbitraries;
+import net.jqwik.api.Arbitrary;
+import net.jqwik.api.EdgeCasesMode;
+import net.jqwik.api.ForAll;
+import net.jqwik.api.Property;
+import net.jqwik.api.PropertyDefaults;
+import net.jqwik.api.Provide;
+import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
+import net.jqwik.api.statistics.Statistics;
+import net.jqwik.api.statistics.StatisticsReport;
+
+/** Real servers under all faults take only steps of Cluster.tla, the spec that is proved linearizable, and take each. */
+@PropertyDefaults(shrinking = ShrinkingMode.OFF, edgeCases = EdgeCasesMode.NONE)
+@StatisticsReport(StatisticsReport.StatisticsReportMode.OFF)
+class ClusterReplayTest {
+    private final Stepper spec;
+    private final Set<String> reached = new TreeSet<>();
+
+    ClusterReplayTest() throws IOException {
+        spec = Stepper.of(SpecFiles.extract().root(), "Cluster");
+    }
+
+    @Property(tries = 20)
+    void serversFollowTheSpec(@ForAll long seed, @ForAll("faults") List<Fault> faults) {
+        ClusterRecording recording = new ClusterRecording();
+        try {
+            // Random's first numbers are alike for the small seeds that jqwik prefers.
+            new RandomCluster(seed * 0x9E3779B97F4A7C15L, ServerPropertyTest.CLOCK_ERROR, recording).run(faults);
+        } finally {
+            // If both fail, the replay names the cause, and the cluster's own checks only an effect.
+            recording.replay(spec, reached);
+        }
+        Statistics.label("runs").collect(true).coverage(afterAllRuns -> allWasReached());
+    }
+
+    @Property(tries = 300)
+    @Tag("long") // minutes of TLC's evaluator
+    void serversFollowTheSpecInManyRuns(@ForAll long seed, @ForAll("faults") List<Fault> faults) {
+        serversFollowTheSpec(seed, faults);
+    }
+
+    private void allWasReached() {
+        Set<String> missing = new TreeSet<>(spec.actions());
+        Stream.of(Situation.values()).forEach(situation -> missing.add(situation.name()));
+        missing.removeAll(reached);
+        assertEquals(Set.of(), missing, "what no run has reached");
+    }
+
+    /** Each fault once, and a few sequences that begin in a healthy cluster and would be rare by chance. */
+    @Provide
+    Arbitrary<List<Fault>> faults() {
+        List<List<Fault>> episodes = new ArrayList<>();
+        Stream.of(Fault.values()).forEach(fault -> episodes.add(List.of(fault)));
+        episodes.add(List.of(Fault.HEAL, Fault.RESTART, Fault.LOSE_DISK, Fault.OLD_PACKETS, Fault.TRANSFER));
+        episodes.add(List.of(Fault.HEAL, Fault.RESTART, Fault.LOSE_DISK, Fault.OLD_PACKETS, Fault.ISOLATE_LEADER));
+        episodes.add(List.of(Fault.HEAL, Fault.PAUSE_LEADER, Fault.COMPACT, Fault.RESUME));
+        return Arbitraries.shuffle(episodes)
+                .map(order -> order.stream().flatMap(List::stream).toList());
+    }
+}
