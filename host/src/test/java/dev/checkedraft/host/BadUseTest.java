@@ -51,7 +51,6 @@ class BadUseTest {
     }
 
     @Test
-    @Tag("real-time") // depends on timeouts, or starts a JVM
     void secondStartIsRefusedAndLeavesTheLock() throws Exception {
         try (Hosts hosts = new Hosts(data, "a")) {
             RaftHost first = hosts.startAll(new Tally());

@@ -1,7 +1,6 @@
 package dev.checkedraft.host;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -24,7 +23,6 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -39,7 +37,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
@@ -132,7 +129,7 @@ class LifecycleTest {
         assertEquals(Reason.UNKNOWN, Hosts.reason(host.write("bug")));
         assertInstanceOf(IllegalStateException.class, failureOf(host));
         while (told.poll(2, TimeUnit.MINUTES).server().role() != Role.LEADER) {}
-        assertFalse(told.poll(2, TimeUnit.MINUTES).isLeader());
+        assertTrue(told.poll(2, TimeUnit.MINUTES).toString().endsWith("stopped"));
 
         RaftHost fixed = start(100);
         List<CompletableFuture<String>> writes = List.of(fixed.write("x"), fixed.write("x"));
@@ -284,24 +281,6 @@ class LifecycleTest {
         assertEquals(20, host.expireSessions(1).join());
         assertEquals(reply, host.write(first, 1, "").join());
         assertNull(Hosts.reason(host.write("")));
-    }
-
-    @Test
-    @Tag("real-time") // waits for the timeout
-    void requestTimeoutEndsARequestWhileApplyHangs() throws IOException {
-        CompletableFuture<Boolean> released = new CompletableFuture<>();
-        RaftHost host = hosts.start(hosts.builder("a").requestTimeout(Duration.ofSeconds(1)), new Tally() {
-            @Override
-            void also(String command, Table table) {
-                released.join();
-            }
-        });
-        Reason reason = Reason.BUSY;
-        for (int attempt = 0; attempt < 100 && reason == Reason.BUSY; attempt++) {
-            reason = Hosts.reason(host.write("x"));
-        }
-        released.complete(true);
-        assertEquals(Reason.UNKNOWN, reason);
     }
 
     @Test

@@ -2,7 +2,6 @@ package dev.checkedraft.host;
 
 import static dev.checkedraft.host.Hosts.await;
 import static dev.checkedraft.host.Hosts.reason;
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -20,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -126,29 +124,6 @@ class RaftHostTest {
                 IOException.class, () -> RaftHost.restore(backup, data.resolve("restored"), List.of("x"), new Tally()));
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("nothing"), backup));
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("a"), data.resolve("a/raft.db")));
-    }
-
-    @Test
-    void callbacksMayThrowWaitAndClose() throws Exception {
-        try (Hosts hosts = new Hosts(data, "a")) {
-            RaftHost host = hosts.startAll(new Tally());
-            CompletableFuture<Boolean> released = new CompletableFuture<>();
-            for (int k = 0; k < 8; k++) {
-                CompletableFuture<?> unused = host.write("x").thenRunAsync(released::join, Runnable::run);
-            }
-            assertThrows(
-                    CompletionException.class,
-                    () -> host.write("x")
-                            .thenApply(reply -> 1 / (reply.length() - 1))
-                            .join());
-            assertEquals(
-                    "11",
-                    host.write("x").thenApply(reply -> host.write("x").join()).join());
-            released.complete(true);
-            host.write("x").thenRun(() -> assertDoesNotThrow(host::close)).join();
-            host.stopped().join();
-            assertEquals(Reason.STOPPED, reason(host.write("x")));
-        }
     }
 
     @Test

@@ -1,6 +1,9 @@
 package dev.checkedraft.host.net;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.disk.NodeIdentity;
@@ -8,12 +11,14 @@ import dev.checkedraft.host.message.ClusterStamp;
 import dev.checkedraft.host.message.Envelope;
 import dev.checkedraft.host.message.PeerMessage;
 import dev.checkedraft.host.message.PeerMessage.Forward;
+import dev.checkedraft.host.message.PeerMessage.Reply;
 import dev.checkedraft.host.message.PeerMessage.StateRequest;
 import dev.checkedraft.host.replica.Input;
 import dev.checkedraft.host.replica.Metrics;
 import dev.checkedraft.host.replica.NodeSettings;
 import dev.checkedraft.host.snapshot.MemoryLimits;
 import dev.checkedraft.host.table.RequestId;
+import dev.checkedraft.host.table.Result;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -25,7 +30,9 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -33,18 +40,18 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the connections between nodes. */
-@Tag("real-time") // sockets
 class PeersTest {
     private static final ClusterStamp STAMP = new ClusterStamp(1, 0, 1);
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
     private final EventLoopGroup io = new NioEventLoopGroup(1);
 
+    private final Metrics metrics = new Metrics();
     private final AtomicLong clock = new AtomicLong();
 
     /** Where n2 listens, unless a test says otherwise. */
@@ -62,7 +69,6 @@ class PeersTest {
 
     /** The connections of n1 or n2, which reaches the other at this address. */
     private Peers peers(String id, InetSocketAddress other, NameLookup.HostResolver names) {
-        Metrics metrics = new Metrics();
         ConnectionGuard guard = new ConnectionGuard(1, 1, () -> 0, metrics, line -> {});
         List<String> ids = List.of("n1", "n2");
         NodeSettings node = new NodeSettings(
@@ -193,5 +199,58 @@ class PeersTest {
         assertTrue(io.submit(() -> {}).await(30, TimeUnit.SECONDS));
         answer.countDown();
         assertEquals(new Input.Received(stamped(message(1))), inputs.poll(30, TimeUnit.SECONDS));
+    }
+
+    private static byte[] frame(String cluster, ClusterStamp stamp, String from, String to) {
+        Envelope envelope = new Envelope(stamp, true, new StateRequest(from, to, 1));
+        return ByteBufUtil.getBytes(new WireFrame(cluster, envelope).writeTo(Unpooled.buffer()));
+    }
+
+    @Test
+    void rejectsOtherClusterNameSenderAndReceiver() throws Exception {
+        int port = listen(peers("n2", peer.getLocalPort()));
+        for (byte[] frame : List.of(frame("d", STAMP, "n1", "n2"), frame("c", STAMP, "n3", "n2"), frame("c", STAMP, "n1", "n3"))) {
+            try (Socket connection = new Socket(LOOPBACK, port)) {
+                connection.setSoTimeout(30_000);
+                connection.getOutputStream().write(frame);
+                assertEquals(-1, connection.getInputStream().read());
+            }
+        }
+        assertNull(inputs.poll());
+    }
+
+    @Test
+    void connectionSurvivesUnknownKindAndNamesakeFromOtherCluster() throws Exception {
+        int port = listen(peers("n2", peer.getLocalPort()));
+        byte[] unknown = frame("c", STAMP, "n1", "n2");
+        unknown[2 * Integer.BYTES + 2 + "c".length() + 3 * Long.BYTES] = 100;
+        CRC32C sum = new CRC32C();
+        sum.update(unknown, Integer.BYTES, unknown.length - 2 * Integer.BYTES);
+        ByteBuffer.wrap(unknown).putInt(unknown.length - Integer.BYTES, (int) sum.getValue());
+        try (Socket own = new Socket(LOOPBACK, port)) {
+            own.getOutputStream().write(unknown);
+            write(own, message(1));
+            assertEquals(new Input.Received(stamped(message(1))), inputs.poll(30, TimeUnit.SECONDS));
+            try (Socket stranger = new Socket(LOOPBACK, port)) {
+                stranger.getOutputStream().write(frame("c", new ClusterStamp(1, 0, 2), "n1", "n2"));
+                assertNotNull(inputs.poll(30, TimeUnit.SECONDS));
+            }
+            write(own, message(2));
+            assertEquals(new Input.Received(stamped(message(2))), inputs.poll(30, TimeUnit.SECONDS));
+        }
+    }
+
+    @Test
+    void peerThatDoesNotReadIsCongestedAndGetsABoundedQueue() throws Exception {
+        Peers sender = peers("n1", peer.getLocalPort());
+        Envelope large = stamped(new Reply("n1", "n2", 1, new RequestId(1, 1), Result.done("x".repeat(60_000))));
+        io.submit(() -> sender.send(stamped(message(1)))).sync();
+        try (Socket connection = peer.accept()) {
+            assertEquals(message(1), next(connection));
+            assertFalse(io.submit(() -> sender.isCongested("n2")).get());
+            io.submit(() -> Collections.nCopies(1000, large).forEach(sender::send)).sync();
+            assertTrue(io.submit(() -> sender.isCongested("n2")).get());
+            assertTrue(metrics.dropped.sum() > 0);
+        }
     }
 }

@@ -74,4 +74,15 @@ class CatchUpTest {
         cluster.diskNanos = id -> id.equals("c") && cluster.status("c").role() == Role.REJOINING ? 400_000_000 : 0;
         assertTrue(catchUp() > 30);
     }
+
+    @Test
+    void transferThatNeverEndsKeepsOnlyItsShareOfTheLog() {
+        cluster.passes = message -> !(message instanceof SnapshotPart);
+        cluster.start("c", false);
+        for (int tick = 0; tick < 500; tick++) {
+            cluster.write("a", "big=" + VALUE.repeat(60));
+            cluster.run(1);
+        }
+        assertTrue(cluster.store("a").state().entries().size() * 60_000L < 1.1 * cluster.limits.keptBytes());
+    }
 }

@@ -129,4 +129,13 @@ class SlowDiskTest {
         }
         assertEquals(term, cluster.status("a").term());
     }
+
+    /** That is what {@code close} waits for. */
+    @Test
+    void followerKnowsThatItHasAnUnappliedCommand() {
+        cluster.start().write("a", "x");
+        assertEquals(cluster.node("b").status().applied() + 1, cluster.node("b").status().lastCommand());
+        cluster.elect("c");
+        assertEquals(cluster.node("b").status().applied() - 1, cluster.node("b").status().lastCommand());
+    }
 }

@@ -1,0 +1,203 @@
+package dev.checkedraft.host;
+
+import static dev.checkedraft.host.Hosts.reason;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.host.disk.DataDirectory;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
+import dev.checkedraft.host.net.HostEnvironment;
+import dev.checkedraft.host.replica.NodeStatus;
+import dev.checkedraft.host.service.RaftException.Reason;
+import dev.checkedraft.host.service.Table;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** How a single host behaves when its callbacks, its state machine or its disk are blocked or fail. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class ThreadsTest {
+    @TempDir
+    Path data;
+
+    @Test
+    void callbacksMayThrowWaitAndClose() throws Exception {
+        try (Hosts hosts = new Hosts(data, "a")) {
+            RaftHost host = hosts.startAll(new Tally());
+            CompletableFuture<Boolean> released = new CompletableFuture<>();
+            for (int k = 0; k < 8; k++) {
+                CompletableFuture<?> unused = host.write("x").thenRunAsync(released::join, Runnable::run);
+            }
+            assertThrows(
+                    CompletionException.class,
+                    () -> host.write("x")
+                            .thenApply(reply -> 1 / (reply.length() - 1))
+                            .join());
+            assertEquals(
+                    "11",
+                    host.write("x").thenApply(reply -> host.write("x").join()).join());
+            released.complete(true);
+            host.write("x").thenRun(() -> assertDoesNotThrow(host::close)).join();
+            host.stopped().join();
+            assertEquals(Reason.STOPPED, reason(host.write("x")));
+        }
+    }
+
+    @Test
+    void blockedCallbacksOfOneTurnDoNotHoldUpTheOthers() {
+        Callbacks callbacks = new Callbacks(null, "a");
+        CompletableFuture<Boolean> last = new CompletableFuture<>();
+        for (int k = 0; k < 15; k++) {
+            callbacks.add(last::join);
+        }
+        callbacks.add(() -> last.complete(true));
+        callbacks.flush();
+        assertTrue(last.join());
+    }
+
+    @Test
+    void executorThatRejectsTasksLeavesNoFutureOpen() throws IOException {
+        try (Hosts hosts = new Hosts(data, "a")) {
+            Executor full = task -> {
+                throw new RejectedExecutionException();
+            };
+            assertEquals("1", hosts.start(hosts.builder("a").executor(full), new Tally()).write("x").join());
+        }
+    }
+
+    @Test
+    void writesThatWaitForTheDiskAreBoundedByMemory() throws IOException {
+        AtomicReference<CompletableFuture<Boolean>> diskIsFree = new AtomicReference<>(CompletableFuture.completedFuture(true));
+        try (Hosts hosts = new Hosts(data, "a")) {
+            HostEnvironment disk = withFsync(log -> diskIsFree.get().join());
+            RaftHost host = hosts.start(hosts.builder("a").memory(19 << 20).environment(disk), new Tally());
+            host.write("x").join();
+            for (int round = 0; round < 2; round++) {
+                diskIsFree.set(new CompletableFuture<>());
+                int before = Integer.parseInt(host.read("count").join());
+                List<CompletableFuture<String>> writes = Stream.generate(() -> host.write("x".repeat(10_000))).limit(200).toList();
+                boolean wasAcknowledgedEarly = writes.get(0).isDone();
+                diskIsFree.get().complete(true);
+                assertFalse(wasAcknowledgedEarly);
+                List<Reason> reasons = writes.stream().map(Hosts::reason).toList();
+                int done = Collections.frequency(reasons, null);
+                assertTrue(done > 30 && done < 50, done + " done");
+                assertEquals(200 - done, Collections.frequency(reasons, Reason.BUSY));
+                assertEquals("" + (before + done), host.read("count").join());
+            }
+        }
+    }
+
+    @Test
+    void failedFsyncIsNeverAcknowledged() throws IOException {
+        AtomicBoolean fails = new AtomicBoolean();
+        try (Hosts hosts = new Hosts(data, "a")) {
+            HostEnvironment disk = withFsync(log -> {
+                if (fails.get()) {
+                    throw new IOException("injected");
+                }
+            });
+            RaftHost host = hosts.start(hosts.builder("a").environment(disk), new Tally());
+            host.write("x").join();
+            fails.set(true);
+            assertNotNull(reason(host.write("x")));
+            assertInstanceOf(IOException.class, assertThrows(CompletionException.class, host.stopped()::join).getCause());
+
+            fails.set(false);
+            RaftHost again = hosts.start(hosts.builder("a").environment(disk), new Tally());
+            again.write("x").join();
+            fails.set(true);
+            assertThrows(IOException.class, again::close);
+        }
+    }
+
+    /** With a stopped clock, there is no checkpoint before the last. */
+    private static HostEnvironment withFsync(SqliteStore.Fsync fsync) {
+        return new HostEnvironment() {
+            @Override
+            public long nanoTime() {
+                return 0;
+            }
+
+            @Override
+            public Store openStore(DataDirectory directory) throws StoreException {
+                return SqliteStore.open(directory, false, fsync);
+            }
+        };
+    }
+
+    @Test
+    void defaultHostSyncsEachWriteOnItsDiskThreadAndEachBackup() throws IOException {
+        Path record = data.resolve("forces.jfr");
+        try (Hosts hosts = new Hosts(data, "a");
+                Recording recording = new Recording()) {
+            RaftHost host = hosts.startAll(new Tally());
+            recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
+            recording.start();
+            for (int k = 0; k < 5; k++) {
+                host.write("x").join();
+            }
+            RaftHost.backup(data.resolve("a"), data.resolve("backup.db"));
+            recording.stop();
+            recording.dump(record);
+        }
+        List<String> syncs = RecordingFile.readAllEvents(record).stream()
+                .map(event -> event.getThread().getJavaName() + ": " + event.getString("path"))
+                .toList();
+        assertTrue(Collections.frequency(syncs, "disk of a: " + data.resolve("a/raft.db-wal")) >= 5, syncs::toString);
+        assertTrue(syncs.stream().anyMatch(sync -> sync.endsWith(".new")), syncs::toString);
+        assertTrue(syncs.stream().anyMatch(sync -> sync.endsWith(": " + data)), syncs::toString);
+    }
+
+    /** However slow the machine is, the first write that reaches the log ends by its timeout. */
+    @Test
+    void requestTimeoutEndsARequestWhileApplyHangs() throws IOException {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        try (Hosts hosts = new Hosts(data, "a")) {
+            RaftHost host = hosts.start(hosts.builder("a").requestTimeout(Duration.ofSeconds(1)), new Tally() {
+                @Override
+                void also(String command, Table table) {
+                    released.join();
+                }
+            });
+            Reason reason = Reason.BUSY;
+            while (reason == Reason.BUSY) {
+                reason = reason(host.write("x"));
+            }
+            released.complete(true);
+            assertEquals(Reason.UNKNOWN, reason);
+        }
+    }
+
+    @Test
+    void stalledOrStoppedNodeDoesNotClaimToLead() throws IOException {
+        try (Hosts hosts = new Hosts(data, "a")) {
+            NodeStatus leading = hosts.startAll(new Tally()).status().details();
+            assertTrue(new HostStatus(leading, Duration.ofMillis(900), false, 0).isLeader());
+            assertFalse(new HostStatus(leading, Duration.ofMillis(1100), false, 0).isLeader());
+            assertFalse(new HostStatus(leading, Duration.ZERO, true, 0).isLeader());
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.checkedraft.host.disk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.host.table.Assignments;
+import dev.checkedraft.host.table.NodeRows;
+import dev.checkedraft.host.table.ReplicatedState;
+import dev.checkedraft.host.table.Sessions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which earlier backups a node's data may replace. */
+class BackupWriterTest {
+    private static final NodeIdentity OWNER = new NodeIdentity("c", "a", List.of("a"));
+
+    @TempDir
+    Path directory;
+
+    /** @param description the number of restores, the cluster ID or 0, and the last term and index */
+    private Path database(String name, String description) throws StoreException {
+        String[] fields = description.split(" ", -1);
+        Map<String, String> rows = new TreeMap<>(Map.of("key of", name));
+        if (!fields[0].equals("0")) {
+            rows.put(NodeRows.RESTORED, fields[0] + " 1 1 1");
+        }
+        if (!fields[1].equals("0")) {
+            rows.put(NodeRows.CLUSTER_ID, fields[1]);
+        }
+        try (Store store = SqliteStore.open(directory.resolve(name), OWNER, false)) {
+            new Backup(OWNER, 9, Long.parseLong(fields[3]), Long.parseLong(fields[2]), rows).restore(store, OWNER);
+        }
+        return directory.resolve(name).resolve(SqliteStore.FILE);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "0 7 2 5, 0 7 2 5,",
+        "0 7 2 5, 0 7 2 6,",
+        "0 7 2 5, 0 7 3 4,",
+        "0 0 2 5, 0 7 3 7,",
+        "0 7 2 5, 1 8 1 1,",
+        "1 7 2 5, 2 8 1 1,",
+        "0 7 2 5, 0 7 2 4, newer data",
+        "0 7 2 5, 0 7 1 6, newer data",
+        "0 7 2 5, 0 8 3 6, another cluster",
+        "0 7 2 5, 0 0 3 6, another cluster",
+        "1 7 2 5, 1 8 3 6, another cluster",
+        "2 0 2 5, 1 8 3 6, another cluster"
+    })
+    void replacesOnlyOlderDataOfItsClusterOrAPredecessor(String earlier, String source, String refusal) throws IOException, StoreException {
+        Path file = directory.resolve("backup.db");
+        BackupWriter.write(database("earlier", earlier), file);
+        Path database = database("source", source);
+        if (refusal == null) {
+            BackupWriter.write(database, file);
+        } else {
+            String message = assertThrows(StoreException.class, () -> BackupWriter.write(database, file)).getMessage();
+            assertTrue(message.contains(refusal), message);
+        }
+        Backup read = Backup.read(file, directory, new ReplicatedState(new Assignments(), new Sessions()), false);
+        assertEquals(refusal == null ? "source" : "earlier", read.rows().get("key of"));
+        long restores = Long.parseLong((refusal == null ? source : earlier).substring(0, 1));
+        assertEquals(restores + 1, Backup.generation(read.rows().get(NodeRows.RESTORED)));
+    }
+
+    @Test
+    void refusesNameWhoseLeftoverLogWouldSpoilTheBackup() throws IOException, StoreException {
+        Path database = database("a", "0 7 2 5");
+        Files.write(directory.resolve("backup.db-wal"), new byte[100]);
+        assertThrows(StoreException.class, () -> BackupWriter.write(database, directory.resolve("backup.db")));
+    }
+}
