@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -83,6 +82,12 @@ class LifecycleTest {
         return hosts.start(hosts.builder("a"), new Counter(release));
     }
 
+    /** The cluster ID forces a checkpoint, which could otherwise cover this write. */
+    private static void writeAfterFirstCheckpoint(RaftHost host) {
+        host.openSession().join();
+        host.write("x").join();
+    }
+
     private static Throwable failureOf(RaftHost host) {
         return assertThrows(
                         CompletionException.class,
@@ -112,7 +117,7 @@ class LifecycleTest {
     @Test
     void newCodeAppliesNoOldCommandAfterClose() throws IOException {
         RaftHost host = start(1);
-        host.write("x").join();
+        writeAfterFirstCheckpoint(host);
         assertEquals(Reason.INVALID, Hosts.reason(host.write("new")));
         host.close();
         assertTrue(host.stopped().isDone());
@@ -125,16 +130,16 @@ class LifecycleTest {
     void fixedCodeBeginsAtTheCommandThatThrew() throws IOException, InterruptedException {
         BlockingQueue<HostStatus> told = new LinkedBlockingQueue<>();
         RaftHost host = hosts.start(hosts.builder("a").onLeaderChange(told::add), new Counter(1));
-        host.write("x").join();
+        writeAfterFirstCheckpoint(host);
         assertEquals(Reason.UNKNOWN, Hosts.reason(host.write("bug")));
         assertInstanceOf(IllegalStateException.class, failureOf(host));
         while (told.poll(2, TimeUnit.MINUTES).server().role() != Role.LEADER) {}
         assertTrue(told.poll(2, TimeUnit.MINUTES).toString().endsWith("stopped"));
 
         RaftHost fixed = start(100);
-        List<CompletableFuture<String>> writes = List.of(fixed.write("x"), fixed.write("x"));
+        List<CompletableFuture<String>> writes = Stream.generate(() -> fixed.write("x")).limit(3).toList();
         assertEquals(
-                Set.of("201", "301"), Set.of(writes.get(0).join(), writes.get(1).join()));
+                List.of("201", "301", "401"), writes.stream().map(CompletableFuture::join).sorted().toList());
     }
 
     @Test

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.checkedraft.host.disk.DataDirectory;
 import dev.checkedraft.host.disk.SqliteStore;
@@ -20,7 +21,10 @@ import dev.checkedraft.host.service.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,6 +32,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
@@ -176,18 +181,20 @@ class ThreadsTest {
     void requestTimeoutEndsARequestWhileApplyHangs() throws IOException {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         try (Hosts hosts = new Hosts(data, "a")) {
-            RaftHost host = hosts.start(hosts.builder("a").requestTimeout(Duration.ofSeconds(1)), new Tally() {
+            RaftHost host = hosts.start(hosts.builder("a").memory(19 << 20).requestTimeout(Duration.ofSeconds(1)), new Tally() {
                 @Override
                 void also(String command, Table table) {
                     released.join();
                 }
             });
-            Reason reason = Reason.BUSY;
-            while (reason == Reason.BUSY) {
-                reason = reason(host.write("x"));
+            List<Reason> reasons = List.of();
+            while (!reasons.contains(Reason.UNKNOWN)) {
+                reasons = Stream.generate(() -> host.write("x".repeat(60_000))).limit(10).toList().stream().map(Hosts::reason).toList();
             }
             released.complete(true);
-            assertEquals(Reason.UNKNOWN, reason);
+            assertFalse(reasons.contains(null));
+            // Those requests had filled their share of the memory, which is free again.
+            Hosts.await(() -> reason(host.write("x")) == null);
         }
     }
 
@@ -199,5 +206,25 @@ class ThreadsTest {
             assertFalse(new HostStatus(leading, Duration.ofMillis(1100), false, 0).isLeader());
             assertFalse(new HostStatus(leading, Duration.ZERO, true, 0).isLeader());
         }
+    }
+
+    @Test
+    void listenerIsToldInOrderEvenIfItThrows() {
+        Deque<Runnable> tasks = new ArrayDeque<>();
+        List<String> log = new ArrayList<>();
+        AtomicLong changes = new AtomicLong();
+        NodeEvents events = new NodeEvents(
+                null,
+                new Callbacks(tasks::push, "a"),
+                () -> new HostStatus(null, Duration.ZERO, false, changes.incrementAndGet()),
+                status -> fail("change " + status.maxBytes()),
+                log::add);
+        for (int k = 0; k < 3; k++) {
+            events.leaderChanged();
+        }
+        while (!tasks.isEmpty()) {
+            tasks.pop().run();
+        }
+        assertEquals(List.of("1", "2", "3"), log.stream().map(line -> line.substring(line.length() - 1)).toList());
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -75,20 +76,17 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
             }
         }
         Map<String, String> rows = new LinkedHashMap<>(state.rows().all());
-        // This is deterministic, so each machine may restore the backup by itself. The digest covers the old ID.
+        // This is deterministic, so each machine may restore the backup by itself.
         rows.put(
                 NodeRows.RESTORED,
-                (generation(rows.get(NodeRows.RESTORED)) + 1) + " " + saved.lastIndex() + " " + saved.lastTerm() + " " + state.rows().digest());
+                nameOf(saved, rows.get(NodeRows.CLUSTER_ID)) + state.rows().digest());
         rows.remove(NodeRows.CLUSTER_ID);
         return new Backup(owner, saved.term(), saved.lastIndex(), saved.lastTerm(), rows);
     }
 
-    /** Through how many restores the data with this row has come. Before database version 6, the row was empty. */
-    static long generation(@Nullable String restored) {
-        if (restored == null) {
-            return 0;
-        }
-        return restored.isEmpty() ? 1 : Long.parseLong(restored.split(" ", 2)[0]);
+    /** How the row {@link NodeRows#RESTORED} begins in a cluster that is restored from this data. */
+    static String nameOf(Save saved, @Nullable String clusterIdRow) {
+        return Objects.requireNonNullElse(clusterIdRow, "0 0") + " " + saved.lastIndex() + " " + saved.lastTerm() + " ";
     }
 
     static Proposal proposalIn(LogEntry command) {

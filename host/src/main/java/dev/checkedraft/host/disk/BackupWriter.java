@@ -2,6 +2,7 @@ package dev.checkedraft.host.disk;
 
 import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.host.table.Operation.SetClusterId;
+import dev.checkedraft.server.LogEntry;
 import dev.checkedraft.server.Save;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -11,27 +12,44 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Writes a backup of a node's database, also while the node runs. It replaces an earlier one only if it can be restored. */
 public final class BackupWriter {
-    /** What a validated database holds, as far as that decides whether it may replace a backup. */
-    private static final class Summary {
-        String clusterId = "";
-        boolean hasClientData = false;
-        @Nullable String restored = null;
-        long saves = 0;
-        long lastTerm = 0;
-        long lastIndex = 0;
+    /**
+     * What a validated database holds, as far as that decides whether it may replace a backup.
+     *
+     * @param clusterId the row with the ID, once the log is applied; null if there is none
+     * @param restored the row that names the backup from which the cluster was restored; null if there is none
+     */
+    private record Summary(NodeData data, Save state, @Nullable String clusterId, @Nullable String restored, boolean hasClientData) {
+        boolean isRestoredFrom(Summary backup) {
+            return hasNameOf(backup) && restored != null && restored.startsWith(Backup.nameOf(backup.state, backup.clusterId));
+        }
 
-        /** Data from before the cluster had an ID may be of any cluster with its origin. */
         boolean isOfClusterOf(Summary earlier) {
-            return Objects.equals(restored, earlier.restored) && (earlier.clusterId.isEmpty() || clusterId.equals(earlier.clusterId));
+            if (!hasNameOf(earlier) || !Objects.equals(restored, earlier.restored)) {
+                return false;
+            } else if (earlier.clusterId != null) {
+                return Objects.equals(clusterId, earlier.clusterId);
+            }
+            // An upgraded cluster has got its ID after that backup. A new one gets it before any client's entry.
+            long idIndex = clusterId == null ? state.lastIndex() + 1 : Long.parseLong(clusterId.split(" ", 2)[1]);
+            return hasClientData && idIndex > earlier.state.lastIndex();
+        }
+
+        private boolean hasNameOf(Summary other) {
+            return data.owner().cluster().equals(other.data.owner().cluster());
         }
 
         boolean isBehind(Summary other) {
-            return lastTerm == other.lastTerm ? lastIndex < other.lastIndex : lastTerm < other.lastTerm;
+            return state.lastTerm() == other.state.lastTerm()
+                    ? state.lastIndex() < other.state.lastIndex()
+                    : state.lastTerm() < other.state.lastTerm();
         }
     }
 
@@ -47,11 +65,11 @@ public final class BackupWriter {
                 && Files.exists(target.resolveSibling(SqliteStore.FILE))) {
             throw new IOException(backup + ": expected a file outside the directory of a node");
         }
-        checkMayReplace(target, validate(database), database);
+        validate(database);
         Path unfinished = Files.createTempFile(target.resolveSibling(""), "backup", ".new");
         try {
             copy(database, unfinished);
-            validate(unfinished);
+            checkMayReplace(target, validate(unfinished), database);
             Files.move(unfinished, target, StandardCopyOption.ATOMIC_MOVE);
             DiskFiles.sync(target.resolveSibling(""));
         } catch (SQLException e) {
@@ -62,33 +80,37 @@ public final class BackupWriter {
     }
 
     private static Summary validate(Path database) throws IOException, StoreException {
-        Summary summary = new Summary();
+        Map<String, String> hostRows = new HashMap<>();
+        AtomicBoolean hasClientData = new AtomicBoolean();
         NodeData data = NodeData.read(database, null, (name, text) -> {
-            summary.hasClientData |= NodeRows.isClientData(name);
-            summary.clusterId = name.equals(NodeRows.CLUSTER_ID) ? text : summary.clusterId;
-            summary.restored = name.equals(NodeRows.RESTORED) ? text : summary.restored;
+            if (NodeRows.isClientData(name)) {
+                hasClientData.set(true);
+            } else {
+                hostRows.put(name, text);
+            }
         });
         Save state = data.state();
         if (state == null || state.lastIndex() == 0) {
             throw new StoreException(database + ": " + Backup.NO_DATA + ": back up another node");
         }
-        summary.hasClientData |= state.entries().stream()
-                .anyMatch(
-                        entry -> entry.isCommand() && !(Backup.proposalIn(entry).operation() instanceof SetClusterId));
-        summary.saves = data.hardState().saves();
-        summary.lastTerm = state.lastTerm();
-        summary.lastIndex = state.lastIndex();
-        return summary;
+        for (LogEntry entry : state.entries()) {
+            if (entry.isCommand() && Backup.proposalIn(entry).operation() instanceof SetClusterId id) {
+                hostRows.putIfAbsent(NodeRows.CLUSTER_ID, id.row(entry.index()));
+            } else if (entry.isCommand()) {
+                hasClientData.set(true);
+            }
+        }
+        return new Summary(data, state, hostRows.get(NodeRows.CLUSTER_ID), hostRows.get(NodeRows.RESTORED), hasClientData.get());
     }
 
     private static void checkMayReplace(Path target, Summary source, Path database) throws IOException, StoreException {
-        if (!WriteAheadLog.isEmpty(WriteAheadLog.of(target)) || SaveCount.read(SaveCount.of(target)) > source.saves) {
+        if (!WriteAheadLog.isEmpty(WriteAheadLog.of(target)) || SaveCount.read(SaveCount.of(target)) > source.data.hardState().saves()) {
             throw new StoreException(
                     target + ": has the -wal or -saves file of another copy beside it, so the backup could"
                             + " not be restored: choose another name");
         }
         Summary earlier = summaryOfBackup(target);
-        if (!earlier.hasClientData || Backup.generation(source.restored) > Backup.generation(earlier.restored)) {
+        if (earlier == null || !earlier.hasClientData || source.isRestoredFrom(earlier)) {
             return;
         } else if (!source.isOfClusterOf(earlier)) {
             // A cluster that has lost all its disks bootstraps again, and is then valid but empty.
@@ -99,11 +121,13 @@ public final class BackupWriter {
         }
     }
 
-    private static Summary summaryOfBackup(Path backup) throws IOException {
+    /** Null if the file is missing or empty. One that cannot be read now may still be the only copy of its data. */
+    private static @Nullable Summary summaryOfBackup(Path backup) throws IOException, StoreException {
         try {
-            return Files.exists(backup) ? validate(backup) : new Summary();
+            return Files.exists(backup) && Files.size(backup) > 0 ? validate(backup) : null;
         } catch (StoreException e) {
-            return new Summary(); // It is not a usable backup.
+            throw new StoreException(backup + ": is not replaced, because it cannot be read as a backup: move it away, or"
+                    + " choose another name (" + e.getMessage() + ")");
         }
     }
 

@@ -16,6 +16,7 @@ final class WriteAheadLog {
     private static final int HEADER = 32;
     private static final int FRAME_HEADER = 24;
 
+    private static final int SECTOR = 512;
     private static final int CHECKSUM = 24;
 
     /** The position of the byte in a database file that is 2 in WAL mode. */
@@ -93,7 +94,9 @@ final class WriteAheadLog {
                 return wrong;
             }
             wrong = wrong < 0 && !isIntact ? at : wrong;
-            hasEnded |= wrong >= 0 && isCommit;
+            // A sector that a power failure has kept from the disk still has an old frame, perhaps a commit.
+            boolean isCurrent = frame.getLong(8) == salts && (isIntact || (at + 8) % SECTOR != 0);
+            hasEnded |= wrong >= 0 && isCommit && isCurrent;
             checksumBefore = frame.getLong(16);
         }
         return -1;

@@ -34,6 +34,7 @@ public final class Supervisor {
     private int heapProbes = 0;
     private boolean hasToldListener = false;
     private boolean hasTriedCheckpoint = false;
+    private boolean isCheckpointed = false;
 
     public Supervisor(NodeLoop loop, HostOptions options) {
         this.loop = loop;
@@ -101,6 +102,9 @@ public final class Supervisor {
             stopped.complete(null);
         } else {
             Throwable cause = failure.getCause() instanceof OutOfMemoryError full ? full : failure;
+            if (failure instanceof ReplicatedState.ApplyFailure && !isCheckpointed) {
+ options.log().accept("has no last checkpoint: the next start replays about a second of earlier commands");
+}
             options.log().accept(explanation(cause));
             stopped.completeExceptionally(
                     cause instanceof StoreException ? new IOException(cause.getMessage(), cause) : cause);
@@ -127,6 +131,7 @@ public final class Supervisor {
                 hasTriedCheckpoint = true;
                 Thread.interrupted(); // An interrupt would close the store's files.
                 replica.writeLastCheckpoint();
+ isCheckpointed = replica.state().isIntact();
             }
         } catch (StoreException | RuntimeException | Error e) { // the future must end in any case
             loop.fail(e);

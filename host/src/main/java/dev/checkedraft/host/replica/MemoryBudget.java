@@ -23,6 +23,8 @@ public final class MemoryBudget {
         READS,
         /** Writes in a leader's queue. Further ones fail as {@code BUSY}. */
         WRITES,
+        /** Writes in a leader's log that are not committed yet. Further ones wait in its queue. */
+        UNCOMMITTED,
         /** Results that a leader keeps in case a reply is lost. Further ones are not kept. */
         RESULTS,
         /** Committed entries that are not applied yet. The node takes no further entries. */
@@ -61,6 +63,10 @@ public final class MemoryBudget {
     public boolean isOverdrawn(Use use) {
         return account(use).get() >= share + OVERHEAD + Character.BYTES * Table.MAX_LENGTH;
     }
+
+    long used(Use use) {
+ return account(use).get();
+}
 
     public void add(Use use, long bytes) {
         account(use).addAndGet(bytes);

@@ -17,5 +17,10 @@ public sealed interface Operation {
     record ExpireSessions(int keep) implements Operation {}
 
     /** Gives the cluster its ID, unless it has one. */
-    record SetClusterId(long id) implements Operation {}
+    record SetClusterId(long id) implements Operation {
+        /** The row {@link NodeRows#CLUSTER_ID} that the entry of this index writes. */
+        public String row(long index) {
+            return id + " " + index;
+        }
+    }
 }

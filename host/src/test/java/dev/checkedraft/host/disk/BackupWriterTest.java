@@ -11,6 +11,8 @@ import dev.checkedraft.host.table.Sessions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -26,15 +28,15 @@ class BackupWriterTest {
     @TempDir
     Path directory;
 
-    /** @param description the number of restores, the cluster ID or 0, and the last term and index */
+    /** @param description the rows of restore and ID, with colons for spaces or 0 for none, and the last term and index */
     private Path database(String name, String description) throws StoreException {
         String[] fields = description.split(" ", -1);
         Map<String, String> rows = new TreeMap<>(Map.of("key of", name));
         if (!fields[0].equals("0")) {
-            rows.put(NodeRows.RESTORED, fields[0] + " 1 1 1");
+            rows.put(NodeRows.RESTORED, fields[0].replace(':', ' '));
         }
         if (!fields[1].equals("0")) {
-            rows.put(NodeRows.CLUSTER_ID, fields[1]);
+            rows.put(NodeRows.CLUSTER_ID, fields[1].replace(':', ' '));
         }
         try (Store store = SqliteStore.open(directory.resolve(name), OWNER, false)) {
             new Backup(OWNER, 9, Long.parseLong(fields[3]), Long.parseLong(fields[2]), rows).restore(store, OWNER);
@@ -44,20 +46,21 @@ class BackupWriterTest {
 
     @ParameterizedTest
     @CsvSource({
-        "0 7 2 5, 0 7 2 5,",
-        "0 7 2 5, 0 7 2 6,",
-        "0 7 2 5, 0 7 3 4,",
-        "0 0 2 5, 0 7 3 7,",
-        "0 7 2 5, 1 8 1 1,",
-        "1 7 2 5, 2 8 1 1,",
-        "0 7 2 5, 0 7 2 4, newer data",
-        "0 7 2 5, 0 7 1 6, newer data",
-        "0 7 2 5, 0 8 3 6, another cluster",
-        "0 7 2 5, 0 0 3 6, another cluster",
-        "1 7 2 5, 1 8 3 6, another cluster",
-        "2 0 2 5, 1 8 3 6, another cluster"
+        "0 7:2 2 5, 0 7:2 2 5,",
+        "0 7:2 2 5, 0 7:2 2 6,",
+        "0 7:2 2 5, 0 7:2 3 4,",
+        "0 0 2 5, 0 7:6 3 7,",
+        "0 7:2 2 5, 7:2:5:2:1 8:7 3 7,",
+        "0 7:2 2 5, 0 7:2 2 4, newer data",
+        "0 7:2 2 5, 0 7:2 1 6, newer data",
+        "0 7:2 2 5, 0 8:2 3 6, another cluster",
+        "0 7:2 2 5, 0 0 3 6, another cluster",
+        "0 0 2 5, 0 7:2 3 7, another cluster",
+        "0 7:2 2 6, 7:2:5:2:1 8:7 3 7, another cluster",
+        "0 9:2 2 5, 7:2:5:2:1 8:7 3 7, another cluster",
+        "7:2:5:2:1 0 2 5, 0 7:6 3 7, another cluster"
     })
-    void replacesOnlyOlderDataOfItsClusterOrAPredecessor(String earlier, String source, String refusal) throws IOException, StoreException {
+    void replacesOnlyOlderDataOfItsClusterOrTheBackupThatItCameFrom(String earlier, String source, String refusal) throws IOException, StoreException {
         Path file = directory.resolve("backup.db");
         BackupWriter.write(database("earlier", earlier), file);
         Path database = database("source", source);
@@ -69,8 +72,6 @@ class BackupWriterTest {
         }
         Backup read = Backup.read(file, directory, new ReplicatedState(new Assignments(), new Sessions()), false);
         assertEquals(refusal == null ? "source" : "earlier", read.rows().get("key of"));
-        long restores = Long.parseLong((refusal == null ? source : earlier).substring(0, 1));
-        assertEquals(restores + 1, Backup.generation(read.rows().get(NodeRows.RESTORED)));
     }
 
     @Test
@@ -78,5 +79,16 @@ class BackupWriterTest {
         Path database = database("a", "0 7 2 5");
         Files.write(directory.resolve("backup.db-wal"), new byte[100]);
         assertThrows(StoreException.class, () -> BackupWriter.write(database, directory.resolve("backup.db")));
+    }
+
+    @Test
+    void keepsBackupThatItCannotRead() throws IOException, StoreException, SQLException {
+        Path database = database("a", "0 7:2 2 5");
+        Path file = Files.createFile(directory.resolve("backup.db"));
+        BackupWriter.write(database, file);
+        try (Connection db = Sqlite.connect(file)) {
+            Sqlite.execute(db, "PRAGMA user_version = 7");
+        }
+        assertThrows(StoreException.class, () -> BackupWriter.write(database, file));
     }
 }

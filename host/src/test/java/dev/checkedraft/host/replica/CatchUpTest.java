@@ -1,6 +1,7 @@
 package dev.checkedraft.host.replica;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -52,6 +53,7 @@ class CatchUpTest {
                         .filter(message -> message instanceof SnapshotPart part && part.number() == 0)
                         .count());
         assertEquals(term, cluster.status("a").term());
+        assertFalse(cluster.node("a").state().rows().isFrozen());
         return NodeSettings.TICK.multipliedBy(ticks).toSeconds();
     }
 

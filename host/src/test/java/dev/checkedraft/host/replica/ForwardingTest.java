@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Requests at any node, and that a write takes effect once however often it is forwarded. */
 class ForwardingTest {
-    private static final int ID_ROW_BYTES = 217;
+    private static final int ID_ROW_BYTES = 219;
 
     private final TestCluster cluster = new TestCluster("abc", id -> new Appender());
 

@@ -77,7 +77,7 @@ final class HostModel {
         HostModel next = copy();
         next.index++;
         if (entry.startsWith("@cluster ")) {
-            next.hostRows.putIfAbsent("cluster", entry.substring("@cluster ".length()));
+            next.hostRows.putIfAbsent("cluster", entry.substring("@cluster ".length()) + " " + next.index);
         } else if (!entry.isEmpty()) {
             Matcher fields = ENTRY.matcher(entry);
             assertTrue(fields.matches(), entry);
