@@ -137,9 +137,11 @@ class LifecycleTest {
         assertTrue(told.poll(2, TimeUnit.MINUTES).toString().endsWith("stopped"));
 
         RaftHost fixed = start(100);
-        List<CompletableFuture<String>> writes = Stream.generate(() -> fixed.write("x")).limit(3).toList();
+        List<CompletableFuture<String>> writes =
+                Stream.generate(() -> fixed.write("x")).limit(3).toList();
         assertEquals(
-                List.of("201", "301", "401"), writes.stream().map(CompletableFuture::join).sorted().toList());
+                List.of("201", "301", "401"),
+                writes.stream().map(CompletableFuture::join).sorted().toList());
     }
 
     @Test
@@ -163,7 +165,11 @@ class LifecycleTest {
         new Hosts(data, "ab").builder("a").start(new Counter(1)).close();
         assertRefusedWithoutChange("found none", backUp);
         try (RaftHost bootstrapped = start(1)) {
-            assertEquals("1", bootstrapped.write(bootstrapped.openSession().join(), 1, "x").join());
+            assertEquals(
+                    "1",
+                    bootstrapped
+                            .write(bootstrapped.openSession().join(), 1, "x")
+                            .join());
         }
         assertRefusedWithoutChange("has the data of another cluster", backUp);
     }

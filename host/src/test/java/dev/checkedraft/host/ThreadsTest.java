@@ -88,13 +88,18 @@ class ThreadsTest {
             Executor full = task -> {
                 throw new RejectedExecutionException();
             };
-            assertEquals("1", hosts.start(hosts.builder("a").executor(full), new Tally()).write("x").join());
+            assertEquals(
+                    "1",
+                    hosts.start(hosts.builder("a").executor(full), new Tally())
+                            .write("x")
+                            .join());
         }
     }
 
     @Test
     void writesThatWaitForTheDiskAreBoundedByMemory() throws IOException {
-        AtomicReference<CompletableFuture<Boolean>> diskIsFree = new AtomicReference<>(CompletableFuture.completedFuture(true));
+        AtomicReference<CompletableFuture<Boolean>> diskIsFree =
+                new AtomicReference<>(CompletableFuture.completedFuture(true));
         try (Hosts hosts = new Hosts(data, "a")) {
             HostEnvironment disk = withFsync(log -> diskIsFree.get().join());
             RaftHost host = hosts.start(hosts.builder("a").memory(19 << 20).environment(disk), new Tally());
@@ -102,7 +107,9 @@ class ThreadsTest {
             for (int round = 0; round < 2; round++) {
                 diskIsFree.set(new CompletableFuture<>());
                 int before = Integer.parseInt(host.read("count").join());
-                List<CompletableFuture<String>> writes = Stream.generate(() -> host.write("x".repeat(10_000))).limit(200).toList();
+                List<CompletableFuture<String>> writes = Stream.generate(() -> host.write("x".repeat(10_000)))
+                        .limit(200)
+                        .toList();
                 boolean wasAcknowledgedEarly = writes.get(0).isDone();
                 diskIsFree.get().complete(true);
                 assertFalse(wasAcknowledgedEarly);
@@ -128,7 +135,10 @@ class ThreadsTest {
             host.write("x").join();
             fails.set(true);
             assertNotNull(reason(host.write("x")));
-            assertInstanceOf(IOException.class, assertThrows(CompletionException.class, host.stopped()::join).getCause());
+            assertInstanceOf(
+                    IOException.class,
+                    assertThrows(CompletionException.class, host.stopped()::join)
+                            .getCause());
 
             fails.set(false);
             RaftHost again = hosts.start(hosts.builder("a").environment(disk), new Tally());
@@ -181,15 +191,18 @@ class ThreadsTest {
     void requestTimeoutEndsARequestWhileApplyHangs() throws IOException {
         CompletableFuture<Boolean> released = new CompletableFuture<>();
         try (Hosts hosts = new Hosts(data, "a")) {
-            RaftHost host = hosts.start(hosts.builder("a").memory(19 << 20).requestTimeout(Duration.ofSeconds(1)), new Tally() {
-                @Override
-                void also(String command, Table table) {
-                    released.join();
-                }
-            });
+            RaftHost host =
+                    hosts.start(hosts.builder("a").memory(19 << 20).requestTimeout(Duration.ofSeconds(1)), new Tally() {
+                        @Override
+                        void also(String command, Table table) {
+                            released.join();
+                        }
+                    });
             List<Reason> reasons = List.of();
             while (!reasons.contains(Reason.UNKNOWN)) {
-                reasons = Stream.generate(() -> host.write("x".repeat(60_000))).limit(10).toList().stream().map(Hosts::reason).toList();
+                reasons = Stream.generate(() -> host.write("x".repeat(60_000))).limit(10).toList().stream()
+                        .map(Hosts::reason)
+                        .toList();
             }
             released.complete(true);
             assertFalse(reasons.contains(null));
@@ -225,6 +238,8 @@ class ThreadsTest {
         while (!tasks.isEmpty()) {
             tasks.pop().run();
         }
-        assertEquals(List.of("1", "2", "3"), log.stream().map(line -> line.substring(line.length() - 1)).toList());
+        assertEquals(
+                List.of("1", "2", "3"),
+                log.stream().map(line -> line.substring(line.length() - 1)).toList());
     }
 }

@@ -26,9 +26,16 @@ public final class BackupWriter {
      * @param clusterId the row with the ID, once the log is applied; null if there is none
      * @param restored the row that names the backup from which the cluster was restored; null if there is none
      */
-    private record Summary(NodeData data, Save state, @Nullable String clusterId, @Nullable String restored, boolean hasClientData) {
+    private record Summary(
+            NodeData data,
+            Save state,
+            @Nullable String clusterId,
+            @Nullable String restored,
+            boolean hasClientData) {
         boolean isRestoredFrom(Summary backup) {
-            return hasNameOf(backup) && restored != null && restored.startsWith(Backup.nameOf(backup.state, backup.clusterId));
+            return hasNameOf(backup)
+                    && restored != null
+                    && restored.startsWith(Backup.nameOf(backup.state, backup.clusterId));
         }
 
         boolean isOfClusterOf(Summary earlier) {
@@ -38,7 +45,9 @@ public final class BackupWriter {
                 return Objects.equals(clusterId, earlier.clusterId);
             }
             // An upgraded cluster has got its ID after that backup. A new one gets it before any client's entry.
-            long idIndex = clusterId == null ? state.lastIndex() + 1 : Long.parseLong(clusterId.split(" ", 2)[1]);
+            long idIndex = clusterId == null
+                    ? state.lastIndex() + 1
+                    : Long.parseLong(clusterId.split(" ", 2)[1]);
             return hasClientData && idIndex > earlier.state.lastIndex();
         }
 
@@ -100,11 +109,14 @@ public final class BackupWriter {
                 hasClientData.set(true);
             }
         }
-        return new Summary(data, state, hostRows.get(NodeRows.CLUSTER_ID), hostRows.get(NodeRows.RESTORED), hasClientData.get());
+        return new Summary(
+                data, state, hostRows.get(NodeRows.CLUSTER_ID), hostRows.get(NodeRows.RESTORED), hasClientData.get());
     }
 
     private static void checkMayReplace(Path target, Summary source, Path database) throws IOException, StoreException {
-        if (!WriteAheadLog.isEmpty(WriteAheadLog.of(target)) || SaveCount.read(SaveCount.of(target)) > source.data.hardState().saves()) {
+        if (!WriteAheadLog.isEmpty(WriteAheadLog.of(target))
+                || SaveCount.read(SaveCount.of(target))
+                        > source.data.hardState().saves()) {
             throw new StoreException(
                     target + ": has the -wal or -saves file of another copy beside it, so the backup could"
                             + " not be restored: choose another name");
@@ -117,7 +129,8 @@ public final class BackupWriter {
             throw new StoreException(target + ": has the data of another cluster than " + database
                     + ": restore that file, move it away, or choose another name");
         } else if (source.isBehind(earlier)) {
-            throw new StoreException(target + ": has newer data than " + database + ": back up the leader, or choose another name");
+            throw new StoreException(
+                    target + ": has newer data than " + database + ": back up the leader, or choose another name");
         }
     }
 
@@ -126,8 +139,9 @@ public final class BackupWriter {
         try {
             return Files.exists(backup) && Files.size(backup) > 0 ? validate(backup) : null;
         } catch (StoreException e) {
-            throw new StoreException(backup + ": is not replaced, because it cannot be read as a backup: move it away, or"
-                    + " choose another name (" + e.getMessage() + ")");
+            throw new StoreException(
+                    backup + ": is not replaced, because it cannot be read as a backup: move it away, or"
+                            + " choose another name (" + e.getMessage() + ")");
         }
     }
 

@@ -27,8 +27,8 @@ final class DiskThread implements Executor {
         tasks.add(transaction);
         Thread running = thread;
         if (running != null) {
- LockSupport.unpark(running);
-}
+            LockSupport.unpark(running);
+        }
     }
 
     private void run(Runnable afterEach) {

@@ -61,9 +61,9 @@ public final class Supervisor {
         while (!stopped.isDone()) {
             try {
                 if (isRetry) {
- Thread.sleep(PERIOD_MILLIS);
-}
- turns.join(PERIOD_MILLIS);
+                    Thread.sleep(PERIOD_MILLIS);
+                }
+                turns.join(PERIOD_MILLIS);
                 if (turns.isAlive()) {
                     watch(listener);
                 } else {
@@ -72,7 +72,7 @@ public final class Supervisor {
                 isRetry = false;
             } catch (Throwable e) { // No other thread would clean up.
                 lastError = e;
- isRetry = true;
+                isRetry = true;
             }
         }
     }
@@ -103,8 +103,9 @@ public final class Supervisor {
         } else {
             Throwable cause = failure.getCause() instanceof OutOfMemoryError full ? full : failure;
             if (failure instanceof ReplicatedState.ApplyFailure && !isCheckpointed) {
- options.log().accept("has no last checkpoint: the next start replays about a second of earlier commands");
-}
+                options.log()
+                        .accept("has no last checkpoint: the next start replays about a second of earlier commands");
+            }
             options.log().accept(explanation(cause));
             stopped.completeExceptionally(
                     cause instanceof StoreException ? new IOException(cause.getMessage(), cause) : cause);
@@ -131,7 +132,7 @@ public final class Supervisor {
                 hasTriedCheckpoint = true;
                 Thread.interrupted(); // An interrupt would close the store's files.
                 replica.writeLastCheckpoint();
- isCheckpointed = replica.state().isIntact();
+                isCheckpointed = replica.state().isIntact();
             }
         } catch (StoreException | RuntimeException | Error e) { // the future must end in any case
             loop.fail(e);

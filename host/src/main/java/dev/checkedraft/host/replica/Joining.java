@@ -83,7 +83,9 @@ final class Joining {
     /** The status for operators, who replace the next disk when a rejoin has ended. So that waits for a durable snapshot. */
     Status status() {
         Status waiting = rejoining;
-        return waiting != null && filter.isRejoining() ? waiting : driver.server().status();
+        return waiting != null && filter.isRejoining()
+                ? waiting
+                : driver.server().status();
     }
 
     void tick(Status status) {

@@ -44,8 +44,8 @@ public final class MemoryBudget {
     MemoryBudget(MemoryLimits limits) {
         share = Math.min(32 << 20, Math.max(1 << 20, limits.keptBytes()));
         for (Use use : Use.values()) {
- used.put(use, new AtomicLong());
-}
+            used.put(use, new AtomicLong());
+        }
     }
 
     /** An upper bound on the bytes that an item with this text takes. */
@@ -65,12 +65,12 @@ public final class MemoryBudget {
     }
 
     long used(Use use) {
- return account(use).get();
-}
+        return account(use).get();
+    }
 
     public void add(Use use, long bytes) {
         account(use).addAndGet(bytes);
- total.addAndGet(bytes);
+        total.addAndGet(bytes);
     }
 
     public void release(Use use, long bytes) {

@@ -125,7 +125,8 @@ final class ServerDriver {
     }
 
     private boolean isElecting(Status status) {
-        return status.leader() == null || (status.role() == Status.Role.LEADER && log.termUpTo(status.commitIndex()) < status.term());
+        return status.leader() == null
+                || (status.role() == Status.Role.LEADER && log.termUpTo(status.commitIndex()) < status.term());
     }
 
     /**
@@ -185,8 +186,7 @@ final class ServerDriver {
 
     /** A leader whose disk hangs stops its heartbeats, so that another node takes over. */
     private void send(List<Packet> packets) {
-        boolean isHungLeader =
-                disk.isHung() && server().status().role() == Status.Role.LEADER;
+        boolean isHungLeader = disk.isHung() && server().status().role() == Status.Role.LEADER;
         for (Packet packet : packets) {
             hasSent = true;
             String snapshot = packet.snapshot();

@@ -60,14 +60,16 @@ class BackupWriterTest {
         "0 9:2 2 5, 7:2:5:2:1 8:7 3 7, another cluster",
         "7:2:5:2:1 0 2 5, 0 7:6 3 7, another cluster"
     })
-    void replacesOnlyOlderDataOfItsClusterOrTheBackupThatItCameFrom(String earlier, String source, String refusal) throws IOException, StoreException {
+    void replacesOnlyOlderDataOfItsClusterOrTheBackupThatItCameFrom(String earlier, String source, String refusal)
+            throws IOException, StoreException {
         Path file = directory.resolve("backup.db");
         BackupWriter.write(database("earlier", earlier), file);
         Path database = database("source", source);
         if (refusal == null) {
             BackupWriter.write(database, file);
         } else {
-            String message = assertThrows(StoreException.class, () -> BackupWriter.write(database, file)).getMessage();
+            String message = assertThrows(StoreException.class, () -> BackupWriter.write(database, file))
+                    .getMessage();
             assertTrue(message.contains(refusal), message);
         }
         Backup read = Backup.read(file, directory, new ReplicatedState(new Assignments(), new Sessions()), false);

@@ -209,7 +209,8 @@ class PeersTest {
     @Test
     void rejectsOtherClusterNameSenderAndReceiver() throws Exception {
         int port = listen(peers("n2", peer.getLocalPort()));
-        for (byte[] frame : List.of(frame("d", STAMP, "n1", "n2"), frame("c", STAMP, "n3", "n2"), frame("c", STAMP, "n1", "n3"))) {
+        for (byte[] frame :
+                List.of(frame("d", STAMP, "n1", "n2"), frame("c", STAMP, "n3", "n2"), frame("c", STAMP, "n1", "n3"))) {
             try (Socket connection = new Socket(LOOPBACK, port)) {
                 connection.setSoTimeout(30_000);
                 connection.getOutputStream().write(frame);
@@ -248,7 +249,8 @@ class PeersTest {
         try (Socket connection = peer.accept()) {
             assertEquals(message(1), next(connection));
             assertFalse(io.submit(() -> sender.isCongested("n2")).get());
-            io.submit(() -> Collections.nCopies(1000, large).forEach(sender::send)).sync();
+            io.submit(() -> Collections.nCopies(1000, large).forEach(sender::send))
+                    .sync();
             assertTrue(io.submit(() -> sender.isCongested("n2")).get());
             assertTrue(metrics.dropped.sum() > 0);
         }

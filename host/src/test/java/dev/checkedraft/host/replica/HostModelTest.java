@@ -49,16 +49,8 @@ class HostModelTest {
             throws IOException, StoreException {
         Set<String> reached = run(seed, steps, null);
         require(reached, 70, "write", "read", "INVALID", "CONFLICT", "NO_SESSION", "Checkpoint", "Install", "kill");
-        require(
-                reached,
-                25,
-                "FULL",
-                "UNKNOWN",
-                "Stage",
-                
-                "apply throws",
-                "replaced disk",
-                "replaced machine");
+        require(reached, 25, "FULL", "UNKNOWN", "Stage", "apply throws", "replaced disk", "replaced machine");
+
         require(reached, 3, "BUSY", "truncation", "restore", "old machine", "Discard");
     }
 

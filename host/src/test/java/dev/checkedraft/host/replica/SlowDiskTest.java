@@ -134,8 +134,12 @@ class SlowDiskTest {
     @Test
     void followerKnowsThatItHasAnUnappliedCommand() {
         cluster.start().write("a", "x");
-        assertEquals(cluster.node("b").status().applied() + 1, cluster.node("b").status().lastCommand());
+        assertEquals(
+                cluster.node("b").status().applied() + 1,
+                cluster.node("b").status().lastCommand());
         cluster.elect("c");
-        assertEquals(cluster.node("b").status().applied() - 1, cluster.node("b").status().lastCommand());
+        assertEquals(
+                cluster.node("b").status().applied() - 1,
+                cluster.node("b").status().lastCommand());
     }
 }

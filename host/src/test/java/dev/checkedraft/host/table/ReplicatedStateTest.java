@@ -205,7 +205,9 @@ class ReplicatedStateTest {
         state.load(100, sessions);
         assertNull(apply(new Proposal(null, 1000, new Write(1, 2, "a="))).reason());
         apply(Proposal.parse(Proposal.clusterIdEntry(7)));
-        assertEquals(Reason.FULL, apply(new Proposal(null, 1000, new Write(1, 3, "a="))).reason());
+        assertEquals(
+                Reason.FULL,
+                apply(new Proposal(null, 1000, new Write(1, 3, "a="))).reason());
         assertNull(apply(new Proposal(null, 1000, new Write(0, 0, "a="))).reason());
         assertNull(apply(new Proposal(null, 5_000_000, new Write(1, 3, "a="))).reason());
     }
