@@ -5,6 +5,6 @@ import dev.checkedraft.host.disk.RowChange;
 /** Persists changes to staged rows in their order, without waiting. */
 @FunctionalInterface
 public interface RowWriter {
-    /** @param whenDurable runs on the node's thread */
+    /** Queues a change. The callback runs on the node's thread. */
     void write(RowChange change, Runnable whenDurable);
 }
