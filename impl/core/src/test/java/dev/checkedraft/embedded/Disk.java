@@ -15,10 +15,14 @@ import java.util.function.Consumer;
 final class Disk {
     final List<byte[]> records = new ArrayList<>();
     Consumer<byte[]> onAppend = record -> {};
+    Cleanup cleanup = Cleanup.prompt();
     private final List<Long> lastIndexes = new ArrayList<>();
     private final NavigableMap<Long, LogEntry> rows = new TreeMap<>();
     private byte[] header = null;
     private long firstIndex = 0;
+
+    /** So many of the first records of a started server are replaced, but not deleted yet. */
+    private int replaced = 0;
 
     /** The whole state; null if nothing is saved. */
     Save state() {
@@ -31,14 +35,20 @@ final class Disk {
     void write(Output ofStart) {
         byte[] record = ofStart.record();
         if (ofStart.replacesEarlierRecords()) {
-            records.clear();
+            replaced = records.size();
+        }
+        for (int k = replaced - 1; k >= 0 && record != null; k--) {
+            if (cleanup.deletesNow()) {
+                records.remove(k);
+                replaced--;
+            }
         }
         if (record != null) {
             records.add(record);
         }
     }
 
-    /** Writes a Save, and deletes all that it frees. */
+    /** Writes a Save, and may delete what is free. */
     void write(Save save, Caller caller) {
         assertTrue(save.firstIndex() >= firstIndex, "the first index falls");
         firstIndex = save.firstIndex();
@@ -54,7 +64,7 @@ final class Disk {
             lastIndexes.add(Save.decode(records.get(lastIndexes.size())).lastIndex());
         }
         for (int k = records.size() - 1; k >= 0; k--) {
-            if (lastIndexes.get(k) < firstIndex) {
+            if (lastIndexes.get(k) < firstIndex && cleanup.deletesNow()) {
                 records.remove(k);
                 lastIndexes.remove(k);
             }
@@ -69,7 +79,7 @@ final class Disk {
         for (LogEntry entry : save.entries()) {
             rows.put(entry.index(), LogEntry.of(entry.index(), entry.term(), entry.isCommand(), entry.bytes()));
         }
-        rows.headMap(firstIndex).clear();
+        rows.headMap(firstIndex).keySet().removeIf(index -> cleanup.deletesNow());
         records.clear();
     }
 }

@@ -13,9 +13,8 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -31,37 +30,15 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("planted") // compiles and runs a server for each bug
 class PlantedServerBugsTest {
-    record Edit(String file, String find, String replacement) {}
+    private static final Path MODULE = Path.of("");
 
-    /** @param test a class and its method without parameters; empty for the random runs */
-    record Bug(String name, List<Edit> edits, String test) {
-        static Bug of(List<String> lines) {
-            List<Edit> edits = new ArrayList<>();
-            int next = 1;
-            for (; next + 2 < lines.size(); next += 3) {
-                edits.add(new Edit(lines.get(next), lines.get(next + 1), lines.get(next + 2)));
-            }
-            return new Bug(lines.get(0), edits, next < lines.size() ? lines.get(next) : "");
-        }
-
-        @Override
-        public String toString() {
-            return name;
-        }
-    }
-
-    static Stream<Bug> bugs() throws IOException {
-        return Arrays.stream(Files.readString(Path.of("src/test/resources/server-bugs.txt"))
-                        .split("\n\n", -1))
-                .skip(1)
-                .map(block ->
-                        block.lines().map(line -> line.replace("\\n", "\n")).toList())
-                .map(Bug::of);
+    static List<ServerBug> bugs() throws IOException {
+        return ServerBug.all(MODULE);
     }
 
     @ParameterizedTest
     @MethodSource("bugs")
-    void isFound(Bug bug, @TempDir Path folder) throws IOException, ReflectiveOperationException {
+    void isFound(ServerBug bug, @TempDir Path folder) throws IOException, ReflectiveOperationException {
         compile(bug, folder);
         try (URLClassLoader loader = new ChangedClasses(folder)) {
             Throwable found = assertThrows(InvocationTargetException.class, () -> runTest(bug, loader))
@@ -72,7 +49,7 @@ class PlantedServerBugsTest {
         }
     }
 
-    private static void runTest(Bug bug, ClassLoader loader) throws ReflectiveOperationException {
+    private static void runTest(ServerBug bug, ClassLoader loader) throws ReflectiveOperationException {
         if (bug.test().isEmpty()) {
             loader.loadClass(ServerPropertyTest.class.getName())
                     .getMethod("run", int.class, int.class, double.class)
@@ -88,16 +65,10 @@ class PlantedServerBugsTest {
         method.invoke(constructor.newInstance());
     }
 
-    private static void compile(Bug bug, Path folder) throws IOException {
+    private static void compile(ServerBug bug, Path folder) throws IOException {
         Set<String> files = new TreeSet<>();
-        for (Edit edit : bug.edits()) {
-            Path original = Path.of("src/main/java/dev/checkedraft", edit.file());
-            Path changed = folder.resolve(original.getFileName());
-            String source = Files.readString(files.add("" + changed) ? original : changed);
-            int at = source.indexOf(edit.find());
-            assertEquals(
-                    List.of(true, at), List.of(at >= 0, source.lastIndexOf(edit.find())), "the text must occur once");
-            Files.writeString(changed, source.replace(edit.find(), edit.replacement()));
+        for (Map.Entry<String, String> source : bug.sources(MODULE).entrySet()) {
+            files.add("" + Files.writeString(folder.resolve(source.getKey()), source.getValue()));
         }
         Stream<String> options =
                 Stream.of("-proc:none", "-cp", System.getProperty("java.class.path"), "-d", "" + folder);

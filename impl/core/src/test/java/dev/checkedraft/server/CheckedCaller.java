@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.embedded.Cleanup;
 import dev.checkedraft.server.RequestDuties.Request;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -40,6 +41,9 @@ final class CheckedCaller {
     private final Consumer<String> seen;
     private PacketDuties packets;
     private Map<Long, String> machine = new HashMap<>();
+    /** The index of the last command or snapshot that has changed the state machine. */
+    private long changedIndex = 0;
+
     private long promise;
     private long names = 0;
 
@@ -59,7 +63,7 @@ final class CheckedCaller {
     // Starts ----------------------------------------------------------------------------------------------------------
 
     private void replaceDisk() {
-        disk = new CheckedDisk(history);
+        disk = new CheckedDisk(history, Cleanup.draw(setup.cleanupSeed()));
         packets = new PacketDuties(history, disk);
     }
 
@@ -78,6 +82,9 @@ final class CheckedCaller {
         if (!keepsMachine && !isMachineDurable) {
             machine.clear();
             appliedIndex = 0;
+            changedIndex = 0;
+        } else if (!setup.storesAppliedIndex()) {
+            appliedIndex = changedIndex;
         }
         if (!setup.isOpened()) {
             server = builder().start(disk.records(), appliedIndex);
@@ -243,12 +250,14 @@ final class CheckedCaller {
         if (output.restore() != null) {
             assertEquals(output.restoreIndex(), disk.snapshots.get(output.restore()), "the snapshot to restore");
             machine = history.committed.upTo(output.restoreIndex()).commands();
+            changedIndex = output.restoreIndex();
         }
         long last = 0;
         for (Command command : output.commands()) {
             boolean isNew = machine.put(command.index(), Command.valueOf(command.bytes())) == null;
             assertTrue(isNew && command.index() > last, "it applies a command twice, or out of order");
             last = command.index();
+            changedIndex = last;
         }
         assertEquals(history.committed.upTo(appliedIndex).commands(), machine, "the state machine");
     }

@@ -5,10 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.HardState;
 import dev.checkedraft.core.LogChange;
+import dev.checkedraft.embedded.Cleanup;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 
 /** The server's durable state. It adds up the Saves by itself, checks each, and checks what a restart would make of them. */
 final class CheckedDisk {
@@ -21,9 +27,13 @@ final class CheckedDisk {
 
     private final History history;
     private final List<byte[]> records = new ArrayList<>();
+    private final Set<byte[]> free = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final NavigableMap<Long, LogEntry> rows = new TreeMap<>();
+    private final Cleanup cleanup;
     private Save last;
 
-    CheckedDisk(History history) {
+    CheckedDisk(History history, Cleanup cleanup) {
+        this.cleanup = cleanup;
         this.history = history;
     }
 
@@ -31,12 +41,20 @@ final class CheckedDisk {
         return hardState.currentTerm();
     }
 
-    /** Makes a record durable, and deletes all that this frees. */
+    /** Makes a record durable, and may delete the records and rows that are free. */
     void write(byte[] record, boolean replacesEarlier) {
         Save save = Save.decode(record);
         last = save;
-        records.removeIf(earlier -> replacesEarlier || Save.decode(earlier).lastIndex() < save.firstIndex());
+        records.stream()
+                .filter(earlier -> replacesEarlier || Save.decode(earlier).lastIndex() < save.firstIndex())
+                .forEach(free::add);
+        records.removeIf(earlier -> free.contains(earlier) && cleanup.deletesNow());
         records.add(record);
+        rows.tailMap(save.from()).clear();
+        save.entries()
+                .forEach(row ->
+                        rows.put(row.index(), LogEntry.of(row.index(), row.term(), row.isCommand(), row.bytes())));
+        rows.headMap(save.firstIndex()).keySet().removeIf(index -> cleanup.deletesNow());
 
         HardState next = save.hardState;
         boolean mayChange =
@@ -87,9 +105,8 @@ final class CheckedDisk {
 
     /** The whole state, as a caller with a table reads it. */
     Save table() {
-        List<LogEntry> rows = Save.sum(records()).entries().stream()
-                .map(row -> LogEntry.of(row.index(), row.term(), row.isCommand(), row.bytes()))
-                .toList();
-        return Save.of(last.header(), rows);
+        Save whole = Save.of(last.header(), rows.values());
+        checkWhole(whole);
+        return whole;
     }
 }

@@ -12,6 +12,8 @@ import java.util.function.LongSupplier;
  * @param usesTable whether an opened server restarts from a header and rows, not from records
  * @param hasLimits whether the limits on bytes are so low that a few commands reach them
  * @param termStep by how much other servers raise the term
+ * @param storesAppliedIndex whether a durable state machine stores each Output's index, not only those of its commands
+ * @param cleanupSeed decides when records and rows are deleted
  */
 record Setup(
         boolean isOpened,
@@ -20,7 +22,9 @@ record Setup(
         boolean usesTable,
         boolean hasLimits,
         boolean keepsTail,
-        long termStep) {
+        long termStep,
+        boolean storesAppliedIndex,
+        int cleanupSeed) {
     /** What the caller does after each input without being told. */
     enum Pace {
         /** It takes an Output, and completes its Save. */
@@ -37,7 +41,7 @@ record Setup(
     static final int LONGEST_TIMEOUT = 3;
 
     static Setup of(boolean isOpened, Pace pace) {
-        return new Setup(isOpened, pace, true, false, false, false, 1);
+        return new Setup(isOpened, pace, true, false, false, false, 1, true, 0);
     }
 
     static Setup draw(Random random) {
@@ -48,7 +52,9 @@ record Setup(
                 random.nextBoolean(),
                 random.nextInt(4) == 0,
                 random.nextInt(4) == 0,
-                random.nextInt(4) == 0 ? 1L << 33 : 1);
+                random.nextInt(4) == 0 ? 1L << 33 : 1,
+                random.nextBoolean(),
+                random.nextInt());
     }
 
     /** @param promise the length of a promise, in nanoseconds */
