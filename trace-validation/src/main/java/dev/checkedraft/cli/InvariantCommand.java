@@ -9,8 +9,8 @@ import dev.checkedraft.schedule.Schedule;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
+import java.io.PrintStream;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
@@ -51,7 +51,8 @@ final class InvariantCommand implements Callable<Integer> {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "look for a violation in N random runs of the core; default: as many as fit in 30 seconds")
+            description =
+                    "look for a violation in N random runs of the core; default: as many as fit in 30 seconds for each formula")
     private @Nullable Integer runs;
 
     @Option(names = "--save", paramLabel = "FILE", description = "write the schedule of the first violation to FILE")
@@ -64,6 +65,8 @@ final class InvariantCommand implements Callable<Integer> {
                     + " too, and the core is not run")
     private @Nullable Path folder;
 
+    private boolean followsLongAnswer = false;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         Integer count = runs;
@@ -73,16 +76,12 @@ final class InvariantCommand implements Callable<Integer> {
         AtomicFile.check(save);
         Formulas formulas = FormulaArgument.of(argument).parse(SpecFolder.of(folder), members);
         boolean isEdited = folder != null || SpecEvaluator.isEdited();
-        List<FormulaAnswer> answers =
-                new InvariantSearch(formulas, folder == null ? count : Integer.valueOf(0), isEdited).answers();
+        InvariantSearch search =
+                new InvariantSearch(formulas, folder == null ? count : Integer.valueOf(0), isEdited, this::print);
         formulas.helpers().forEach(name -> System.out.println(name + ": not checked, since it is a helper"));
         int code = ExitCode.OK;
         Schedule first = null;
-        for (FormulaAnswer answer : answers) {
-            boolean followsLongAnswer = answers.indexOf(answer) > 0
-                    && answers.get(answers.indexOf(answer) - 1).details().size() > 1;
-            String text = (followsLongAnswer ? "\n" : "") + PrintableText.lines(answer.text());
-            (answer.exit() == ExitCode.USAGE ? System.err : System.out).println(text);
+        for (FormulaAnswer answer : search.answers()) {
             code = ExitCode.worse(code, answer.exit());
             first = first == null ? answer.schedule() : first;
         }
@@ -92,5 +91,12 @@ final class InvariantCommand implements Callable<Integer> {
             System.out.println("written to " + file);
         }
         return code;
+    }
+
+    private void print(FormulaAnswer answer) {
+        PrintStream out = answer.exit() == ExitCode.USAGE ? System.err : System.out;
+        out.println((followsLongAnswer ? "\n" : "") + PrintableText.lines(answer.text()));
+        out.flush();
+        followsLongAnswer = answer.details().size() > 1;
     }
 }

@@ -221,10 +221,10 @@ final class ValidateCommand implements Callable<Integer> {
             throw new IllegalArgumentException(
                     "--summary prints text: use --go-on for the divergences of each trace in --format json");
         }
-        if (invariant != null && (merge || isLive || byTheBook || html != null || !without.isEmpty())) {
+        if (invariant != null && (isLive || byTheBook || html != null || !without.isEmpty())) {
             throw new IllegalArgumentException(
                     "--invariant takes complete files with all servers, and cannot be combined"
-                            + " with -, --merge, --follow, --by-the-book, --without or --html");
+                            + " with -, --follow, --by-the-book, --without or --html");
         }
         AtomicFile.check(junitXml);
         AtomicFile.check(coverage);
@@ -247,7 +247,7 @@ final class ValidateCommand implements Callable<Integer> {
         }
         CompleteTraces complete = new CompleteTraces(new Judge(options(), acceptance(), goOn), without);
         if (!merge && traces.size() > 1) {
-            return finish(withInvariant(complete.each(traces)), false);
+            return finish(withInvariant(complete.each(traces), traces), false);
         }
         TraceReport report = complete.run(traces);
         singleVerdict = complete.decided();
@@ -255,18 +255,19 @@ final class ValidateCommand implements Callable<Integer> {
         if (html != null && isMessageLog) {
             throw new IllegalArgumentException("--html draws a trace, not a log of messages");
         }
-        return finish(withInvariant(List.of(report)), false);
+        return finish(withInvariant(List.of(report), traces), false);
     }
 
-    private List<TraceReport> withInvariant(List<TraceReport> reports) throws IOException {
+    private List<TraceReport> withInvariant(List<TraceReport> reports, List<String> traces) throws IOException {
         if (invariant == null) {
             return reports;
         }
         FormulaArgument argument = FormulaArgument.of(invariant);
-        TraceFormulas formulas = new TraceFormulas(isOfMembers -> argument.parse(SpecFiles.extract(), isOfMembers));
+        TraceFormulas formulas =
+                new TraceFormulas(isOfMembers -> argument.parse(SpecFiles.extract(), isOfMembers), options());
         List<TraceReport> checked = new ArrayList<>();
         for (TraceReport report : reports) {
-            checked.add(formulas.addTo(report));
+            checked.add(formulas.addTo(report, merge ? traces : List.of(report.name())));
         }
         return checked;
     }

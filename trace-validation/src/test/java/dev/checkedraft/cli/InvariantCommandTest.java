@@ -3,12 +3,16 @@ package dev.checkedraft.cli;
 import static dev.checkedraft.cli.CommandRun.raft;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.schedule.Schedule;
+import dev.checkedraft.spec.invariant.FormulaModel;
+import dev.checkedraft.spec.invariant.Formulas;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -119,6 +123,55 @@ class InvariantCommandTest {
     void tlcRefutesOnTheRealMessages() {
         CommandRun run = raft("invariant", COMMIT_WITHIN_MESSAGE, "--runs=0");
         assertAnswer(1, "the schedule:", run);
+    }
+
+    /** Only a sole voter goes from follower to leader, and neither these runs nor TLC's model have one. */
+    @Test
+    @Tag("prover")
+    void counterexampleToInductionFromTheInitialStateRefutes() {
+        CommandRun run = raft("invariant", "--runs=0", """
+                A == [][\\A i \\in Server : role[i] = Follower => role'[i] # Leader]_vars
+                B == [][\\A i \\in Server : role'[i] = Leader => role[i] # Follower]_vars
+                """);
+        assertAnswer(1, "A: refuted by TLC, in one step from the initial state", run);
+        assertAnswer(1, "B: refuted by TLC, in one step from the initial state", run);
+    }
+
+    /** The search for small states lets a few numbers stand for Nat. */
+    @Test
+    @Tag("prover")
+    void truncatedNatRefutesNothing() {
+        String text = """
+                F == [][(\\A i \\in Server : role[i] = Follower /\\ votedFor[i] = Nil) => ((\\A r \\in messages : r.type = "RequestVoteResponse" => \\E q \\in messages : q.type = "RequestVote" /\\ q.from = r.to) /\\ (\\A i \\in Server : currentTerm[i] + 100 \\in Nat))]_vars
+                """;
+        assertAnswer(3, "neither", raft("invariant", "--runs=2", text));
+    }
+
+    /** The second formula follows from the first, which is false only in long runs. */
+    @Test
+    @Tag("prover")
+    void proofNeitherWaitsForNorLeansOnAnUndecidedFormula() {
+        CommandRun run = raft("invariant", "--runs=2", """
+                Open == \\A i \\in Server : matchIndex[i][i] < 1 /\\ \\A m \\in messages : m.term < 1000
+                NoneToItself == \\A i \\in Server : matchIndex[i][i] < 1
+                """);
+        assertAnswer(3, "Open: neither", run);
+        assertTrue(run.out().startsWith("NoneToItself: proved"), run.out());
+    }
+
+    @Test
+    @Tag("prover")
+    void formulaKeepsItsModelBesideOneThatReadsTheHistory() throws IOException, InterruptedException {
+        String text = "NoTerm == \\A i \\in Server : currentTerm[i] < 1\n";
+        for (boolean members : List.of(false, true)) {
+            Formulas alone = FormulaArgument.of(text).parse(SpecFolder.of(null), members);
+            Formulas both =
+                    FormulaArgument.of(text + "NoCommit == Len(committed) = 0").parse(SpecFolder.of(null), members);
+            FormulaModel model = FormulaModel.of(both, "NoTerm");
+            assertEquals(FormulaModel.of(alone, "NoTerm"), model);
+            var result = model.check(both, List.of("NoTerm"));
+            assertNotNull(result.counterexample(), result::toString);
+        }
     }
 
     /** With fixed voters, a leader is always a voter. */

@@ -121,6 +121,47 @@ class TracedServersTest {
         assertTrue(page.contains("```java\n" + code.replaceAll("(?m)^ +", "") + "```"), code);
     }
 
+    private CommandRun validate(String formula, int exit) {
+        CommandRun run =
+                CommandRun.raft("validate", "--merge", file("c"), file("b"), file("a"), "--invariant", formula);
+        assertEquals(exit, run.exit(), run.out() + run.err());
+        assertTrue(run.out().contains("one possible order"), run.out());
+        return run;
+    }
+
+    /** The formula would be false if the files were read one after the other. */
+    private void assertFollowersStayBehindLeader(int writes) {
+        for (int k = 0; k < writes; k++) {
+            leader().propose(new byte[] {1});
+            settle();
+        }
+        validate("\\A i \\in Server : Len(log[i]) <= Len(log[\"a\"])", 0);
+    }
+
+    @Test
+    void invariantIsCheckedInTheMergedOrder() throws IOException {
+        open("c");
+        assertFollowersStayBehindLeader(3);
+        String out = validate("Len(log[\"b\"]) < 3", 1).out();
+        assertTrue(out.startsWith(file("b") + ":"), out);
+        int line = Integer.parseInt(between(out, file("b") + ":", ":"));
+        assertTrue(Files.readAllLines(Path.of(file("b"))).get(line - 1).contains("\"log\":{\"from\":3"), out);
+    }
+
+    @Tag("long") // more events than the merge can undo
+    @Test
+    void invariantIsCheckedInLongMergedRun() {
+        assertFollowersStayBehindLeader(4_000);
+    }
+
+    @Test
+    void invariantIsNotSaidToHoldOfEventsWithoutAnOrder() throws IOException {
+        Path ofLeader = Path.of(file("a"));
+        Files.write(ofLeader, Files.readAllLines(ofLeader).subList(0, 2));
+        String out = validate("\\A i \\in Server : Len(log[i]) = 0", 1).out();
+        assertTrue(out.contains("Formula was not checked after the first "), out);
+    }
+
     private static String between(String text, String before, String after) {
         String[] parts = text.split(Pattern.quote(before), 2);
         assertEquals(2, parts.length, before);

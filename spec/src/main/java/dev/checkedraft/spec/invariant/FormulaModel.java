@@ -8,7 +8,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -43,7 +45,7 @@ public record FormulaModel(String module, String config, List<String> with, Stri
         Formula formula = formulas.formula(name);
         boolean fitsReduced = !formula.reads().contains("messages")
                 && !formula.isOfSteps()
-                && formulas.history().isEmpty();
+                && Collections.disjoint(formula.reads(), formulas.history());
         if (formulas.isOfMembers()) {
             return fitsReduced ? OF_MEMBERS : null;
         }
@@ -52,8 +54,8 @@ public record FormulaModel(String module, String config, List<String> with, Stri
 
     /** Checks formulas, until one is violated. The run that violates it is a shortest one. */
     public CheckResult check(Formulas formulas, List<String> names) throws IOException, InterruptedException {
-        StringBuilder text = new StringBuilder(
-                "---- MODULE " + MODULE + " ----\nEXTENDS " + module + "\nUser == INSTANCE " + Formulas.MODULE + "\n");
+        StringBuilder text = new StringBuilder("---- MODULE " + MODULE + " ----\nEXTENDS " + module
+                + "\nUser == INSTANCE " + Formulas.MODULE + withoutHistory(formulas) + "\n");
         List<String> invariants = new ArrayList<>();
         List<String> properties = new ArrayList<>();
         for (String name : names) {
@@ -69,6 +71,15 @@ public record FormulaModel(String module, String config, List<String> with, Stri
         CheckOptions options = CheckOptions.defaults().withWorkers(1).withTimeout(TIMEOUT);
         return new ModelChecker(formulas.files(), options)
                 .check(Model.of(MODULE, config, changes, Model.Expectation.ok()));
+    }
+
+    /** A reduced model lacks history variables. Only other formulas of the file read them, so any value will do. */
+    private String withoutHistory(Formulas formulas) {
+        return equals(OF_MESSAGES) || formulas.history().isEmpty()
+                ? ""
+                : formulas.history().stream()
+                        .map(name -> name + " <- {}")
+                        .collect(Collectors.joining(", ", " WITH ", ""));
     }
 
     /** What TLC calls a formula. */

@@ -11,15 +11,17 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A counterexample to induction, as confirmed by TLC: a state in which all invariants of a proof hold, and a step from it
- * that breaks a claim. No run may reach that state.
+ * that breaks a claim. Perhaps no run reaches that state.
  *
  * @param constants those that the state depends on and does not show, such as {@code Initial}
+ * @param refutes whether the claim is certainly false, because the state before is an initial one
  * @param step the action with its arguments; null if the claim is to follow in each state, and is false in this one
  * @param after the variables after the step
  */
 public record InductionFailure(
         Map<String, TlaValue> constants,
         Map<String, TlaValue> before,
+        boolean refutes,
         @Nullable String step,
         Map<String, TlaValue> after,
         FailingPart failure) {

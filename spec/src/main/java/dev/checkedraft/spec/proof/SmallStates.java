@@ -55,6 +55,10 @@ final class SmallStates {
     private final Trials trials;
     private final Path folder;
     private @Nullable Evaluator tlc;
+
+    /** A second evaluator, since the first keeps its replacement of Nat for all states. */
+    private @Nullable Evaluator withRealNat;
+
     private long spent;
 
     SmallStates(Trials trials, Path folder) {
@@ -129,6 +133,7 @@ final class SmallStates {
         if (best == null) {
             return null;
         }
+        Map<String, TlaValue> given = Map.copyOf(values);
         for (String variable : trials.spec.variables().keySet()) {
             int tried = 0;
             List<TlaValue> simpler = simpler(values.get(variable));
@@ -145,7 +150,8 @@ final class SmallStates {
                 }
             }
         }
-        return best;
+        // A simpler later variable, such as the messages, may allow a simpler earlier one.
+        return values.equals(given) ? best : simplest(question, action, values);
     }
 
     /** The values that differ from this one by one element of a set, the end of a sequence, or one number. */
@@ -189,7 +195,8 @@ final class SmallStates {
             FailingPart failure = before.failure(question.formula);
             return failure == null || !failure.isFalse()
                     ? null
-                    : new InductionFailure(constants, before.variables(), null, Map.of(), failure);
+                    : new InductionFailure(
+                            constants, before.variables(), refutes(question, values, null), null, Map.of(), failure);
         }
         String next = trials.known.plan().next();
         for (State after : before.successors(next)) {
@@ -199,19 +206,53 @@ final class SmallStates {
                     failure == null || !failure.isFalse() ? null : before.arguments(next, action, after);
             if (failure != null && arguments != null) {
                 String step = action + (arguments.isEmpty() ? "" : ", for " + FailingPart.equations(arguments));
-                return new InductionFailure(constants, before.variables(), step, after.variables(), failure);
+                return new InductionFailure(
+                        constants,
+                        before.variables(),
+                        refutes(question, values, after),
+                        step,
+                        after.variables(),
+                        failure);
             }
         }
         return null;
     }
 
-    private Evaluator tlc() throws IOException {
-        Evaluator loaded = tlc;
-        if (loaded == null) {
-            Plan plan = trials.known.plan();
-            loaded = Evaluator.of(folder, plan.module(), plan.init(), plan.next(), trials.spec.tree.constants());
-            tlc = loaded;
+    /**
+     * Whether the state is an initial one, and the claim is also false with the real Nat in place of its first numbers.
+     *
+     * @param successor null if the claim is false in the state itself
+     */
+    private boolean refutes(Question question, Map<String, TlaValue> values, @Nullable State successor)
+            throws IOException {
+        State bounded = tlc().newState();
+        values.forEach(bounded::set);
+        if (bounded.failure(trials.known.plan().init()) != null) {
+            return false;
         }
+        Evaluator evaluator = withRealNat == null ? load() : withRealNat;
+        withRealNat = evaluator;
+        State before = evaluator.newState();
+        Map<String, TlaValue> real = new LinkedHashMap<>(values);
+        real.remove("Nat");
+        real.forEach(before::set);
+        State after = before.copy();
+        if (successor != null) {
+            successor.variables().forEach(after::set);
+        }
+        FailingPart failure =
+                question.isOfStep ? before.failure(question.formula, after) : after.failure(question.formula);
+        return failure != null && failure.isFalse();
+    }
+
+    private Evaluator tlc() throws IOException {
+        Evaluator loaded = tlc == null ? load() : tlc;
+        tlc = loaded;
         return loaded;
+    }
+
+    private Evaluator load() throws IOException {
+        Plan plan = trials.known.plan();
+        return Evaluator.of(folder, plan.module(), plan.init(), plan.next(), trials.spec.tree.constants());
     }
 }

@@ -2,7 +2,6 @@ package dev.checkedraft.report.invariant;
 
 import dev.checkedraft.invariant.ModelSchedule;
 import dev.checkedraft.invariant.RunSearch;
-import dev.checkedraft.invariant.RunSearch.Extent;
 import dev.checkedraft.invariant.RunSearch.FailingRun;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
@@ -17,58 +16,43 @@ import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.result.CheckOutcome;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.result.Counterexample;
-import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.text.Plurals;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Consumer;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * Decides formulas by the cheapest means first: a few random runs, the prover, more runs, TLC, and at last the search for
- * a counterexample to induction. Each gets only the formulas that have no answer yet.
+ * a counterexample to induction. Each gets only the formulas that have no answer yet. A formula gets all that it would get
+ * alone, and may also be proved with the help of the others.
  */
 public final class InvariantSearch {
-    /** The runs before the proof. They refute most false formulas, on which the prover would spend longer. */
-    private static final int FIRST_RUNS = 200;
-
-    /** After the first runs, one in so many has all faults. The others go through more terms, and refute more. */
-    private static final int ONE_IN = 8;
-
-    /** The processor time for random runs, unless their number is given. */
-    private static final Duration FIRST_TIME = Duration.ofSeconds(3);
-
-    private static final Duration RUN_TIME = Duration.ofSeconds(27);
-
     private final Formulas formulas;
-    private final @Nullable Integer runs;
+    private final @Nullable Integer runCount;
+    private final Consumer<FormulaAnswer> listener;
     private final boolean isEdited;
     private final RunSearch core;
     private final ProgressLine line = new ProgressLine();
     private final Map<String, FormulaAnswer> answers = new HashMap<>();
 
-    /** The formulas that TLC cannot evaluate because of an infinite set, such as Nat. They may yet be proved. */
-    private final Map<String, FailingRun> withoutValue = new HashMap<>();
+    private final Map<String, FormulaRuns> runs = new HashMap<>();
+
+    /** For each formula, the last attempt to prove it with all formulas that are not known to be false. */
+    private final Map<String, FormulaProof> attempts = new HashMap<>();
+
+    private record Attempt(String name, FormulaProof proof) {}
+
+    private final Map<Attempt, Diagnosis.Finding> counterexamples = new HashMap<>();
 
     /** For each formula, where it was found to hold. */
     private final Map<String, List<String>> holds = new HashMap<>();
-
-    /** For each formula, the number of runs that omit what it reads in some state. */
-    private final Map<String, Integer> incomplete = new HashMap<>();
-
-    /** The premises that the first runs have met. */
-    private final Set<Place> met = new HashSet<>();
-
-    private int runsMade;
-    private Extent extent = Extent.NONE;
 
     /** Why nothing can be proved; null if the prover can be used. */
     private @Nullable String noProof;
@@ -76,9 +60,12 @@ public final class InvariantSearch {
     /**
      * @param runs the number of random runs; null for as many as there is time for
      * @param isEdited whether the specs may differ from those that are known to be proved
+     * @param listener gets each answer as soon as it is known
      * @throws IllegalArgumentException if a formula names a server or a value
      */
-    public InvariantSearch(Formulas formulas, @Nullable Integer runs, boolean isEdited) throws IOException {
+    public InvariantSearch(
+            Formulas formulas, @Nullable Integer runs, boolean isEdited, Consumer<FormulaAnswer> listener)
+            throws IOException {
         if (!formulas.literals().isEmpty()) {
             Literal literal = formulas.literals().get(0);
             throw new IllegalArgumentException(formulas.located(literal.place().toString()) + ": the spec has no \""
@@ -87,29 +74,31 @@ public final class InvariantSearch {
                     + ", or write " + (literal.isServer() ? "Nil" : "NoOp") + " without quotation marks");
         }
         this.formulas = formulas;
-        this.runs = runs;
+        this.runCount = runs;
+        this.listener = listener;
         this.isEdited = isEdited;
         this.core = new RunSearch(formulas);
     }
 
     /** The answers, in the order of the formulas. */
     public List<FormulaAnswer> answers() throws IOException, InterruptedException {
-        run(FIRST_RUNS, FIRST_TIME);
-        FormulaProof proof = prove();
+        run(FormulaRuns::runFirst);
+        proveEachAlone();
+        Map<String, FormulaProof> alone = new HashMap<>(attempts);
+        proveTogether();
         List<String> tried = unanswered();
-        run(Integer.MAX_VALUE, RUN_TIME);
+        run(FormulaRuns::runRemaining);
         checkModels();
-        if (proof != null && !unanswered().isEmpty() && !unanswered().equals(tried)) {
-            // A counterexample to induction must not depend on formulas that are false.
-            proof = FormulaProof.of(
-                    formulas,
-                    formulas.names().stream().filter(name -> !isWrong(name)).toList());
+        for (String name : evaluable()) {
+            refuteFromInitialState(name, alone.get(name));
+        }
+        if (!unanswered().equals(tried)) {
+            // Neither a proof nor a counterexample to induction may depend on formulas that are false.
+            proveTogether();
         }
         for (String name : unanswered()) {
-            line.show("%s: looking for a counterexample to induction", name);
-            answers.put(name, undecided(name, proof));
+            answer(name, lastAnswer(name, attempts.get(name)));
         }
-        line.clear();
         List<FormulaAnswer> inOrder = new ArrayList<>();
         for (String name : formulas.names()) {
             FormulaAnswer answer = answers.get(name);
@@ -118,6 +107,16 @@ public final class InvariantSearch {
             }
         }
         return inOrder;
+    }
+
+    private void answer(String name, FormulaAnswer answer) {
+        answers.put(name, answer);
+        line.clear();
+        listener.accept(answer);
+    }
+
+    private FormulaRuns runs(String name) {
+        return runs.computeIfAbsent(name, first -> new FormulaRuns(core, name, runCount, line));
     }
 
     private List<String> unanswered() {
@@ -133,43 +132,24 @@ public final class InvariantSearch {
 
     private List<String> evaluable() {
         return unanswered().stream()
-                .filter(name -> !withoutValue.containsKey(name))
+                .filter(name -> runs(name).failing() == null)
                 .toList();
     }
 
     // ----------------------------------------------------------------------------------------------------------
     // refuting
 
-    private void run(int most, Duration time) {
-        Integer given = runs;
-        long end = processorTime() + time.toNanos();
-        while (runsMade < (given == null ? most : Math.min(most, given))
-                && (given != null || processorTime() < end)
-                && !evaluable().isEmpty()) {
-            line.show("%,d random runs", runsMade);
-            boolean isFirst = ++runsMade <= FIRST_RUNS;
-            Set<Place> premises = isFirst ? met : null;
-            RunSearch.Outcome outcome = runsMade % (isFirst ? 2 : ONE_IN) == 1
-                    ? core.randomRun(runsMade, evaluable(), premises)
-                    : core.electionRun(runsMade, evaluable(), premises);
-            extent = extent.max(outcome.extent());
-            outcome.omitted().keySet().forEach(name -> incomplete.put(name, incomplete.getOrDefault(name, 0) + 1));
-            outcome.failing().forEach((name, failing) -> {
-                if (failing.failure().isFalse()) {
-                    answers.put(name, refuted(failing));
-                } else if (failing.failure().isOfInfiniteSet()) {
-                    withoutValue.put(name, failing);
-                } else {
-                    answers.put(name, withoutValue(failing));
-                }
-            });
+    /** A formula that TLC cannot evaluate because of an infinite set, such as Nat, may yet be proved. */
+    private void run(Consumer<FormulaRuns> stage) {
+        for (String name : evaluable()) {
+            stage.accept(runs(name));
+            FailingRun failing = runs(name).failing();
+            if (failing != null && failing.failure().isFalse()) {
+                answer(name, refuted(failing));
+            } else if (failing != null && !failing.failure().isOfInfiniteSet()) {
+                answer(name, withoutValue(failing));
+            }
         }
-    }
-
-    /** Not the time on the clock, so that a busy machine makes as many runs as an idle one. */
-    private static long processorTime() {
-        long time = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
-        return time < 0 ? System.nanoTime() : time;
     }
 
     /** The first line of an answer, which names the spec. */
@@ -189,6 +169,32 @@ public final class InvariantSearch {
                 steps == 0 ? "the initial state of " : "a run of the core, in " + Plurals.of(steps, "steps") + " with ";
         return new FormulaAnswer(
                 ExitCode.FAILED, verdict(run.formula(), "refuted by " + by + servers), details, run.schedule());
+    }
+
+    private void refuteFromInitialState(String name, @Nullable FormulaProof proof) throws IOException {
+        if (proof != null
+                && proof.unsupported(name) == null
+                && !proof.open(name).isEmpty()) {
+            InductionFailure state = counterexample(name, proof).counterexample();
+            if (state != null && state.refutes()) {
+                answer(name, refuted(name, state));
+            }
+        }
+    }
+
+    private Diagnosis.Finding counterexample(String name, FormulaProof proof) throws IOException {
+        Diagnosis.Finding finding = counterexamples.get(new Attempt(name, proof));
+        if (finding == null) {
+            line.show("%s: looking for a counterexample to induction", name);
+            finding = proof.counterexample(name);
+            counterexamples.put(new Attempt(name, proof), finding);
+        }
+        return finding;
+    }
+
+    private FormulaAnswer refuted(String name, InductionFailure state) {
+        String where = state.step() == null ? "the initial state" : "one step from the initial state";
+        return new FormulaAnswer(ExitCode.FAILED, verdict(name, "refuted by TLC, in " + where), state.lines());
     }
 
     private void checkModels() throws IOException, InterruptedException {
@@ -213,7 +219,7 @@ public final class InvariantSearch {
             List<String> rest = new ArrayList<>();
             for (String name : names) {
                 if (FormulaModel.invariant(name).equals(violation.property())) {
-                    answers.put(name, refuted(name, run));
+                    answer(name, refuted(name, run));
                 } else {
                     rest.add(name);
                 }
@@ -221,7 +227,8 @@ public final class InvariantSearch {
             if (!rest.isEmpty() && rest.size() < names.size()) {
                 checkModel(model, rest);
             }
-        } else if (result.outcome() instanceof CheckOutcome.Failure && names.size() > 1) {
+        } else if (!(result.outcome() instanceof CheckOutcome.Ok) && names.size() > 1) {
+            // One formula may have failed, or used up the time of all.
             for (String name : names) {
                 checkModel(model, List.of(name));
             }
@@ -256,72 +263,91 @@ public final class InvariantSearch {
     // -----------------------------------------------------------------------------------------------------------
     // proving
 
-    /** Null if there is nothing to prove, or no way to. */
-    private @Nullable FormulaProof prove() throws IOException, InterruptedException {
-        List<String> names = unanswered();
-        if (names.isEmpty()) {
-            return null;
+    private void proveEachAlone() throws IOException, InterruptedException {
+        if (unanswered().isEmpty()) {
+            return;
         }
         line.show("proving");
         noProof = Prover.missing();
         if (noProof == null && isEdited) {
             noProof = FormulaProof.gapInBase(formulas);
         }
-        if (noProof != null) {
-            return null;
+        if (noProof == null) {
+            for (String name : unanswered()) {
+                attempts.put(name, prove(List.of(name)));
+            }
         }
+    }
+
+    /** The search may lean on a formula that has no proof, even if it need not. So it is repeated without those. */
+    private void proveTogether() throws IOException, InterruptedException {
+        List<String> names =
+                formulas.names().stream().filter(name -> !isWrong(name)).toList();
+        Map<String, FormulaProof> first = new HashMap<>();
+        while (noProof == null && formulas.names().size() > 1 && !Collections.disjoint(names, unanswered())) {
+            FormulaProof proof = prove(names);
+            names.forEach(name -> first.putIfAbsent(name, proof));
+            List<String> rest = names.stream()
+                    .filter(name -> answers.containsKey(name) || onlyAwaitsOthers(name, proof))
+                    .toList();
+            names = rest.equals(names) ? List.of() : rest;
+        }
+        attempts.putAll(first);
+    }
+
+    private static boolean onlyAwaitsOthers(String name, FormulaProof proof) {
+        return proof.unsupported(name) == null
+                && proof.failed(name) == null
+                && proof.open(name).isEmpty();
+    }
+
+    private FormulaProof prove(List<String> names) throws IOException, InterruptedException {
+        line.show("proving %s", names.size() == 1 ? names.get(0) : "the formulas together");
         FormulaProof proof = FormulaProof.of(formulas, names);
         for (String name : names) {
-            if (proof.isProved(name)) {
+            if (proof.isProved(name) && !answers.containsKey(name)) {
                 List<String> uses = proof.uses(name);
                 String how = (proof.isInductive(name) ? "by induction, from " : "from ")
                         + (uses.isEmpty() ? "the definitions alone" : String.join(", ", uses));
                 List<String> details = new ArrayList<>(List.of(how));
-                details.addAll(premisesNeverMet(name));
+                details.addAll(runs(name).premisesNeverMet());
                 String headline = verdict(name, "proved for any number of servers, terms and entries");
-                answers.put(name, new FormulaAnswer(ExitCode.OK, headline, details));
+                answer(name, new FormulaAnswer(ExitCode.OK, headline, details));
             }
         }
         return proof;
     }
 
-    private List<String> premisesNeverMet(String name) {
-        if (runsMade == 0 || withoutValue.containsKey(name)) {
-            return List.of();
-        }
-        String where = " in " + Plurals.of(Math.min(runsMade, FIRST_RUNS), "random runs");
-        return core.premisesBesides(name, met).stream()
-                .map(premise -> "but " + premise + where + ": check that it says what you mean")
-                .toList();
-    }
-
     // -----------------------------------------------------------------------------------------------------------
     // neither
 
-    private FormulaAnswer undecided(String name, @Nullable FormulaProof proof) throws IOException {
-        FailingRun noValue = withoutValue.get(name);
+    private FormulaAnswer lastAnswer(String name, @Nullable FormulaProof proof) throws IOException {
+        FailingRun noValue = runs(name).failing();
         if (noValue != null) {
             return withoutValue(noValue);
         }
-        List<String> details = new ArrayList<>();
-        int complete = runsMade - incomplete.getOrDefault(name, 0);
-        if (complete > 0) {
-            details.add(String.format(
-                    Locale.ROOT,
-                    "It holds after each step of %,d random runs of the core, with up to %d servers, %d terms and %d entries.",
-                    complete,
-                    extent.servers(),
-                    extent.terms(),
-                    extent.entries()));
-            details.addAll(premisesNeverMet(name));
-        }
+        List<String> details = new ArrayList<>(runs(name).summary());
         details.addAll(holds.getOrDefault(name, List.of()));
         String unsupported = proof == null ? null : proof.unsupported(name);
         if (unsupported != null) {
             details.add(0, FormulaAdvice.forProver(unsupported));
             return new FormulaAnswer(ExitCode.USAGE, verdict(name, unsupported), details);
         }
-        details.addAll(proof == null ? List.of("No proof was tried: " + noProof) : whyUnproved(name, proof));
+        Obligation failed = proof == null ? null : proof.failed(name);
+        if (proof == null) {
+            details.add("No proof was tried: " + noProof);
+        } else if (failed != null) {
+            details.add(FormulaAdvice.forObligation(failed));
+        } else if (proof.open(name).isEmpty()) {
+            details.add("It is proved as soon as " + String.join(" and ", proof.awaits(name)) + " is.");
+        } else {
+            Diagnosis.Finding finding = counterexample(name, proof);
+            InductionFailure state = finding.counterexample();
+            if (state != null && state.refutes()) {
+                return refuted(name, state);
+            }
+            details.addAll(whyUnproved(proof.open(name).get(0), finding));
+        }
         return new FormulaAnswer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
     }
 
@@ -335,18 +361,11 @@ public final class InvariantSearch {
                 details);
     }
 
-    private static List<String> whyUnproved(String name, FormulaProof proof) throws IOException {
-        Obligation failed = proof.failed(name);
-        if (failed != null) {
-            return List.of(FormulaAdvice.forObligation(failed));
-        } else if (proof.open(name).isEmpty()) {
-            return List.of("It is proved as soon as " + String.join(" and ", proof.awaits(name)) + " is.");
-        }
+    private static List<String> whyUnproved(String action, Diagnosis.Finding finding) {
         List<String> lines = new ArrayList<>();
-        Diagnosis.Finding finding = proof.counterexample(name);
         InductionFailure state = finding.counterexample();
         if (state == null) {
-            lines.add("It is not shown that " + proof.open(name).get(0) + " preserves it.");
+            lines.add("It is not shown that " + action + " preserves it.");
             lines.addAll(FormulaAdvice.withoutCounterexample(finding));
             lines.add("State a step of your argument as another formula in the same file, before this one.");
             return lines;

@@ -3,6 +3,7 @@ package dev.checkedraft.report.invariant;
 import dev.checkedraft.invariant.FormulaMonitor;
 import dev.checkedraft.invariant.FormulaMonitor.Watch;
 import dev.checkedraft.invariant.RunSearch;
+import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.report.ErrorText;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.TraceReport;
@@ -10,8 +11,9 @@ import dev.checkedraft.report.TraceReport.Kind;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.text.Plurals;
 import dev.checkedraft.trace.TraceEvent;
-import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.trace.TraceLocation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,6 +25,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Checks a user's formulas on what a trace reports, and adds the result to the report on that trace. */
 public final class TraceFormulas {
@@ -34,30 +38,43 @@ public final class TraceFormulas {
     /**
      * The result for one formula.
      *
-     * @param line the line of the trace after which it fails; 0 if it does not
+     * @param where the line after which it fails; null if it does not
      * @param lines the result in words; the first says it all
      */
-    private record Result(String name, int exit, long line, List<String> lines) {}
+    private record Result(String name, int exit, @Nullable TraceLocation where, List<String> lines) {
+        Result with(String line) {
+            return new Result(
+                    name,
+                    exit,
+                    where,
+                    Stream.concat(lines.stream(), Stream.of(line)).toList());
+        }
+    }
 
     private record Loaded(Formulas formulas, RunSearch evaluator) {}
 
+    private static final String ONE_ORDER =
+            "checked in one possible order of the merged events, which may not be the real one";
+
     private final Parser parser;
+    private final ValidatorOptions options;
     private final Map<Boolean, Loaded> loaded = new HashMap<>();
 
-    public TraceFormulas(Parser parser) {
+    public TraceFormulas(Parser parser, ValidatorOptions options) {
+        this.options = options;
         this.parser = parser;
     }
 
     /**
-     * The report on a trace file, which is read again. It is no better than before, and as bad as the worst formula.
+     * The report on the files of one run, which are read again. It is no better than before, and as bad as the worst formula.
      *
      * @throws IllegalArgumentException if the formulas are wrong
      */
-    public TraceReport addTo(TraceReport report) throws IOException {
+    public TraceReport addTo(TraceReport report, List<String> files) throws IOException {
         if (report.kind() == Kind.UNREADABLE) {
             return report;
         }
-        List<Result> results = check(report.name());
+        List<Result> results = check(files);
         Result worst = results.stream()
                 .reduce((a, b) -> ExitCode.worse(a.exit, b.exit) == a.exit ? a : b)
                 .orElseThrow();
@@ -73,7 +90,7 @@ public final class TraceFormulas {
             fields.putAll(report.fields());
         } else {
             kind = exit == ExitCode.FAILED ? Kind.UNSAFE : exit == ExitCode.USAGE ? Kind.UNREADABLE : Kind.UNDECIDED;
-            line = report.name() + (worst.line > 0 ? ":" + worst.line : "") + ": "
+            line = (worst.where == null ? report.name() : worst.where.toString()) + ": "
                     + (kind == Kind.UNDECIDED ? "undecided: " : "") + worst.lines.get(0);
             explanation = line;
             verbose = line;
@@ -101,8 +118,9 @@ public final class TraceFormulas {
     /** The keys that other reports of this kind have. */
     private static Map<String, Object> fields(Kind kind, Result result, String line) {
         Map<String, Object> fields = new LinkedHashMap<>();
-        if (kind == Kind.UNSAFE) {
-            fields.put("line", result.line);
+        TraceLocation where = result.where;
+        if (kind == Kind.UNSAFE && where != null) {
+            fields.put("line", where.line());
             fields.put("property", result.name);
             fields.put("what", result.lines.get(1).strip());
         } else {
@@ -111,24 +129,25 @@ public final class TraceFormulas {
         return fields;
     }
 
-    private List<Result> check(String file) throws IOException {
-        if (!Files.isRegularFile(Path.of(file))) {
-            return List.of(notChecked(file + " can be read only once: use a file"));
+    private List<Result> check(List<String> files) throws IOException {
+        for (String file : files) {
+            if (!Files.isRegularFile(Path.of(file))) {
+                return List.of(notChecked(file + " can be read only once: use a file"));
+            }
         }
-        TraceReader opened;
+        OrderedEvents opened;
         try {
-            opened = TraceReader.open(Path.of(file));
+            opened = OrderedEvents.open(files, options);
         } catch (IOException e) {
             return List.of(notChecked("it needs a trace with the states of the servers"));
         }
-        try (TraceReader reader = opened) {
-            Loaded spec = load(reader.header().membership() != null);
-            return check(reader, spec);
+        try (OrderedEvents events = opened) {
+            return check(events, load(events.header().membership() != null));
         }
     }
 
     private static Result notChecked(String why) {
-        return new Result("all", ExitCode.UNDECIDED, 0, List.of("the invariant was not checked: " + why));
+        return new Result("all", ExitCode.UNDECIDED, null, List.of("the invariant was not checked: " + why));
     }
 
     private Loaded load(boolean isOfMembers) throws IOException {
@@ -141,27 +160,29 @@ public final class TraceFormulas {
         return known;
     }
 
-    private static List<Result> check(TraceReader reader, Loaded spec) {
+    private static List<Result> check(OrderedEvents events, Loaded spec) {
         Set<Place> met = new HashSet<>();
         FormulaMonitor monitor;
         try {
-            monitor = spec.evaluator.monitor(spec.formulas.names(), reader.header(), met);
+            monitor = spec.evaluator.monitor(spec.formulas.names(), events.header(), met);
         } catch (IllegalArgumentException e) {
-            return List.of(new Result("all", ExitCode.USAGE, 0, List.of(ErrorText.message(e))));
+            return List.of(new Result("all", ExitCode.USAGE, null, List.of(ErrorText.message(e))));
         }
         Map<String, Result> failed = new LinkedHashMap<>();
-        noteFailures(monitor, spec.formulas, 1, "in the first state", failed);
+        noteFailures(monitor, spec.formulas, events, "in the first state", failed);
         List<Result> results = new ArrayList<>();
         long states = 1;
+        boolean isCutShort = false;
         try {
-            for (TraceEvent event = reader.next();
+            for (TraceEvent event = events.next();
                     event != null && failed.size() < monitor.watches().size();
-                    event = reader.next()) {
+                    event = events.next()) {
                 monitor.accept(event);
                 states++;
                 String after = "after " + event.action().label() + " of " + event.node();
-                noteFailures(monitor, spec.formulas, reader.line(), after, failed);
+                noteFailures(monitor, spec.formulas, events, after, failed);
             }
+            isCutShort = failed.size() < monitor.watches().size() && events.hasUnorderedRest();
         } catch (IOException e) {
             // The validation has ended before this line.
             results.add(notChecked("the rest cannot be read: " + ErrorText.message(e)));
@@ -169,19 +190,23 @@ public final class TraceFormulas {
         for (Watch watch : monitor.watches()) {
             List<String> remarks = new ArrayList<>(spec.evaluator.premisesBesides(watch.name(), met));
             monitor.absentValues().forEach(value -> remarks.add("no entry had the value \"" + value + "\""));
-            results.add(failed.getOrDefault(watch.name(), held(watch, states, spec, remarks)));
+            Result result = failed.getOrDefault(
+                    watch.name(), isCutShort ? cutShort(watch, states - 1) : held(watch, states, spec, remarks));
+            results.add(events.isMerged() ? result.with("  " + ONE_ORDER) : result);
         }
         for (String name : spec.formulas.helpers()) {
-            results.add(new Result(name, ExitCode.OK, 0, List.of(name + " is not checked, since it is a helper")));
+            results.add(new Result(name, ExitCode.OK, null, List.of(name + " is not checked, since it is a helper")));
         }
         return results;
     }
 
     private static void noteFailures(
-            FormulaMonitor monitor, Formulas formulas, long line, String when, Map<String, Result> failed) {
+            FormulaMonitor monitor, Formulas formulas, OrderedEvents events, String when, Map<String, Result> failed) {
         for (Watch watch : monitor.watches()) {
             FailingPart failure = watch.failure();
             if (failure != null && !failed.containsKey(watch.name())) {
+                TraceLocation where = events.where();
+                String line = where.line() + (events.isMerged() ? " of " + where.file() : "");
                 List<String> lines = new ArrayList<>();
                 lines.add(
                         failure.isFalse()
@@ -191,13 +216,20 @@ public final class TraceFormulas {
                                         + FormulaAdvice.forTlc(failure));
                 failure.lines().forEach(text -> lines.add("  " + text));
                 int exit = failure.isFalse() ? ExitCode.FAILED : ExitCode.USAGE;
-                failed.put(watch.name(), new Result(watch.name(), exit, line, lines));
+                failed.put(watch.name(), new Result(watch.name(), exit, where, lines));
             }
         }
     }
 
     private static String readAs(Formulas formulas) {
         return " (a formula of " + formulas.spec() + ".tla)";
+    }
+
+    private static Result cutShort(Watch watch, long events) {
+        String text = watch.name() + " was not checked after the first " + Plurals.of(events, "events")
+                + ", since no order of the rest was found";
+        String omitted = watch.unchecked() == 0 ? "" : ", nor after all of these: " + watch.omitted();
+        return new Result(watch.name(), ExitCode.UNDECIDED, null, List.of(text + omitted));
     }
 
     private static Result held(Watch watch, long states, Loaded spec, List<String> remarks) {
@@ -207,7 +239,7 @@ public final class TraceFormulas {
                     + (isOfSteps ? " holds of every event" : " holds after every event")
                     + readAs(spec.formulas)));
             remarks.forEach(remark -> lines.add("  but " + remark));
-            return new Result(watch.name(), ExitCode.OK, 0, lines);
+            return new Result(watch.name(), ExitCode.OK, null, lines);
         }
         String text = String.format(
                 Locale.ROOT,
@@ -218,6 +250,6 @@ public final class TraceFormulas {
                 isOfSteps ? "steps" : "states",
                 readAs(spec.formulas),
                 watch.omitted());
-        return new Result(watch.name(), ExitCode.UNDECIDED, 0, List.of(text));
+        return new Result(watch.name(), ExitCode.UNDECIDED, null, List.of(text));
     }
 }

@@ -6,6 +6,7 @@ import dev.checkedraft.core.Voters;
 import dev.checkedraft.spec.evaluation.State;
 import dev.checkedraft.spec.invariant.Literal;
 import dev.checkedraft.spec.result.TlaValue;
+import dev.checkedraft.trace.LogSize;
 import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.StateField;
 import dev.checkedraft.trace.TraceAction;
@@ -54,7 +55,7 @@ final class ReportedVariables {
     private final Map<String, Map<String, String>> unknown = new HashMap<>();
 
     private final Map<String, Map<String, TlaValue>> matchIndex = new HashMap<>();
-    private final Map<String, Long> logLengths = new HashMap<>();
+    private final Map<String, List<Long>> logTerms = new HashMap<>();
     private final Set<String> changed = new HashSet<>();
     private int messages;
 
@@ -118,7 +119,10 @@ final class ReportedVariables {
     Set<String> apply(TraceEvent event) {
         changed.clear();
         String server = event.node();
-        event.state().forEach((name, value) -> report(server, name, value));
+        boolean isRestart = event.action() == TraceAction.RESTART;
+        event.state()
+                .forEach((name, value) -> report(
+                        server, name, value instanceof LogSize size ? asChange(server, size, isRestart) : value));
         boolean changesNothing =
                 event.action().isRead() || event.action().isSend() || event.action() == TraceAction.HANDLE_REJOIN;
         for (String field : wanted) {
@@ -169,12 +173,23 @@ final class ReportedVariables {
         }
     }
 
+    /** A size shows the entries if there are none, or if a restart has kept a prefix of the reported ones. */
+    private Object asChange(String server, LogSize size, boolean isRestart) {
+        List<Long> terms = logTerms.getOrDefault(server, List.of());
+        boolean isPrefix = size.length() == 0
+                || (isRestart
+                        && size.length() <= terms.size()
+                        && terms.get((int) size.length() - 1) == size.lastTerm());
+        return isPrefix ? new LogChange(size.length() + 1, List.of()) : size;
+    }
+
     private void reportLog(String server, Object value) {
         if (!(value instanceof LogChange change)) {
             forget("log", server, "the trace reports only the length of a log, not its entries");
             return;
         }
-        boolean continues = change.from() <= logLengths.getOrDefault(server, 0L) + 1
+        List<Long> terms = logTerms.computeIfAbsent(server, first -> new ArrayList<>());
+        boolean continues = change.from() <= terms.size() + 1L
                 && !unknown.getOrDefault("log", Map.of()).containsKey(server);
         if (header.witnesses().contains(server) || (change.from() > 1 && !continues)) {
             forget("log", server, "the trace does not report all entries of a log");
@@ -182,7 +197,8 @@ final class ReportedVariables {
         }
         List<TlaValue> entries = change.entries().stream().map(this::entry).toList();
         state.splice("log", Literal.server(server), (int) change.from() - 1, entries);
-        logLengths.put(server, change.from() - 1 + entries.size());
+        terms.subList((int) change.from() - 1, terms.size()).clear();
+        change.entries().forEach(entry -> terms.add(entry.term()));
         remember("log", server);
     }
 

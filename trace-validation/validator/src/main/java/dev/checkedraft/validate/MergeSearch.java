@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -65,6 +66,9 @@ final class MergeSearch {
 
     /** The number of events replayed before those. */
     private long replayedBefore;
+
+    /** Receives the trace of each event that leaves {@link #recent}, and so can no longer be undone. */
+    private IntConsumer settled = trace -> {};
 
     private final ArrayDeque<Alternative> alternatives = new ArrayDeque<>();
 
@@ -216,6 +220,15 @@ final class MergeSearch {
         read++;
     }
 
+    void onSettled(IntConsumer listener) {
+        settled = listener;
+    }
+
+    /** The trace of each replayed event that is not settled yet, in order. */
+    IntStream unsettled() {
+        return recent.stream().mapToInt(ReplayedEvent::trace);
+    }
+
     int waiting(int trace) {
         return waiting.get(trace).size();
     }
@@ -358,6 +371,7 @@ final class MergeSearch {
             ReplayedEvent first = recent.removeFirst();
             addReportedFields(first, reported);
             recentBytes -= MemoryEstimates.of(first.event.values().event);
+            settled.accept(first.trace);
             replayedBefore++;
         }
         Alternative oldest = alternatives.peekFirst();

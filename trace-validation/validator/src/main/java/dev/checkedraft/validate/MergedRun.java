@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 
 /** Validates one run from several traces. It reads each trace only as far as the {@link Merger} needs it. */
 public final class MergedRun {
@@ -24,6 +25,19 @@ public final class MergedRun {
         }
         this.traces = traces;
         merger = new Merger(TraceValidator.open(traces.get(0), options), traces.size());
+    }
+
+    /**
+     * Finds an order in which the spec explains the events, and returns the number of each event's trace. Unless the run is
+     * accepted, the order may lack the last events of each trace.
+     */
+    public static IntStream order(List<TraceReader> traces, ValidatorOptions options) throws IOException {
+        MergedRun run = new MergedRun(traces, options);
+        IntStream.Builder order = IntStream.builder();
+        run.merger.search().onSettled(order);
+        run.goOn();
+        run.merger.search().unsettled().forEachOrdered(order);
+        return order.build();
     }
 
     /** Validates up to the end of the traces or the first event that decides the verdict. */

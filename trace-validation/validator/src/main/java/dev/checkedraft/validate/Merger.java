@@ -108,6 +108,10 @@ public final class Merger {
         return run.verdict();
     }
 
+    MergeSearch search() {
+        return search;
+    }
+
     /** See {@link MergeSearch#resume}. */
     boolean resume() {
         validator.forgetRules();

@@ -1,0 +1,115 @@
+package dev.checkedraft.report.invariant;
+
+import dev.checkedraft.invariant.RunSearch;
+import dev.checkedraft.invariant.RunSearch.Extent;
+import dev.checkedraft.invariant.RunSearch.FailingRun;
+import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.text.Plurals;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** The random runs for one formula. Each formula has its own budget, so that a slow one does not starve the others. */
+final class FormulaRuns {
+    /** The runs before the proof. They refute most false formulas, on which the prover would spend longer. */
+    private static final int FIRST_RUNS = 200;
+
+    /** After the first runs, one in so many has all faults. The others go through more terms, and refute more. */
+    private static final int ONE_IN = 8;
+
+    /** The CPU time for the first and the remaining runs, unless their number is given. */
+    private static final Duration FIRST_TIME = Duration.ofSeconds(3);
+
+    private static final Duration REMAINING_TIME = Duration.ofSeconds(27);
+
+    private final RunSearch core;
+    private final String name;
+    private final @Nullable Integer given;
+    private final ProgressLine line;
+
+    /** The premises that the first runs have met. */
+    private final Set<Place> met = new HashSet<>();
+
+    private int made = 0;
+
+    /** The runs that omit what the formula reads in some state. */
+    private int incomplete = 0;
+
+    private Extent extent = Extent.NONE;
+    private @Nullable FailingRun failing = null;
+
+    /** @param given the number of runs; null for as many as there is time for */
+    FormulaRuns(RunSearch core, String name, @Nullable Integer given, ProgressLine line) {
+        this.core = core;
+        this.name = name;
+        this.given = given;
+        this.line = line;
+    }
+
+    void runFirst() {
+        run(FIRST_RUNS, FIRST_TIME);
+    }
+
+    void runRemaining() {
+        run(Integer.MAX_VALUE, REMAINING_TIME);
+    }
+
+    /** The run after which the formula is false or has no value; null if there is none. */
+    @Nullable
+    FailingRun failing() {
+        return failing;
+    }
+
+    private void run(int most, Duration time) {
+        long end = cpuTime() + time.toNanos();
+        while (failing == null && made < most && (given == null ? cpuTime() < end : made < given)) {
+            line.show("%s: %,d random runs", name, made);
+            boolean isFirst = ++made <= FIRST_RUNS;
+            Set<Place> premises = isFirst ? met : null;
+            RunSearch.Outcome outcome = made % (isFirst ? 2 : ONE_IN) == 1
+                    ? core.randomRun(made, List.of(name), premises)
+                    : core.electionRun(made, List.of(name), premises);
+            extent = extent.max(outcome.extent());
+            incomplete += outcome.omitted().size();
+            failing = outcome.failing().get(name);
+        }
+    }
+
+    /** Not the time on the clock, so that a busy machine makes as many runs as an idle one. */
+    private static long cpuTime() {
+        long time = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        return time < 0 ? System.nanoTime() : time;
+    }
+
+    /** Says how far the formula was found to hold. */
+    List<String> summary() {
+        List<String> lines = new ArrayList<>();
+        if (made > incomplete) {
+            lines.add(String.format(
+                    Locale.ROOT,
+                    "It holds after each step of %,d random runs of the core, with up to %d servers, %d terms and %d entries.",
+                    made - incomplete,
+                    extent.servers(),
+                    extent.terms(),
+                    extent.entries()));
+            lines.addAll(premisesNeverMet());
+        }
+        return lines;
+    }
+
+    List<String> premisesNeverMet() {
+        if (made == 0 || failing != null) {
+            return List.of();
+        }
+        String where = " in " + Plurals.of(Math.min(made, FIRST_RUNS), "random runs");
+        return core.premisesBesides(name, met).stream()
+                .map(premise -> "but " + premise + where + ": check that it says what you mean")
+                .toList();
+    }
+}

@@ -1,0 +1,93 @@
+package dev.checkedraft.report.invariant;
+
+import dev.checkedraft.replay.ValidatorOptions;
+import dev.checkedraft.trace.TraceEvent;
+import dev.checkedraft.trace.TraceHeader;
+import dev.checkedraft.trace.TraceLocation;
+import dev.checkedraft.trace.TraceReader;
+import dev.checkedraft.validate.MergedRun;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.PrimitiveIterator;
+import java.util.stream.IntStream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Reads the events of one run: those of a single file, or those of several in the order that merging finds. */
+final class OrderedEvents implements Closeable {
+    private final List<TraceReader> readers = new ArrayList<>();
+
+    /** For each event, the number of its file. */
+    private final PrimitiveIterator.OfInt order;
+
+    private int current = 0;
+
+    private OrderedEvents(IntStream order) {
+        this.order = order.iterator();
+    }
+
+    static OrderedEvents open(List<String> files, ValidatorOptions options) throws IOException {
+        if (files.size() == 1) {
+            return open(files, IntStream.generate(() -> 0));
+        }
+        try (OrderedEvents unordered = open(files, IntStream.empty())) {
+            return open(files, MergedRun.order(unordered.readers, options));
+        }
+    }
+
+    private static OrderedEvents open(List<String> files, IntStream order) throws IOException {
+        OrderedEvents events = new OrderedEvents(order);
+        try {
+            for (String file : files) {
+                events.readers.add(TraceReader.open(Path.of(file)));
+            }
+        } catch (IOException e) {
+            events.close();
+            throw e;
+        }
+        return events;
+    }
+
+    TraceHeader header() {
+        return readers.get(0).header();
+    }
+
+    boolean isMerged() {
+        return readers.size() > 1;
+    }
+
+    /** Null after the last event that has a place in the order. */
+    @Nullable
+    TraceEvent next() throws IOException {
+        if (!order.hasNext()) {
+            return null;
+        }
+        current = order.nextInt();
+        return readers.get(current).next();
+    }
+
+    /** The line that was read last. */
+    TraceLocation where() {
+        return new TraceLocation(
+                readers.get(current).name(), readers.get(current).line());
+    }
+
+    /** Whether a file has events that merging could not place. Call it after the last {@link #next}. */
+    boolean hasUnorderedRest() throws IOException {
+        for (TraceReader reader : readers) {
+            if (isMerged() && reader.next() != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (TraceReader reader : readers) {
+            reader.close();
+        }
+    }
+}
