@@ -94,6 +94,12 @@
           <scope>test</scope>
         </dependency>
         <dependency>
+          <!-- Runs the server's tests, to record their inputs for lockstep. -->
+          <groupId>org.junit.platform</groupId>
+          <artifactId>junit-platform-launcher</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>com.networknt</groupId>
           <artifactId>json-schema-validator</artifactId>
           <scope>test</scope>

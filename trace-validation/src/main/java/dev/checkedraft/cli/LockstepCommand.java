@@ -42,14 +42,14 @@ import picocli.CommandLine.Parameters;
         mixinStandardHelpOptions = true)
 final class LockstepCommand implements Callable<Integer> {
     private static final Duration SHORTENING = Duration.ofSeconds(15);
-    private static final long DEFAULT_INPUTS = 1_000_000;
     private static final double DEFAULT_DEADLINE = 5;
     private static final int DEFAULT_RUNS = 50;
 
     @Option(
             names = "--inputs",
             paramLabel = "N",
-            description = "the number of inputs for a port with all features; default: " + DEFAULT_INPUTS)
+            description =
+                    "the number of random inputs for a port with all features; default: " + Lockstep.DEFAULT_INPUTS)
     private @Nullable Long inputs;
 
     @Option(names = "--seed", paramLabel = "S", description = "the random seed; default: ${DEFAULT-VALUE}")
@@ -91,7 +91,9 @@ final class LockstepCommand implements Callable<Integer> {
         Duration patience = Duration.ofMillis((long) (deadline * 1_000));
         try (ServerPort port = new ServerPort(() -> PortProcess.start(command), patience)) {
             Set<Feature> features = port.features();
-            return given != null ? replay(port, given) : mixed ? runMixed(port, features) : compare(port, features);
+            return given != null
+                    ? replay(port, given, features)
+                    : mixed ? runMixed(port, features) : compare(port, features);
         } catch (ServerPort.Failed e) {
             print(e.lines());
             return exitCode(e);
@@ -114,7 +116,7 @@ final class LockstepCommand implements Callable<Integer> {
         long agreed = 0;
         for (Feature feature : features) {
             Lockstep.Result result =
-                    Lockstep.check(port, feature, features, inputs == null ? DEFAULT_INPUTS : inputs, seed);
+                    Lockstep.check(port, feature, features, inputs == null ? Lockstep.DEFAULT_INPUTS : inputs, seed);
             PortDifference difference = result.difference();
             System.out.printf(
                     "%-12s%s%s%n",
@@ -144,6 +146,7 @@ final class LockstepCommand implements Callable<Integer> {
         long end = System.nanoTime() + SHORTENING.toNanos();
         PortDifference shortest = first.shortened(port, features, () -> System.nanoTime() - end > 0);
         print(DifferenceText.of(shortest));
+        print(DifferenceText.consequences(shortest, port, features));
         port.close();
         if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.life()) == null) {
             System.out.println("A new process answers these inputs correctly. So the port keeps something from an"
@@ -155,13 +158,14 @@ final class LockstepCommand implements Callable<Integer> {
         return exitCode(shortest.failure());
     }
 
-    private static int replay(ServerPort port, Life life) {
+    private static int replay(ServerPort port, Life life, Set<Feature> features) {
         PortDifference difference = PortDifference.find(port, life);
         if (difference == null) {
             System.out.println("The port agrees with the Java server on " + Plurals.of(life.size(), "inputs") + ".");
             return ExitCode.OK;
         }
         print(DifferenceText.of(difference));
+        print(DifferenceText.consequences(difference, port, features));
         return exitCode(difference.failure());
     }
 

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Lives as text, in vectors and in the file of a difference. Each line is {@code input => answer}. */
+/**
+ * Lives as text, in vectors and in the file of a difference. Each line is {@code input => answer},
+ * or is blank. A {@code #} begins a comment.
+ */
 public final class LifeFile {
     private static final String ARROW = " => ";
     private static final int MOST_BYTES = 1 << 26;
@@ -24,31 +27,36 @@ public final class LifeFile {
         return text.toString();
     }
 
-    /** The input of each line. */
+    /** The input of each line; empty for a line without one. */
     static List<String> inputs(Path file) throws IOException {
         return TextInput.read(file, MOST_BYTES)
                 .lines()
                 .map(line -> line.contains(ARROW) ? line.substring(0, line.indexOf(ARROW)) : line)
+                .map(line -> (line.contains("#") ? line.substring(0, line.indexOf('#')) : line).strip())
                 .toList();
     }
 
     /**
      * Reads the inputs of a file, and lets this version of the Java server answer them. So a line needs no answer.
      *
-     * @throws IllegalArgumentException if the file is empty, or if the Java server has no answer to a line
+     * @throws IllegalArgumentException if the file has no input, or if the Java server has no answer to a line
      */
     public static Life read(Path file) throws IOException {
-        List<String> inputs = inputs(file);
+        List<String> lines = inputs(file);
+        List<String> inputs = lines.stream().filter(line -> !line.isEmpty()).toList();
         if (inputs.isEmpty()) {
-            throw new IllegalArgumentException(file + " is empty: expected an input on each line");
+            throw new IllegalArgumentException(file + " has no inputs: expected one on each line");
         }
         JavaServer java = new JavaServer();
         List<String> answers = new ArrayList<>();
-        for (String input : inputs) {
+        for (int k = 0; k < lines.size(); k++) {
+            if (lines.get(k).isEmpty()) {
+                continue;
+            }
             try {
-                answers.add(Line.withoutComment(java.answer(input)));
+                answers.add(Line.withoutComment(java.answer(lines.get(k))));
             } catch (RuntimeException e) {
-                throw new IllegalArgumentException(file + ":" + (answers.size() + 1) + ": " + e.getMessage(), e);
+                throw new IllegalArgumentException(file + ":" + (k + 1) + ": " + e.getMessage(), e);
             }
         }
         return new Life(inputs, answers);

@@ -1,13 +1,18 @@
 package dev.checkedraft.lockstep;
 
 import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.scenario.DirectedLives;
 import dev.checkedraft.lockstep.scenario.Life;
 import dev.checkedraft.lockstep.scenario.Scenarios;
+import java.util.List;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Compares one feature of a port with the Java server. */
 public final class Lockstep {
+    /** The number of random inputs for a port with all features, unless the user gives one. */
+    public static final long DEFAULT_INPUTS = 1_000_000;
+
     /**
      * How a feature has fared.
      *
@@ -19,21 +24,29 @@ public final class Lockstep {
     private Lockstep() {}
 
     /**
-     * Gives the port lives that need this feature and earlier ones, until they have the feature's share of all inputs.
+     * Gives the port lives that need this feature and earlier ones: all directed lives, and then random ones until these
+     * have the feature's share of all inputs.
      *
      * @param features all that the port has
      */
     public static Result check(ServerPort port, Feature feature, Set<Feature> features, long allInputs, long seed) {
         Scenarios scenarios = new Scenarios(feature, feature.withEarlier(features), seed);
-        long inputs = 0;
-        while (inputs * 100 < allInputs * Scenarios.share(feature)) {
-            for (Life life : scenarios.next()) {
-                PortDifference difference = PortDifference.find(port, life);
-                if (difference != null) {
-                    return new Result(inputs, difference);
-                }
-                inputs += life.size();
+        Result result = compare(port, DirectedLives.of(feature, features), 0);
+        long directed = result.inputs;
+        while (result.difference == null && (result.inputs - directed) * 100 < allInputs * Scenarios.share(feature)) {
+            result = compare(port, scenarios.next(), result.inputs);
+        }
+        return result;
+    }
+
+    private static Result compare(ServerPort port, List<Life> lives, long inputsBefore) {
+        long inputs = inputsBefore;
+        for (Life life : lives) {
+            PortDifference difference = PortDifference.find(port, life);
+            if (difference != null) {
+                return new Result(inputs, difference);
             }
+            inputs += life.size();
         }
         return new Result(inputs, null);
     }

@@ -82,7 +82,7 @@ public record PortDifference(Life life, String answer, ServerPort.@Nullable Fail
         List<PortDifference> found = new ArrayList<>(List.of(this));
         if (!breaksProtocol()) {
             Shortening.shorten(life.inputs(), isOver, fewer -> {
-                PortDifference other = find(port, Life.of(fewer, features));
+                PortDifference other = find(port, Life.validPrefix(fewer, features));
                 if (other == null || !isLike(other)) {
                     return null;
                 }

@@ -53,7 +53,7 @@ class ServerVectorsTest {
         List<String> inputs = LifeFile.inputs(file(feature));
         Set<Feature> features = feature.withEarlier(EnumSet.allOf(Feature.class));
         return VectorChoice.independentParts(new Life(inputs, inputs)).stream()
-                .map(part -> Life.of(part.inputs(), features))
+                .map(part -> Life.validPrefix(part.inputs(), features))
                 .toList();
     }
 

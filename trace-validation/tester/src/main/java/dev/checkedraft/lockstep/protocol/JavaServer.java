@@ -42,6 +42,11 @@ public final class JavaServer {
         return Line.COMMENT + String.valueOf(e.getMessage()).replaceAll("[^ -~]", "?");
     }
 
+    /** False before the first start, after a refused one, and once the server is broken. */
+    public boolean isRunning() {
+        return server != null;
+    }
+
     public boolean leads() {
         return server != null && server.status().role() == Status.Role.LEADER;
     }

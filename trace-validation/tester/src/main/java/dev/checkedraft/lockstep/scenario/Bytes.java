@@ -63,7 +63,7 @@ final class Bytes {
         written.addAll(life.all("record"));
         written.addAll(life.all("save"));
         List<String> inputs = new ArrayList<>();
-        Disk disk = new Disk();
+        Disk disk = new Disk(dice);
         for (String record : written) {
             disk.write(record, false);
             List<String> records = disk.records();

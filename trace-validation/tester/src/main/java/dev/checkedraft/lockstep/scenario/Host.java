@@ -34,7 +34,7 @@ final class Host {
     private final boolean isMachineDurable;
     private final double clockRate;
     private final Map<String, ChecksumMachine> snapshots = new HashMap<>();
-    private Disk disk = new Disk();
+    private Disk disk;
     private ChecksumMachine machine = ChecksumMachine.EMPTY;
     private boolean isOpened;
     private int starts = 0;
@@ -67,6 +67,7 @@ final class Host {
         this.servers = servers;
         this.network = network;
         this.clients = clients;
+        disk = new Disk(dice);
         isMachineDurable = dice.oneIn(2);
         clockRate = setup.stepNanos == 1 ? 1 : dice.oneOf(0.96, 1.0, 1.04);
         isOpened = !setup.has(Feature.START) || dice.oneIn(4) || setup.backupIndex > 0;
@@ -146,7 +147,7 @@ final class Host {
     /** Crashes, and loses all that was durable. The next start rejoins. */
     void loseDisk() {
         crash();
-        disk = new Disk();
+        disk = new Disk(dice);
         snapshots.clear();
         machine = ChecksumMachine.EMPTY;
         isOpened = true;

@@ -9,6 +9,7 @@ import dev.checkedraft.lockstep.protocol.Words;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Inputs, and the Java server's answers without their comments. Mostly they are those of one server from its start to its
@@ -18,8 +19,24 @@ public record Life(List<String> inputs, List<String> answers) {
     /** A longer input might not fit into a pipe, so that writing it to a port that hangs would hang, too. */
     private static final int LONGEST_INPUT = 60_000;
 
+    /**
+     * Lets the Java server answer the inputs of a scenario. The life ends early only by design: where elections lead to
+     * replication that the port lacks, or after a slip has stopped the server.
+     *
+     * @throws Violation if the Java server throws at an input, although the scenario has no slips
+     */
+    static Life of(List<String> inputs, Set<Feature> features) {
+        return answered(inputs, features, why -> {
+            throw new Violation("the Java server fails in a scenario: " + why);
+        });
+    }
+
     /** Lets the Java server answer any inputs, up to the first that needs another feature or has no defined answer. */
-    public static Life of(List<String> inputs, Set<Feature> features) {
+    public static Life validPrefix(List<String> inputs, Set<Feature> features) {
+        return answered(inputs, features, why -> {});
+    }
+
+    private static Life answered(List<String> inputs, Set<Feature> features, Consumer<String> onFailure) {
         JavaServer java = new JavaServer();
         Life life = empty();
         boolean onlyElects = !features.contains(Feature.REPLICATION);
@@ -31,10 +48,14 @@ public record Life(List<String> inputs, List<String> answers) {
             try {
                 answer = java.answer(input);
             } catch (BadLineException e) {
-                break; // No server runs any more.
+                if (java.isRunning() || !features.contains(Feature.SLIPS)) {
+                    onFailure.accept(String.valueOf(e.getMessage()));
+                }
+                break;
             }
             boolean isRefusedByServer = !answer.startsWith(Line.OK) && !Bytes.isCall(input);
             if (isRefusedByServer && !features.contains(Feature.SLIPS)) {
+                onFailure.accept(input + " => " + answer);
                 break;
             }
             life.add(input, answer);

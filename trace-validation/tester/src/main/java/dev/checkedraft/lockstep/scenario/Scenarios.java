@@ -11,6 +11,7 @@ import java.util.function.Function;
 /** Makes the lives that check one feature, without end. The same seed gives the same lives. */
 public final class Scenarios {
     private static final int RIVALRIES_PER_RUN = 6;
+    private static final int VARIATIONS_PER_RUN = 40;
 
     private final Feature focus;
     private final Set<Feature> features;
@@ -37,13 +38,13 @@ public final class Scenarios {
         };
     }
 
-    /** The lives from one run of a cluster of Java servers. */
+    /** The next few lives, mostly from one run of a cluster of Java servers. */
     public List<Life> next() {
         List<Life> lives = switch (focus) {
             case CODEC -> decoding(runWithRareKinds());
             case ELECTIONS -> electing();
             case STORAGE -> storing(runWithRareKinds());
-            case SLIPS -> withSlips(run(features, anyFeature()));
+            case SLIPS -> dice.oneIn(2) ? withSlips(run(features, anyFeature())) : variations();
             case START -> starting(run(features, dice.oneOf(Feature.REPLICATION, Feature.SNAPSHOTS, anyFeature())));
             default -> run(features, focus);
         };
@@ -65,6 +66,17 @@ public final class Scenarios {
             lives.add(Life.of(Rivals.play(dice), features));
         }
         return lives;
+    }
+
+    private List<Life> variations() {
+        List<Life> directed = features.stream()
+                .flatMap(feature -> DirectedLives.of(feature, features).stream())
+                .filter(life -> life.size() > 1)
+                .toList();
+        return dice.shuffled(directed).stream()
+                .limit(VARIATIONS_PER_RUN)
+                .map(life -> Variations.of(dice, life.inputs()))
+                .toList();
     }
 
     private List<Life> decoding(List<Life> lives) {

@@ -53,6 +53,7 @@ final class Slips {
     private final List<String> inputs = new ArrayList<>();
     private final List<String> servers = new ArrayList<>(List.of(ScenarioSetup.ABSENT));
     private final List<String> packets = new ArrayList<>();
+    private boolean isOpened = true;
     private long applied = 0;
     private long clock = 0;
 
@@ -90,6 +91,7 @@ final class Slips {
 
     /** In half of the cases it first tries a start that is wrong in one place, which may succeed. */
     private void begin(Line input) {
+        isOpened = !input.head().equals("start");
         servers.add(input.argument(0));
         servers.addAll(Words.items(input.argument(1)));
         clock = Words.number(input.fields().getOrDefault("clock", "0"));
@@ -146,7 +148,9 @@ final class Slips {
             case 2 -> inputs.add("transferLeadership " + server());
             case 3 -> inputs.add("setLearners " + someServers());
             case 4 -> inputs.add(dice.oneOf("compact ", "offerSnapshot ") + index + " " + snapshot);
-            case 5 -> inputs.add(dice.oneOf("campaign", "takeOutput", "saved", "compact " + index));
+            case 5 ->
+                inputs.add(dice.oneOf(
+                        "campaign", "takeOutput", "saved", "compact " + index + (isOpened ? "" : " " + snapshot)));
             case 6 -> inputs.add("receive " + Damage.any(dice, packet));
             case 7 -> inputs.add(dice.oneOf("receiveSnapshot " + packet + " " + snapshot, "reportSnapshot " + packet));
             case 8 -> moveClock();

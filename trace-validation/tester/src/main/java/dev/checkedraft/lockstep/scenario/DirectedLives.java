@@ -1,0 +1,59 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Short stored lives, in each of which one condition or statement of the server decides an answer. Random clusters seldom
+ * deliver a stale packet just when a guard must reject it. Most of these lives were recorded from the server's own tests.
+ */
+public final class DirectedLives {
+    /** It has one input on each line, and a blank line between lives. */
+    public static final String RESOURCE = "directed-lives.txt";
+
+    private record Directed(Life life, Set<Feature> needed) {}
+
+    private static final List<Directed> ALL = read();
+
+    private DirectedLives() {}
+
+    /** The lives that need this feature, no later one, and none that the port lacks. */
+    public static List<Life> of(Feature feature, Set<Feature> features) {
+        return ALL.stream()
+                .filter(each -> features.containsAll(each.needed) && Collections.max(each.needed) == feature)
+                .map(Directed::life)
+                .toList();
+    }
+
+    /** Splits the text of the resource into the inputs of each life. */
+    public static List<List<String>> parse(String text) {
+        List<List<String>> lives = new ArrayList<>();
+        for (String block : text.split("\r?\n\r?\n", -1)) {
+            lives.add(block.lines().filter(line -> !line.startsWith("#")).toList());
+        }
+        lives.removeIf(List::isEmpty);
+        return lives;
+    }
+
+    private static List<Directed> read() {
+        try (InputStream in = DirectedLives.class.getResourceAsStream(RESOURCE)) {
+            if (in == null) {
+                throw new IOException("the jar lacks " + RESOURCE + ": build it again");
+            }
+            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)).stream()
+                    .map(inputs -> Life.validPrefix(inputs, EnumSet.allOf(Feature.class)))
+                    .map(life -> new Directed(life, NeededFeatures.of(life)))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Field;
+import dev.checkedraft.lockstep.protocol.Formats;
+import dev.checkedraft.lockstep.protocol.Words;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Derives packets from other packets, without a server that sends them. Packets and names are words of the protocol. */
+final class ForgedPackets {
+    private static final int PACKET_FORMAT = 1;
+
+    private ForgedPackets() {}
+
+    static String from(String packet, String sender) {
+        return with(packet, "from", name(sender));
+    }
+
+    static String inTerm(String packet, long term) {
+        return with(packet, "term", Formats.encoded(term));
+    }
+
+    private static String with(String packet, String name, byte[] value) {
+        byte[] bytes = Words.bytes(packet);
+        Field field = part(Formats.read(bytes), name);
+        return Words.hex(Formats.replaced(bytes, field.from(), field.to(), value));
+    }
+
+    /** What the recipient might respond; null if the packet is no request. */
+    static @Nullable String responseTo(Field request, boolean accepts) {
+        long flag = accepts ? 1 : 0;
+        return switch (request.name()) {
+            case "PreVote", "Vote" -> response(request, request.name() + "Response", flag);
+            case "NamedVote" ->
+                response(
+                        request,
+                        "NamedVoteResponse",
+                        flag,
+                        number(request, "lastLogIndex"),
+                        number(request, "lastLogTerm"));
+            case "Append" -> {
+                long previous = number(request, "prevLogIndex");
+                long match =
+                        accepts ? previous + part(request, "entries").parts().size() : previous / 2;
+                yield response(request, "AppendResponse", flag, match, number(request, "attempt"));
+            }
+            case "Install", "UseSnapshot" -> {
+                long index = number(part(request, "snapshot"), "index");
+                yield accepts
+                        ? response(request, "AppendResponse", flag, index, 0)
+                        : response(request, "HasSnapshot", index);
+            }
+            case "Confirm" -> {
+                long promise = accepts ? number(request, "promise") : 0;
+                yield response(request, "ConfirmResponse", number(request, "round"), number(request, "stamp"), promise);
+            }
+            default -> null;
+        };
+    }
+
+    private static String response(Field request, String kind, long... numbers) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(PACKET_FORMAT);
+        out.writeBytes(Formats.encoded(number(request, "cluster")));
+        out.writeBytes(Formats.encoded(number(request, "term")));
+        out.writeBytes(name(request.wordOf("to")));
+        out.writeBytes(name(request.wordOf("from")));
+        out.writeBytes(Formats.encoded(Formats.packetKind(kind)));
+        for (long number : numbers) {
+            out.writeBytes(Formats.encoded(number));
+        }
+        return Words.hex(Formats.replaced(new byte[Integer.BYTES], 0, 0, out.toByteArray()));
+    }
+
+    private static byte[] name(String word) {
+        byte[] text = Words.name(word).getBytes(StandardCharsets.UTF_8);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.writeBytes(Formats.encoded(text.length));
+        out.writeBytes(text);
+        return out.toByteArray();
+    }
+
+    private static long number(Field group, String name) {
+        return Words.number(group.wordOf(name));
+    }
+
+    private static Field part(Field group, String name) {
+        return group.parts().stream()
+                .filter(part -> part.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

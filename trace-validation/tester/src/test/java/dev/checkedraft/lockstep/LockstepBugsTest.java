@@ -1,0 +1,72 @@
+package dev.checkedraft.lockstep;
+
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.embedded.ServerBug;
+import dev.checkedraft.lockstep.protocol.Feature;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** A default lockstep run and the vectors each find the bugs of {@code server-bugs.txt}. */
+@Tag("planted") // compiles a server for each bug
+class LockstepBugsTest {
+    private static final Set<Feature> ALL = EnumSet.allOf(Feature.class);
+    private static final Set<Feature> WITHOUT_START = EnumSet.complementOf(EnumSet.of(Feature.START));
+
+    /** These bugs do not change a server from {@code open}. For the first two, a fence keeps its commit index in place. */
+    private static final Set<String> ONLY_WITH_START = Set.of(
+            "takes a later leader's commit index for its writes",
+            "restores the first of two snapshots in one Output",
+            "restarts with the promise of the last whole record",
+            "starts from the snapshot of a replaced record that is not deleted yet");
+
+    static List<ServerBug> bugs() throws IOException {
+        return ServerBug.all(EditedServer.MODULE).stream()
+                .filter(bug -> !ONLY_WITH_START.contains(bug.name()))
+                .toList();
+    }
+
+    private static boolean differs(ServerPort port, Set<Feature> features, long inputs) {
+        return features.stream()
+                .anyMatch(feature ->
+                        Lockstep.check(port, feature, features, inputs, 1).difference() != null);
+    }
+
+    @ParameterizedTest
+    @MethodSource("bugs")
+    void isFound(ServerBug bug, @TempDir Path temporary) throws IOException {
+        EditedServer server = new EditedServer(bug.sources(EditedServer.MODULE), temporary);
+        ServerPort port = InProcessPort.of(server::start);
+        // Every run has the directed lives, whatever its seed and its number of inputs.
+        assertTrue(differs(port, WITHOUT_START, 0), bug + " is missed: run DirectedLivesTest with -Draft.choose=true");
+        boolean isInVectors = false;
+        for (Feature feature : WITHOUT_START) {
+            isInVectors =
+                    isInVectors || PortDifference.find(port, LifeFile.read(ServerVectorsTest.file(feature))) != null;
+        }
+        assertTrue(isInVectors, bug + " is missed: run ServerVectorsTest with -Draft.choose=true -Draft.rewrite=true");
+    }
+
+    @Test
+    void unchangedServerPassesDefaultRunWithinFortyCpuSeconds(@TempDir Path temporary) throws IOException {
+        String source = Files.readString(EditedServer.SOURCES.resolve("server/RaftServer.java"));
+        EditedServer server = new EditedServer(Map.of("RaftServer.java", source), temporary);
+        long before = ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
+        assertFalse(differs(InProcessPort.of(server::start), ALL, Lockstep.DEFAULT_INPUTS));
+        Duration time = Duration.ofNanos(ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime() - before);
+        assertTrue(time.toSeconds() < 40, time::toString);
+    }
+}

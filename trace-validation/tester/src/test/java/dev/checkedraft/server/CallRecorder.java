@@ -1,0 +1,88 @@
+package dev.checkedraft.server;
+
+import dev.checkedraft.lockstep.RecordedTests;
+import dev.checkedraft.lockstep.protocol.Words;
+import java.util.Collection;
+import java.util.List;
+import java.util.StringJoiner;
+
+/** Writes the calls of one server as lockstep inputs. {@link RecordedTests} compiles it into a copy of the server. */
+final class CallRecorder {
+    /** Recording ends at these sizes: some tests write megabytes, or run for thousands of ticks. */
+    private static final int MOST_INPUTS = 800;
+
+    private static final int LONGEST_INPUT = 2_000;
+
+    private final List<String> inputs = RecordedTests.newLife();
+    private final Settings.Leases leases;
+    private long clock = 0;
+    private boolean isFull = false;
+
+    CallRecorder(Settings settings, Save state, long appliedIndex, String rejoinStart) {
+        leases = settings.leases();
+        Owner owner = settings.owner();
+        StringJoiner line = new StringJoiner(" ")
+                .add(rejoinStart != null ? "rejoin" : settings.isOpened() ? "open" : "start")
+                .add(word(owner.id()))
+                .add(word(owner.firstVoters()));
+        if (rejoinStart != null) {
+            line.add(rejoinStart);
+        } else {
+            line.add(state.number == 0 ? Words.NONE : word(state.encode())).add(word(appliedIndex));
+        }
+        if (!owner.clusterName().isEmpty()) {
+            line.add("clusterName=" + word(owner.clusterName()));
+        }
+        line.add("electionTimeout=" + settings.minElectionTimeout() + ":" + settings.maxElectionTimeout())
+                .add("heartbeatInterval=" + settings.heartbeatInterval())
+                .add("requestTimeout=" + settings.requestTimeout())
+                .add("seed=" + word(settings.seed()))
+                .add("maxPacketBytes=" + settings.maxPacketBytes())
+                .add("maxBytesInFlight=" + settings.maxBytesInFlight())
+                .add("maxWaitingBytes=" + settings.maxWaitingBytes())
+                .add("maxKeptBytes=" + settings.maxKeptBytes())
+                .add("tailBytes=" + settings.tailBytes());
+        if (leases != null) {
+            clock = leases.clock().getAsLong();
+            line.add("leases=" + leases.duration() + ":" + leases.drift()).add("clock=" + word(clock));
+        }
+        add(line.toString());
+    }
+
+    void record(String method, Object... arguments) {
+        if (isFull) {
+            return;
+        }
+        if (leases != null && leases.clock().getAsLong() != clock) {
+            clock = leases.clock().getAsLong();
+            inputs.add("clock " + word(clock));
+        }
+        StringJoiner line = new StringJoiner(" ").add(method);
+        for (Object argument : arguments) {
+            if (!(argument instanceof Save)) {
+                line.add(word(argument));
+            }
+        }
+        if (!method.equals("status") || !inputs.get(inputs.size() - 1).equals("status")) {
+            add(line.toString());
+        }
+    }
+
+    private void add(String input) {
+        isFull = inputs.size() >= MOST_INPUTS || input.length() > LONGEST_INPUT;
+        if (!isFull) {
+            inputs.add(input.intern());
+        }
+    }
+
+    private static String word(Object value) {
+        if (value instanceof Packet packet) {
+            return Words.hex(packet.encode());
+        } else if (value instanceof byte[] bytes) {
+            return Words.hex(bytes);
+        } else if (value instanceof Collection<?> names) {
+            return Words.list(names, CallRecorder::word);
+        }
+        return value instanceof Long number ? Long.toUnsignedString(number) : Words.ofName((String) value);
+    }
+}
