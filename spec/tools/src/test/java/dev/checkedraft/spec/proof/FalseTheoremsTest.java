@@ -317,10 +317,7 @@ class FalseTheoremsTest extends SmallTheorem {
         module("Helper", "a >= b == FALSE\nBad == CHOOSE a \\in {0} : \\A b \\in {0} : a >= b");
         edit(SPEC, "x' = x", "x' = 1");
         edit(PROOF, "VARIABLE h", "VARIABLE h\nH == INSTANCE Helper\nBad == H!Bad");
-        edit(
-                PLAN,
-                "\"Claim\"]",
-                "\"Claim\"], \"help\": [{\"action\": \"Step\", \"because\": \"\", \"hints\": [\"Bad\"]}]");
+        claimHasHint("Bad");
         assertRejected("Count", "open: [Claim]");
     }
 
@@ -405,5 +402,23 @@ class FalseTheoremsTest extends SmallTheorem {
     @Test
     void theStatementNamesTheAssumedTypes() throws Exception {
         assertTrue(Proof.read(folder, "CountInduction").statement().contains("assumed types: OnAppend \\in BOOLEAN"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Q == TRUE \\/\\* (*\n FALSE", "a // b == a\nQ == 1 //\\* (*\n 2", "Q == \"`\"' (* \""})
+    void noApparentCommentHidesTheRestOfAModule(String definition) throws Exception {
+        edit(SPEC, "Claim ==", definition + "\n(* é *) Claim ==");
+        assertRejected("Count", "expected only printable ASCII");
+    }
+
+    @Test
+    void anUntranslatableArmHidesNoCircularAssignment() throws Exception {
+        edit(SPEC, "Claim == x = 0", "Claim == y <= 1");
+        edit(PROOF, "History == h' = h", """
+                Id(a) == a
+                Zero == IF TRUE THEN 0 ELSE [k \\in 1..1 |-> Id(1 + TRUE)]
+                History == h' = IF y = 1 THEN h' + 1 + Zero ELSE 0""");
+        claimHasHint("h'");
+        assertRejected("Count", "is expected");
     }
 }

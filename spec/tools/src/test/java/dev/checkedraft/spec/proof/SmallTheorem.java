@@ -52,6 +52,11 @@ abstract class SmallTheorem {
         edit(PLAN, "\"kinds\"", moreKeys + ", \"kinds\"");
     }
 
+    void claimHasHint(String hint) throws IOException {
+        edit(PLAN, "\"Claim\"]", """
+                "Claim"], "help": [{"action": "Step", "because": "", "hints": ["%s"]}]""".formatted(hint));
+    }
+
     /** Writes a copy of the spec, Other, whose proof inherits the claim through an instance. */
     void instance(String of) throws IOException {
         Files.copy(folder.resolve(SPEC), folder.resolve("Other.tla"));

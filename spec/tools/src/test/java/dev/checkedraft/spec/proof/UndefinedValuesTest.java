@@ -171,7 +171,7 @@ class UndefinedValuesTest extends SmallTheorem {
                 F(s) == IF TRUE THEN NoOp ELSE s
                 Claim == \\A i \\in Server : F({i}) \\subseteq SUBSET Server""");
         claimIsConsequence("\"total\": [\"F\"]");
-        assertRejected("Count", "DEFINED");
+        assertRejected("Count", "in one set or comparison");
     }
 
     @Test
@@ -226,8 +226,7 @@ class UndefinedValuesTest extends SmallTheorem {
                 F(a) == IF Unstable(SimplifiesIfBound(a = 0)) THEN 1 ELSE 0
                 One == CHOOSE a \\in {1} : \\A b \\in {1} : F(a) >= F(b)
                 First ==""");
-        edit(PLAN, "\"Claim\"]", """
-                "Claim"], "help": [{"action": "Step", "because": "it is odd", "hints": ["One"]}]""");
+        claimHasHint("One");
         assertRejected("Count", "open: [Claim]");
     }
 
@@ -267,5 +266,22 @@ class UndefinedValuesTest extends SmallTheorem {
                 "W == {s \\in Server : Unstable(SimplifiesIfBound(s = CHOOSE t \\in Server : TRUE))}\nB ==");
         edit("proof/OtherInduction.json", "\"1\"", "\"W\"");
         assertRejected("Other", "open: [Refines]");
+    }
+
+    @Test
+    void noTypeDependsOnWhatWasTranslatedEarlier() throws Exception {
+        edit(SPEC, "x' = x", "x' = x + 1");
+        edit(PROOF, "First ==", """
+                As == [a : BOOLEAN]
+                Ns == [n : BOOLEAN]
+                Ms == [m : BOOLEAN]
+                Pick(r, s) == CHOOSE e \\in {IF TRUE THEN r ELSE s} : FALSE
+                IsN(c) == c = c /\\ c \\in Ns
+                Flip == \\/ As = As /\\ IsN(Pick([a |-> TRUE], [n |-> TRUE]))
+                        \\/ ~IsN(Pick([n |-> TRUE], [m |-> TRUE])) /\\ Ms = Ms
+                Choice == CHOOSE b \\in BOOLEAN : Flip
+                First ==""");
+        claimHasHint("Choice");
+        assertRejected("Count", "of which there is no set");
     }
 }

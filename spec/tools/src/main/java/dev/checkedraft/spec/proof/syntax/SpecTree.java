@@ -414,7 +414,7 @@ public final class SpecTree {
             if (line >= 0) {
                 throw new UntranslatableException(
                         at.source() + ".tla:" + (at.beginLine() + line)
-                                + ": expected only printable ASCII in strings, and in comments that precede code on their line");
+                                + ": expected only printable ASCII in strings (without `), and in comments that precede code on their line");
             }
         }
     }

@@ -141,8 +141,8 @@ public final class TlaText {
     }
 
     /**
-     * The first line, counted from 0, that has anything but printable ASCII in a string, or a non-ASCII character before
-     * code; -1 if there is none. Such a line's meaning depends on the encoding, or on the width of a character.
+     * The first line, counted from 0, that has a backquote or anything but printable ASCII in a string, or a non-ASCII
+     * character before code; -1 if there is none. SANY may read such a line differently from its author.
      */
     static int firstAmbiguousLine(String text) {
         String code = code(text);
@@ -151,7 +151,8 @@ public final class TlaText {
         for (int at = 0; at < text.length(); at++) {
             char c = text.charAt(at);
             isString = c != '\n' && isString != (code.charAt(at) == '"');
-            if ((isString && c < ' ') || (c > '~' && precedesCode(code, at))) {
+            // For SANY, a backquote in a string quotes all text up to the next prime.
+            if ((isString && (c < ' ' || c == '`')) || (c > '~' && precedesCode(code, at))) {
                 return line;
             }
             line += c == '\n' ? 1 : 0;
@@ -212,7 +213,7 @@ public final class TlaText {
                 blank(code, at, end);
                 at = end;
             } else {
-                at += text.startsWith("/\\", at) ? 2 : 1;
+                at += isBullet(text, at) || text.startsWith("//", at) ? 2 : 1;
             }
         }
         return code.toString();

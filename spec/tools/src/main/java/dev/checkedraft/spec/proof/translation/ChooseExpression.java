@@ -51,28 +51,24 @@ final class ChooseExpression {
         Term key = new Term.Quantified(true, List.of(x), satisfied, List.of());
         // The symbol is substituted, since translating an undefined P again for it could give another value.
         Function<Term, Term> definition = symbol -> isGreatest()
-                ? Term.substitute(Term.and(Term.implies(exists(x), inSet), holds), Map.of(x, symbol))
-                : Term.implies(exists(x), Term.substitute(satisfied, Map.of(x, symbol)));
+                ? Term.substitute(Term.and(Term.implies(exists(x, inSet, holds), inSet), holds), Map.of(x, symbol))
+                : Term.implies(exists(x, inSet, holds), Term.substitute(satisfied, Map.of(x, symbol)));
         List<Variable> free = Lists.without(satisfied.free(), x);
         return new Scalar(translator.symbols.named("CHOOSE", free, kind.sort(), key, definition), kind);
     }
 
     /** The condition that some element satisfies P. */
     Term hasCandidate() {
-        return valued(exists(translator.symbols.variable("x", kind)));
+        Variable x = translator.symbols.variable("x", kind);
+        return valued(exists(x, set.has(new Scalar(x, kind)), condition(x)));
     }
 
-    private Term exists(Variable x) {
-        Term inSet = set.has(new Scalar(x, kind));
+    private Term exists(Variable x, Term inSet, Term holds) {
         Term some = Term.exists(List.of(x), inSet);
         if (kind.equals(Kinds.INT) && isLeast()) {
             return Term.and(some, Term.forall(List.of(x), Term.implies(inSet, Term.atMost(Term.number(0), x))));
         }
-        return isGreatest() ? some : Term.exists(List.of(x), satisfied(x));
-    }
-
-    private Term satisfied(Variable x) {
-        return Term.and(set.has(new Scalar(x, kind)), condition(x));
+        return isGreatest() ? some : Term.exists(List.of(x), Term.and(inSet, holds));
     }
 
     private boolean isGreatest() {

@@ -149,9 +149,9 @@ public class Translator {
         }
         if (node instanceof StringNode string) {
             String name = "\"" + string.getRep() + "\"";
-            if (name.chars().anyMatch(c -> c == '|' || c == '\\' || c < ' ')
+            if (name.chars().anyMatch(c -> c == '|' || c == '\\' || c < ' ' || c > '~')
                     || name.indexOf('"', 1) != name.length() - 1) {
-                throw Nodes.unknown(node, "a string with a quotation mark, bar, backslash or control character");
+                throw Nodes.unknown(node, "a string with a quotation mark, bar, backslash or unprintable character");
             }
             return new Scalar(symbols.declared(name, List.of(), Kinds.TEXT.sort()), Kinds.TEXT);
         }

@@ -460,7 +460,7 @@ public final class TypedValues {
         return new Scalar(Term.ite(condition, term(a, kind), term(b, kind)), kind);
     }
 
-    /** Converts the selected arm of a conditional to the common type of both arms, if they have one. */
+    /** Converts the selected arm of a conditional to the common type of both arms. */
     private Translation widened(Translation arm, Translation other) {
         if (arm instanceof Mapping x && other instanceof Mapping y) {
             return new Mapping(
@@ -471,18 +471,18 @@ public final class TypedValues {
                 && x.fields().keySet().equals(y.fields().keySet())) {
             return Translation.Rec.of(x.fields(), (name, value) -> widened(value, field(y, name)));
         }
-        try {
-            if (arm instanceof Translation.Set || other instanceof Translation.Set) {
-                Translation.Set set = set(arm);
-                Kind element = Kinds.join(set.element(), set(other).element());
-                return new Translation.Set(element, set.finite(), set.has(), set.interval(), isSet(arm));
-            }
-            Kind kind = Kinds.common(kind(arm), kind(other));
-            return new Scalar(term(arm, kind), kind);
-        } catch (UntranslatableException e) {
+        if (arm instanceof Translation.Set || other instanceof Translation.Set) {
+            Translation.Set set = set(arm);
+            Kind element = Kinds.join(set.element(), set(other).element());
+            return new Translation.Set(element, set.finite(), set.has(), set.interval(), isSet(arm));
+        }
+        if (arm instanceof Translation.Tuple tuple
+                && (other instanceof Translation.Tuple || !tuple.parts().isEmpty())) {
             // No translation has another type: these arms are rejected wherever the condition does not simplify.
             return arm;
         }
+        Kind kind = Kinds.common(kind(arm), kind(other));
+        return new Scalar(term(arm, kind), kind);
     }
 
     /** A value that is {@code value} under a condition, and otherwise open. */
