@@ -351,6 +351,15 @@ class FalseTheoremsTest extends SmallTheorem {
     }
 
     @Test
+    void anEarlierInstanceOfTheSameNameForgesNoClaim() throws Exception {
+        module("Forged", "VARIABLE y\nClaim == y = 0");
+        instance("CountInduction WITH h <- 0");
+        edit("Other.tla", "Claim == x = 0", "Claim == y = 0");
+        edit("OtherInduction.tla", "B ==", "B == INSTANCE Forged\nB ==");
+        assertRejected("Other", "B!Claim");
+    }
+
+    @Test
     void noWitnessDependsOnAnotherQuerysConstant() throws Exception {
         edit(SPEC, "Claim == x = 0", "Claim == \\E w \\in Nat : \\A n \\in Nat : n < w");
         edit(PROOF, "VARIABLE h", "VARIABLE h\nF(a) == LET z == a + 1 IN z\nPlain == \\A n \\in Nat : n + 1 > n");

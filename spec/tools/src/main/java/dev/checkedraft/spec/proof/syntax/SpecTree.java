@@ -120,6 +120,11 @@ public final class SpecTree {
             if (root == null || hasErrors) {
                 throw new Unreadable(file, said.toString(StandardCharsets.UTF_8), null);
             }
+            // The error level ignores these warnings. SANY keeps the first of two meanings of a name.
+            String[] warnings = spec.semanticErrors.getWarnings();
+            if (!acceptsWarnings && warnings.length > 0) {
+                throw new Unreadable(file, warnings[0], null);
+            }
             return new SpecTree(root, List.of(spec.getExternalModuleTable().getModuleNodes()), folder);
         }
     }
