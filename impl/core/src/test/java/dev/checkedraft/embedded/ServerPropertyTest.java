@@ -38,6 +38,22 @@ public class ServerPropertyTest {
                 .coverage(checker -> checker.check(true).percentage(share -> share > 5));
     }
 
+    /** When the quorum is chosen, the leader has sent a configuration that no follower has received yet. */
+    @Test
+    void bareQuorumAllowsForConfigurationInFlight() {
+        new RandomCluster(-4349, CLOCK_ERROR, RandomCluster.Tracing.NONE)
+                .run(List.of(
+                        Fault.NONE,
+                        Fault.NONE,
+                        Fault.CHANGE_VOTERS,
+                        Fault.CHANGE_VOTERS_AND_CRASH,
+                        Fault.RESTART,
+                        Fault.TRANSFER_AND_ISOLATE,
+                        Fault.NONE,
+                        Fault.NONE,
+                        Fault.CHANGE_VOTERS));
+    }
+
     /** That is too rare to demand it of the runs of every seed. */
     @Test
     void serverRejoinsInEarlierTermInSomeRun() {
