@@ -430,4 +430,18 @@ class FalseTheoremsTest extends SmallTheorem {
         claimHasHint("h'");
         assertRejected("Count", "is expected");
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Set", "Array", "Float32"})
+    void aRecordTypeMayHaveTheNameOfASolverSort(String name) throws Exception {
+        edit(SPEC, "Claim == x = 0", name + " == [n : Nat]\nClaim == \\A r \\in " + name + " : r.n + x >= 0");
+        assertEquals("proved", outcome("Count"));
+    }
+
+    @Test
+    void circularModulesAreRejectedInOneLine() throws Exception {
+        edit(SPEC, "EXTENDS", "EXTENDS CountInduction,");
+        assertRejected("Count", "CountInduction.tla: Circular dependency");
+        assertEquals(1, outcome("Count").lines().count());
+    }
 }

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** The record types of a spec, identified by their fields. */
@@ -34,6 +35,10 @@ public final class Kinds {
             "Server", "Servers", "Vote", "Value", "Text", "Int", "Bool", "Seq", "Elem", "Message", "mk", "for", "len",
             "at", "empty", "append", "subSeq", "concat", "same", "differ", "new", "server", "bool", "Real", "String",
             "List", "Proof", "Unicode");
+
+    /** The other sorts that Z3 predefines. */
+    private static final Pattern SOLVER_SORTS = Pattern.compile(
+            "Array|Set|bv|BitVec|Float(16|32|64|128|ingPoint)|RoundingMode|RegEx|RegLan|StringSequence");
 
     /** The names of record types by their fields, as given by the spec's definitions of sets of records. */
     private final Map<Set<String>, String> names;
@@ -72,7 +77,7 @@ public final class Kinds {
     private String name(Set<String> fields) {
         String defined = names.get(fields);
         if (defined != null && defined.matches("\\w+")) {
-            return RESERVED.contains(defined) ? defined + "+" : defined;
+            return RESERVED.contains(defined) || SOLVER_SORTS.matcher(defined).matches() ? defined + "+" : defined;
         }
         String name = String.join("+", fields);
         return fields.size() == 1 ? "+" + name : name;

@@ -136,8 +136,16 @@ public final class SpecTree {
         private final String output;
 
         Unreadable(Path file, String output, @Nullable Throwable cause) {
-            super(SyntaxErrorReader.first(output).orElse(file + ": " + output.strip()), cause);
+            super(SyntaxErrorReader.first(output).orElse(file + ": " + withoutProgress(output)), cause);
             this.output = output;
+        }
+
+        private static String withoutProgress(String output) {
+            return output.replaceAll(
+                            "(?m)^(Parsing file|Semantic processing|Fatal errors|tla2sany|Unknown location|\\*{3}).*",
+                            "")
+                    .replaceAll("\\s+", " ")
+                    .strip();
         }
 
         /** All that SANY has said. */
