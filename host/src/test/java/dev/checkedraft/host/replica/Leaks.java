@@ -43,6 +43,8 @@ final class Leaks {
             Map.entry("OutgoingSnapshots.holds", ANY),
             Map.entry("Reachability.peers", ANY),
             Map.entry("Reachability.heardAt", ANY),
+            // A subset of the peers. A former leader keeps it, because followers do not hear from each other.
+            Map.entry("Reachability.unreachable", ANY),
             Map.entry("RecentLog.last", 8),
             Map.entry("RecentLog.terms", 100),
             Map.entry("Sessions.numbers", ANY));
