@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Finds the first error in the output of TLC's parser, which has no markers, and formats it as one line. */
 public final class SyntaxErrorReader {
     private static final int MAX_LINES = 10_000;
-    private static final Pattern PARSING = Pattern.compile("^Parsing file (?:\\S*[/\\\\])?(\\S+)");
+    private static final Pattern PARSING = Pattern.compile("^Parsing (?:module .* in )?file (?:.*[/\\\\])?(\\S+)");
     private static final Pattern AT = Pattern.compile(" at line (\\d+), col(?:umn)? (\\d+)\\.?");
 
     private final List<String> lines = new ArrayList<>();

@@ -142,8 +142,7 @@ public final class SpecTree {
 
         private static String withoutProgress(String output) {
             return output.replaceAll(
-                            "(?m)^(Parsing file|Semantic processing|Fatal errors|tla2sany|Unknown location|\\*{3}).*",
-                            "")
+                            "(?m)^(Parsing |Semantic processing|Fatal errors|tla2sany|Unknown location|\\*{3}).*", "")
                     .replaceAll("\\s+", " ")
                     .strip();
         }

@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.proof.syntax;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -10,7 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tla2sany.semantic.OpDefNode;
+import util.ToolIO;
 
 class SpecTreeTest {
     /** The prover takes SANY's word for whether a formula is about constants, a state, a step or a run. */
@@ -37,5 +41,22 @@ class SpecTreeTest {
         assertEquals(
                 new SpecTree.InFolder(folder).resolve("Naturals", true),
                 new SpecTree.InFolder(folder).resolve("Naturals", true));
+    }
+
+    /** SANY words its output differently once TLC has run in the same JVM. */
+    @ParameterizedTest
+    @ValueSource(ints = {ToolIO.SYSTEM, ToolIO.TOOL})
+    void syntaxErrorNamesItsFile(int mode, @TempDir Path root) throws IOException {
+        Path folder = Files.createDirectory(root.resolve("my specs"));
+        Files.writeString(folder.resolve("Bad.tla"), "---- MODULE Bad ----\nF(a == a\n====\n");
+        int before = ToolIO.getMode();
+        ToolIO.setMode(mode);
+        try {
+            String error = assertThrows(IOException.class, () -> SpecTree.read(folder, "Bad"))
+                    .getMessage();
+            assertTrue(error.startsWith("Bad.tla:2:"), error);
+        } finally {
+            ToolIO.setMode(before);
+        }
     }
 }
