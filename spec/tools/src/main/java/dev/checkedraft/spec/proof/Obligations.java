@@ -541,6 +541,10 @@ final class Obligations {
                     earlier.forEach(query::add);
                     if (thisCase != null) {
                         Term condition = expressions.term(thisCase, translator, constants);
+                        if (!condition.sort().equals(Term.BOOL)) {
+                            throw new UntranslatableException(
+                                    "the plan's case " + thisCase + ", which is not a Boolean,");
+                        }
                         query.add(condition);
                         earlier.add(Term.not(condition));
                     }

@@ -444,4 +444,11 @@ class FalseTheoremsTest extends SmallTheorem {
         assertRejected("Count", "CountInduction.tla: Circular dependency");
         assertEquals(1, outcome("Count").lines().count());
     }
+
+    @Test
+    void aCaseOfThePlanIsABoolean() throws Exception {
+        claimHasHint("y");
+        edit(PLAN, "hints", "cases");
+        assertRejected("Count", "case y, which is not a Boolean");
+    }
 }

@@ -453,11 +453,16 @@ public final class TypedValues {
                 && x.fields().keySet().equals(y.fields().keySet())) {
             return Translation.Rec.of(x.fields(), (name, value) -> ite(condition, value, field(y, name)));
         }
+        Kind kind = kindOfArms(a, b);
+        return new Scalar(Term.ite(condition, term(a, kind), term(b, kind)), kind);
+    }
+
+    private Kind kindOfArms(Translation a, Translation b) {
         Kind kind = Kinds.common(kind(a), kind(b));
         if (kind.equals(Kinds.UNKNOWN)) {
             throw new UntranslatableException("IF between values of no known type");
         }
-        return new Scalar(Term.ite(condition, term(a, kind), term(b, kind)), kind);
+        return kind;
     }
 
     /** Converts the selected arm of a conditional to the common type of both arms. */
@@ -481,7 +486,7 @@ public final class TypedValues {
             // No translation has another type: these arms are rejected wherever the condition does not simplify.
             return arm;
         }
-        Kind kind = Kinds.common(kind(arm), kind(other));
+        Kind kind = kindOfArms(arm, other);
         return new Scalar(term(arm, kind), kind);
     }
 
