@@ -36,6 +36,9 @@ final class Reachability {
     void tick(Status status) {
         tick++;
         leadingTicks = status.role() == Status.Role.LEADER ? leadingTicks + 1 : 0;
+        if (leadingTicks == LONG_TICKS) {
+            unreachable.clear(); // While this node followed, a peer may have recovered and failed again.
+        }
         if (leadingTicks > LONG_TICKS) { // Followers do not talk to each other.
             silentPeers().stream()
                     .filter(unreachable::add)

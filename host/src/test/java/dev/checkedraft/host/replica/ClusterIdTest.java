@@ -223,6 +223,21 @@ class ClusterIdTest {
     }
 
     @Test
+    void returningLeaderLogsASecondOutage() {
+        cluster.start().run(100);
+        cluster.crash("c");
+        cluster.run(100);
+        cluster.await(cluster.ask("a", reply -> new Input.TransferLeadership("b", reply)));
+        cluster.start("c", false);
+        cluster.run(100);
+        cluster.crash("c");
+        cluster.notices.clear();
+        cluster.await(cluster.ask("b", reply -> new Input.TransferLeadership("a", reply)));
+        cluster.run(100);
+        assertTrue(hasLogged("a: c is unreachable"), cluster.notices::toString);
+    }
+
+    @Test
     void idIsProposedOnceAndCheckpointedAtOnce() throws StoreException {
         cluster.diskNanos = id -> NodeSettings.TICK.toNanos();
         cluster.names.forEach(id -> cluster.start(id, true));
