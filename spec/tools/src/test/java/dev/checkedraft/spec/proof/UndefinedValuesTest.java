@@ -172,6 +172,8 @@ class UndefinedValuesTest extends SmallTheorem {
                 Claim == \\A i \\in Server : F({i}) \\subseteq SUBSET Server""");
         claimIsConsequence("\"total\": [\"F\"]");
         assertRejected("Count", "in one set or comparison");
+        edit(SPEC, "F({i})", "F(Initial)");
+        assertRejected("Count", "DEFINED");
     }
 
     @Test
