@@ -36,7 +36,7 @@ final class Reachability {
     void tick(Status status) {
         tick++;
         leadingTicks = status.role() == Status.Role.LEADER ? leadingTicks + 1 : 0;
-        if (leadingTicks == LONG_TICKS) {
+        if (leadingTicks == LONG_TICKS + 1) {
             unreachable.clear(); // While this node followed, a peer may have recovered and failed again.
         }
         if (leadingTicks > LONG_TICKS) { // Followers do not talk to each other.
