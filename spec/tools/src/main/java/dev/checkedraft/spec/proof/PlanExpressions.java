@@ -89,6 +89,6 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
         if (meaning(expression, translator, constants) instanceof Translation.Scalar scalar) {
             return scalar.term();
         }
-        throw new UntranslatableException("\"" + expression + "\" is no single term");
+        throw new UntranslatableException("\"" + expression + "\" is not a single term");
     }
 }
