@@ -1,6 +1,7 @@
 package dev.checkedraft.server;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.embedded.Fault;
 import dev.checkedraft.embedded.RandomCluster;
@@ -33,12 +34,24 @@ class ClusterReplayTest {
     private final Set<String> reached = new TreeSet<>();
 
     ClusterReplayTest() throws IOException {
-        spec = Stepper.of(SpecFiles.extract().root(), "Cluster");
+        spec = Stepper.of(SpecFiles.extract().root(), "ClusterProperties");
     }
 
     @Property(tries = 20)
     void serversFollowTheSpec(@ForAll long seed, @ForAll("faults") List<Fault> faults) {
-        ClusterRecording recording = new ClusterRecording();
+        replay(seed, faults, new ClusterRecording(false));
+        Statistics.label("runs").collect(true).coverage(afterAllRuns -> allWasReached());
+    }
+
+    @Property(tries = 3)
+    void resultsMatchAndTheTheoremsHold(@ForAll long seed, @ForAll("faults") List<Fault> faults) {
+        replay(seed, faults, new ClusterRecording(true));
+        Statistics.label("runs").collect(true).coverage(afterAllRuns -> {
+            assertTrue(reached.containsAll(Set.of("AnswerRead", "AnswerWrite")), reached::toString);
+        });
+    }
+
+    private void replay(long seed, List<Fault> faults, ClusterRecording recording) {
         try {
             // Random's first numbers are alike for the small seeds that jqwik prefers.
             new RandomCluster(seed * 0x9E3779B97F4A7C15L, ServerPropertyTest.CLOCK_ERROR, recording).run(faults);
@@ -46,13 +59,13 @@ class ClusterReplayTest {
             // If both fail, the replay names the cause, and the cluster's own checks only an effect.
             recording.replay(spec, reached);
         }
-        Statistics.label("runs").collect(true).coverage(afterAllRuns -> allWasReached());
     }
 
     @Property(tries = 300)
     @Tag("long") // minutes of TLC's evaluator
     void serversFollowTheSpecInManyRuns(@ForAll long seed, @ForAll("faults") List<Fault> faults) {
         serversFollowTheSpec(seed, faults);
+        replay(seed, faults, new ClusterRecording(true));
     }
 
     private void allWasReached() {

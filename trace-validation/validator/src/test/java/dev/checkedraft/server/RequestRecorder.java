@@ -2,6 +2,7 @@ package dev.checkedraft.server;
 
 import static dev.checkedraft.server.SpecValues.with;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import dev.checkedraft.core.Guard;
 import dev.checkedraft.spec.evaluation.Stepper.Atom;
@@ -18,14 +19,17 @@ import java.util.function.LongSupplier;
 
 /** Records the client operations at one server, from its start until its crash. */
 final class RequestRecorder {
+    private enum Kind { WRITE, READ, CHANGE }
+
     /** An operation's id in the spec, and the replay of the answer DONE at an index. */
-    private record Operation(long id, boolean isWrite, BiConsumer<SpecServer, Long> done) {}
+    private record Operation(long id, Kind kind, BiConsumer<SpecServer, Long> done) {}
 
     private static final int SAMPLE = 20;
 
     private final String server;
     private final ClusterRecording recording;
     private final Map<Long, Operation> byRequest = new HashMap<>();
+    private final Set<Long> answered = new HashSet<>();
     private final Map<Guard.Round, List<Long>> readsByRound = new HashMap<>();
     private final List<Long> readsWithoutRound = new ArrayList<>();
 
@@ -37,9 +41,14 @@ final class RequestRecorder {
 
     private final Map<Atom, Long> writesByValue = new HashMap<>();
 
+    /** The commands that the server has applied after {@code restoredIndex}, where its state machine started or was restored. */
+    private final List<Command> applied = new ArrayList<>();
+
+    private long restoredIndex;
     private boolean isReading = false;
 
-    RequestRecorder(String server, ClusterRecording recording) {
+    RequestRecorder(String server, ClusterRecording recording, long stateMachineIndex) {
+        this.restoredIndex = stateMachineIndex;
         this.server = server;
         this.recording = recording;
     }
@@ -54,7 +63,7 @@ final class RequestRecorder {
         return request(
                 call,
                 new Operation(
-                        id, true, (spec, index) -> spec.step("AnswerWrite", server, with("id", id, "index", index))));
+                        id, Kind.WRITE, (spec, index) -> spec.step("AnswerWrite", server, with("id", id, "index", index))));
     }
 
     long read(LongSupplier call) {
@@ -64,7 +73,7 @@ final class RequestRecorder {
         isReading = true;
         long request = request(
                 call,
-                new Operation(id, false, (spec, index) -> spec.step("AnswerRead", server, with("id", id), index)));
+                new Operation(id, Kind.READ, (spec, index) -> spec.step("AnswerRead", server, with("id", id), index)));
         isReading = false;
         return request;
     }
@@ -73,7 +82,7 @@ final class RequestRecorder {
     long change(Set<String> voters, LongSupplier call) {
         AtomicLong committedBefore = new AtomicLong();
         recording.add(server, 0, spec -> committedBefore.set(spec.committedLength()));
-        return request(call, new Operation(recording.nextOperationId(), false, (spec, index) -> {
+        return request(call, new Operation(recording.nextOperationId(), Kind.CHANGE, (spec, index) -> {
             assertTrue(index >= committedBefore.get(), "a membership change is done at a stale index");
             spec.expectVoters(index, Set.of(voters));
         }));
@@ -118,10 +127,26 @@ final class RequestRecorder {
         }
     }
 
-    void answered(Answer answer, long appliedIndex, long save) {
+    /** Records the commands and answers of an Output. */
+    void taken(Output output, long save) {
+        if (output.restore() != null) {
+            restoredIndex = output.restoreIndex();
+            applied.clear();
+        }
+        applied.addAll(output.commands());
+        output.answers().forEach(answer -> answered(answer, output.appliedIndex(), save));
+    }
+
+    private void answered(Answer answer, long appliedIndex, long save) {
         Operation operation = byRequest.get(answer.request());
+        if (!answered.add(answer.request())) {
+            recording.add(server, 0, spec -> fail(answer + " is a second answer"));
+        }
         if (operation == null) {
             return; // A leadership transfer, of which the spec promises nothing.
+        }
+        if (recording.checksTheorems && operation.kind == Kind.READ && operation.id % SAMPLE != 0) {
+            return;
         }
         if (answer.outcome() == Answer.Outcome.DONE) {
             replayed.add(operation.id);
@@ -129,7 +154,12 @@ final class RequestRecorder {
                 assertTrue(answer.index() <= appliedIndex, () -> answer + " comes before its index is applied");
                 operation.done.accept(spec, answer.index());
             });
-        } else if (answer.outcome() == Answer.Outcome.REFUSED && operation.isWrite) {
+            if (recording.checksTheorems && operation.kind != Kind.CHANGE) {
+                long after = restoredIndex;
+                List<Command> result = applied.stream().filter(command -> command.index() <= answer.index()).toList();
+                recording.add(server, save, spec -> spec.expectResult(operation.id, after, result));
+            }
+        } else if (answer.outcome() == Answer.Outcome.REFUSED && operation.kind == Kind.WRITE) {
             recording.add(server, save, ifReplayed(operation.id, spec -> spec.step("RefuseWrite", operation.id)));
         }
     }

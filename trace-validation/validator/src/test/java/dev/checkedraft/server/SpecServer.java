@@ -8,8 +8,10 @@ import dev.checkedraft.core.Snapshot;
 import dev.checkedraft.spec.evaluation.Stepper;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongFunction;
 
 /** One server of Cluster.tla during a replay: takes its steps, and compares its state with what the real server did. */
 final class SpecServer {
@@ -135,16 +137,31 @@ final class SpecServer {
     /** These are exactly the commands of the committed log between two indexes. */
     void expectCommands(long after, long upTo, List<Command> commands) {
         expectApplied(upTo);
-        List<String> committed = new ArrayList<>();
+        assertEquals(commands(after, upTo, index -> spec.get("chosen", index, "value")), texts(commands), "the commands");
+    }
+
+    /** The result of an answer has exactly the commands that the real server has applied after an index. */
+    void expectResult(long operation, long after, List<Command> applied) {
+        Map<?, ?> answer = (Map<?, ?>) spec.find("answers", SpecValues.with("id", operation));
+        List<?> result = (List<?>) answer.get("result");
+        LongFunction<Object> valueAt = index -> ((Map<?, ?>) result.get((int) index - 1)).get("value");
+        assertEquals(commands(after, result.size(), valueAt), texts(applied), "the result");
+    }
+
+    private static List<String> commands(long after, long upTo, LongFunction<Object> valueAt) {
+        List<String> commands = new ArrayList<>();
         for (long index = after + 1; index <= upTo; index++) {
-            if (spec.get("chosen", index, "value") instanceof Stepper.Atom value && !value.equals(SpecValues.NO_OP)) {
-                committed.add(index + ": " + value.name());
+            if (valueAt.apply(index) instanceof Stepper.Atom value && !value.equals(SpecValues.NO_OP)) {
+                commands.add(index + ": " + value.name());
             }
         }
-        List<String> real = commands.stream()
+        return commands;
+    }
+
+    private static List<String> texts(List<Command> commands) {
+        return commands.stream()
                 .map(command -> command.index() + ": " + Command.valueOf(command.bytes()))
                 .toList();
-        assertEquals(committed, real, "the commands");
     }
 
     @Override

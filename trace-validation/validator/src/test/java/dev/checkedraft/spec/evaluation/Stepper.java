@@ -72,4 +72,16 @@ public interface Stepper {
 
     /** Whether a variable that is a set has this element, or one that matches this {@link Pattern}. */
     boolean contains(String variable, Object element);
+
+    /** The latest element of a variable that is a set which matches a pattern. */
+    Object find(String variable, Pattern pattern);
+
+    /** Until the behaviour ends, drops whatever is added to a variable that is a set. */
+    void discard(String variable);
+
+    /** Until the behaviour ends, fails at any step that violates a property {@code [][A]_v} of the module's THEOREMs. */
+    void checkStepProperties();
+
+    /** Fails if the current state violates an invariant of the module's THEOREMs. */
+    void checkInvariants();
 }

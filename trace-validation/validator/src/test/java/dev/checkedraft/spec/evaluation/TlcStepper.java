@@ -52,7 +52,9 @@ public final class TlcStepper implements Stepper {
     private final Map<String, Disjunct> next = new LinkedHashMap<>();
     private final Map<String, UniqueString> variables = new HashMap<>();
     private final Map<String, StoredSet> sets = new HashMap<>();
+    private final TlcProperties properties;
     private TLCState state;
+    private boolean checksSteps;
 
     public TlcStepper(Path folder, String module, Path config) {
         ToolIO.setMode(ToolIO.TOOL);
@@ -60,6 +62,7 @@ public final class TlcStepper implements Stepper {
         tool = new FastTool(folder.toString(), module, withoutExtension, new SpecTree.InFolder(folder));
         TlcEvaluator.forgetConstantDefinitions(tool);
         TlcOverrides.install(tool);
+        properties = new TlcProperties(tool, TlcStepper::reads);
         ModuleNode root = tool.getRootModule();
         for (OpDeclNode variable : root.getVariableDecls()) {
             variables.put(variable.getName().toString(), variable.getName());
@@ -127,6 +130,7 @@ public final class TlcStepper implements Stepper {
             constant.setToolObject(
                     tool.getId(), toTlc(constants.get(constant.getName().toString())));
         }
+        checksSteps = false;
         state = tool.getInitStates().elementAt(0);
         variables.forEach((name, variable) -> {
             if (state.lookup(variable) instanceof SetEnumValue) {
@@ -155,19 +159,43 @@ public final class TlcStepper implements Stepper {
             }
             context = context.cons(disjunct.bounds.get(k).name, witness);
         }
-        TLCState before = state.copy();
-        for (String name : disjunct.reads) {
-            if (sets.containsKey(name)) {
-                before.bind(variables.get(name), sets.get(name).whole());
-            }
-        }
-        StateVec successors = tool.getNextStates(new Action(disjunct.action, context), before);
+        StateVec successors = tool.getNextStates(new Action(disjunct.action, context), stateWith(disjunct.reads));
         if (successors.size() == 0) {
             return false;
         }
+        TLCState previous = checksSteps ? stateWith(properties.stepVariables()) : null;
         state = successors.elementAt(0);
         sets.forEach((name, set) -> set.takeFrom(state, disjunct.reads.contains(name)));
+        if (checksSteps) {
+            properties.checkStep(previous, stateWith(properties.stepVariables()));
+        }
         return true;
+    }
+
+    /** The state, with the whole of each set among these variables. */
+    private TLCState stateWith(Set<String> names) {
+        TLCState view = state.copy();
+        for (String name : names) {
+            if (sets.containsKey(name)) {
+                view.bind(variables.get(name), sets.get(name).whole());
+            }
+        }
+        return view;
+    }
+
+    @Override
+    public void discard(String variable) {
+        sets.get(variable).isDiscarded = true;
+    }
+
+    @Override
+    public void checkStepProperties() {
+        checksSteps = true;
+    }
+
+    @Override
+    public void checkInvariants() {
+        properties.checkState(stateWith(sets.keySet()));
     }
 
     /** The value of a witness; null if it is not in its quantifier's set. */
@@ -209,6 +237,11 @@ public final class TlcStepper implements Stepper {
         return sets.get(variable).find(element) != null;
     }
 
+    @Override
+    public Object find(String variable, Pattern pattern) {
+        return toJava(sets.get(variable).find(pattern));
+    }
+
     /** The value of a variable that is a set. */
     private static final class StoredSet {
         private final UniqueString variable;
@@ -217,6 +250,8 @@ public final class TlcStepper implements Stepper {
 
         /** All elements as one value; null if it is out of date. */
         private Value whole;
+
+        private boolean isDiscarded;
 
         StoredSet(UniqueString variable) {
             this.variable = variable;
@@ -244,7 +279,7 @@ public final class TlcStepper implements Stepper {
         void takeFrom(TLCState after, boolean isWhole) {
             Value value = (Value) after.lookup(variable);
             after.bind(variable, SetEnumValue.EmptySet);
-            if (value == (isWhole ? whole : SetEnumValue.EmptySet)) {
+            if (isDiscarded || value == (isWhole ? whole : SetEnumValue.EmptySet)) {
                 return;
             }
             SetEnumValue set = (SetEnumValue) value.toSetEnum().normalize();
