@@ -21,6 +21,13 @@ class LeanProofTest {
     }
 
     @Test
+    void namesTheModulesThatHaveALeanProof() {
+        CommandRun run = raft("prove", "--lean", "--module", "Reads");
+        assertEquals(2, run.exit());
+        assertTrue(run.err().contains("one of Raft, Cluster"), run.err());
+    }
+
+    @Test
     void namesTheLemmaOfEachError(@TempDir Path folder) throws IOException {
         Files.writeString(
                 folder.resolve("A.lean"), "theorem first : True := trivial\ntheorem restart (i : Int) :\n  grind\n");

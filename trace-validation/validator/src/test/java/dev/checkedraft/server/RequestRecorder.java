@@ -19,7 +19,11 @@ import java.util.function.LongSupplier;
 
 /** Records the client operations at one server, from its start until its crash. */
 final class RequestRecorder {
-    private enum Kind { WRITE, READ, CHANGE }
+    private enum Kind {
+        WRITE,
+        READ,
+        CHANGE
+    }
 
     /** An operation's id in the spec, and the replay of the answer DONE at an index. */
     private record Operation(long id, Kind kind, BiConsumer<SpecServer, Long> done) {}
@@ -63,7 +67,9 @@ final class RequestRecorder {
         return request(
                 call,
                 new Operation(
-                        id, Kind.WRITE, (spec, index) -> spec.step("AnswerWrite", server, with("id", id, "index", index))));
+                        id,
+                        Kind.WRITE,
+                        (spec, index) -> spec.step("AnswerWrite", server, with("id", id, "index", index))));
     }
 
     long read(LongSupplier call) {
@@ -156,7 +162,9 @@ final class RequestRecorder {
             });
             if (recording.checksTheorems && operation.kind != Kind.CHANGE) {
                 long after = restoredIndex;
-                List<Command> result = applied.stream().filter(command -> command.index() <= answer.index()).toList();
+                List<Command> result = applied.stream()
+                        .filter(command -> command.index() <= answer.index())
+                        .toList();
                 recording.add(server, save, spec -> spec.expectResult(operation.id, after, result));
             }
         } else if (answer.outcome() == Answer.Outcome.REFUSED && operation.kind == Kind.WRITE) {

@@ -137,7 +137,8 @@ final class SpecServer {
     /** These are exactly the commands of the committed log between two indexes. */
     void expectCommands(long after, long upTo, List<Command> commands) {
         expectApplied(upTo);
-        assertEquals(commands(after, upTo, index -> spec.get("chosen", index, "value")), texts(commands), "the commands");
+        assertEquals(
+                commands(after, upTo, index -> spec.get("chosen", index, "value")), texts(commands), "the commands");
     }
 
     /** The result of an answer has exactly the commands that the real server has applied after an index. */

@@ -38,15 +38,19 @@ record EditedSpec(Path root) {
     /** The printed spec. This needs no Lean. */
     String print() throws IOException {
         Printer printer = new Printer(types());
-        Printer.read(root, LeanProject.ROOT).forEach(printer::demand);
+        Printer.read(root, SpecClaim.RAFT.root).forEach(printer::demand);
         return printer.text();
     }
 
     /** Prints the spec into a project, in which Lean must be able to run. */
     LeanProject project(Path folder) throws IOException, InterruptedException {
+        return project(SpecClaim.RAFT, folder);
+    }
+
+    LeanProject project(SpecClaim claim, Path folder) throws IOException, InterruptedException {
         LeanProject project = new LeanProject(folder);
         assertNull(project.missing());
-        project.print(root);
+        project.print(claim, root);
         return project;
     }
 

@@ -86,7 +86,7 @@ class ForgeryTest {
                 """);
         module("RaftProperties", "EXTENDS Raft\nTHEOREM Spec => TRUE");
         module("RaftMembership", "EXTENDS Raft\nTHEOREM Spec => TRUE");
-        module(LeanProject.ROOT, "EXTENDS RaftProperties, RaftMembership\n" + lines);
+        module(SpecClaim.RAFT.root, "EXTENDS RaftProperties, RaftMembership\n" + lines);
         Files.createDirectories(directory.resolve("lean/Proof"));
         Files.write(
                 directory.resolve("lean/types.txt"),

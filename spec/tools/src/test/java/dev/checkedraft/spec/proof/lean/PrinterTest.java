@@ -74,7 +74,9 @@ class PrinterTest {
     @Test
     void anInstanceWithOtherConstantsHasOtherDefinitions() throws IOException {
         spec.replace(
-                LeanProject.ROOT + ".tla", "INSTANCE RaftMembership\n", "INSTANCE RaftMembership WITH Value <- {}\n");
+                SpecClaim.RAFT.root + ".tla",
+                "INSTANCE RaftMembership\n",
+                "INSTANCE RaftMembership WITH Value <- {}\n");
         String text = spec.print();
         assertTrue(text.contains("def Members!Next ") && text.contains("def RaftMembership!Next "));
         assertFalse(claim("«RaftMembership!Safety»").contains("Members!"));
@@ -186,13 +188,14 @@ class PrinterTest {
     @Test
     void eachTheoremIsShownWithItsAssumptionsAndActions(@TempDir Path project) throws Exception {
         spec.append("RaftProperties.tla", "ASSUME Cardinality(Server) = 2");
-        List<List<String>> theorems = new LeanProject(project).print(spec.root());
+        List<String> lines =
+                new LeanProject(project).print(SpecClaim.RAFT, spec.root()).lines();
         assertEquals(
                 3,
-                theorems.stream()
-                        .filter(lines -> lines.contains("  assumes: Cardinality(Server) = 2"))
+                lines.stream()
+                        .filter(line -> line.equals("  assumes: Cardinality(Server) = 2"))
                         .count());
-        assertTrue(theorems.get(0).toString().contains("Raft!Propose, Raft!Restart"), theorems.toString());
+        assertTrue(lines.toString().contains("Raft!Propose, Raft!Restart"), lines.toString());
         assertTrue(spec.print().contains("RaftMembership!ChangeVoters (β τ) (β (τ + 1))"));
     }
 
@@ -218,7 +221,7 @@ class PrinterTest {
     void refusesAModuleWhoseTheoremIsDeleted() throws IOException {
         spec.replace("RaftMembership.tla", "THEOREM Safety ==", "Safety ==");
         LeanProject project = new LeanProject(directory.resolve("project"));
-        IOException refusal = assertThrows(IOException.class, () -> project.print(spec.root()));
+        IOException refusal = assertThrows(IOException.class, () -> project.print(SpecClaim.RAFT, spec.root()));
         assertTrue(refusal.getMessage().startsWith("RaftMembership.tla: expected a THEOREM"));
     }
 

@@ -1,0 +1,42 @@
+package dev.checkedraft.spec.proof.lean;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** One of the claims that Lean checks. It generates its statement, and names the module that must prove it. */
+public interface LeanClaim {
+    /**
+     * A claim, in Lean.
+     *
+     * @param printed the generated files by path, such as "Printed/Spec.lean"
+     * @param module the trusted or generated module that defines the claim
+     * @param claim the full name of the proposition
+     * @param lines what is claimed, for the user
+     */
+    record Statement(Map<String, String> printed, String module, String claim, List<String> lines) {}
+
+    /** Its name for {@code raft prove --lean --module}. */
+    String name();
+
+    /** What it says, in a few words. */
+    String meaning();
+
+    /** The untrusted module in which the theorem {@code proof} has the claim as its type. */
+    String proofModule();
+
+    /**
+     * Generates the statement.
+     *
+     * @param proofs the folder with the untrusted Lean files
+     * @throws IllegalArgumentException if the input is not supported; the message says where and why
+     */
+    Statement state(Path spec, Path proofs) throws IOException;
+
+    /** Why the claim cannot be checked for this spec folder; null if it can. */
+    default @Nullable String whyUnchecked(Path spec) throws IOException {
+        return null;
+    }
+}
