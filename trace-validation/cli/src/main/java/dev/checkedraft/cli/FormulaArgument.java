@@ -2,6 +2,8 @@ package dev.checkedraft.cli;
 
 import dev.checkedraft.spec.invariant.Formulas;
 import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.TabAlignment;
+import dev.checkedraft.text.PrintableText;
 import dev.checkedraft.text.TextInput;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,9 +28,12 @@ record FormulaArgument(String text, String source) {
             return new FormulaArgument(argument, "formula");
         }
         boolean exists = Files.exists(file) && !Files.isDirectory(file);
-        return exists || argument.matches("[^\\n\\\\]+\\.(tla|txt)")
+        FormulaArgument formulas = exists || argument.matches("[^\\n\\\\]+\\.(tla|txt)")
                 ? new FormulaArgument(TextInput.read(file, MOST_BYTES), argument)
                 : new FormulaArgument(argument, "formula");
+        TabAlignment.warnings(formulas.text, formulas.source)
+                .forEach(warning -> System.err.println("raft: " + PrintableText.of(warning)));
+        return formulas;
     }
 
     Formulas parse(SpecFiles spec, boolean isOfMembers) throws IOException {

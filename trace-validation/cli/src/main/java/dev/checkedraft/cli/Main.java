@@ -5,6 +5,8 @@ import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.LimitReached;
 import dev.checkedraft.report.OutputException;
 import dev.checkedraft.report.verify.HangReport;
+import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.text.PrintableText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -147,6 +149,10 @@ public final class Main {
             return ExitCode.USAGE;
         }
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {
+            if (cause instanceof SpecTree.Unreadable || cause instanceof UntranslatableException) {
+                // An error in an edited spec, which another thread has found.
+                return failed(cause);
+            }
             if (cause instanceof OutOfMemoryError) {
                 System.err.println("raft: no verdict, out of memory (" + cause.getMessage()
                         + "): give the JVM more heap, as in RAFT_JAVA_OPTS=-Xmx4g");

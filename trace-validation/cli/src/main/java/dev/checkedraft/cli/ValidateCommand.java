@@ -4,6 +4,7 @@ import dev.checkedraft.explain.Judge;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.ValidatorOptions;
 import dev.checkedraft.replay.Verdict;
+import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.CompleteTraces;
 import dev.checkedraft.report.CoverageFile;
@@ -18,7 +19,6 @@ import dev.checkedraft.report.picture.Picture;
 import dev.checkedraft.report.tlaexport.TraceModule;
 import dev.checkedraft.safety.rules.Acceptance;
 import dev.checkedraft.safety.rules.Grade;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -257,7 +257,7 @@ final class ValidateCommand implements Callable<Integer> {
         }
         FormulaArgument argument = FormulaArgument.of(invariant);
         TraceFormulas formulas =
-                new TraceFormulas(isOfMembers -> argument.parse(SpecFiles.extract(), isOfMembers), options());
+                new TraceFormulas(isOfMembers -> argument.parse(SpecLoader.builtIn(), isOfMembers), options());
         List<TraceReport> checked = new ArrayList<>();
         for (TraceReport report : reports) {
             checked.add(formulas.addTo(report, merge ? traces : List.of(report.name())));

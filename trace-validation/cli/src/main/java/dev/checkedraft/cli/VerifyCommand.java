@@ -7,6 +7,7 @@ import dev.checkedraft.conform.explore.Exploration;
 import dev.checkedraft.conform.explore.Explorer;
 import dev.checkedraft.replay.Evidence;
 import dev.checkedraft.replay.tlc.Branch;
+import dev.checkedraft.replay.tlc.SpecLoader;
 import dev.checkedraft.report.ExitCode;
 import dev.checkedraft.report.ProgressLine;
 import dev.checkedraft.report.ShellCommand;
@@ -26,6 +27,7 @@ import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodeProof;
 import dev.checkedraft.spec.proof.code.CodeVerdict;
+import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.result.CheckResult;
 import dev.checkedraft.spec.run.CheckOptions;
 import dev.checkedraft.spec.run.ModelChecker;
@@ -129,7 +131,7 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private boolean checkSpec() throws IOException, InterruptedException {
-        SpecFiles files = SpecFiles.extract();
+        SpecFiles files = SpecLoader.builtIn();
         Model model = files.models().find("small").orElseThrow();
         ReducedNetworks.check(files, model);
         CheckResult result = new ModelChecker(files, CheckOptions.defaults())
@@ -165,7 +167,7 @@ final class VerifyCommand implements Callable<Integer> {
             return code == null ? holds : proveCode(code.get()) && holds;
         } catch (ExecutionException e) {
             Throwable cause = e.getCause();
-            if (cause instanceof IOException) {
+            if (cause instanceof IOException && !(cause instanceof SpecTree.Unreadable)) {
                 summary.notProved(String.valueOf(cause.getMessage()));
                 System.out.println("proof    not proved: " + cause.getMessage());
                 return false;
@@ -177,11 +179,11 @@ final class VerifyCommand implements Callable<Integer> {
     }
 
     private static List<Obligation> obligations(String name) throws IOException {
-        return ProveCommand.proof(SpecFiles.extract().root(), name, 0).obligations();
+        return ProveCommand.proof(SpecLoader.builtIn().root(), name, 0).obligations();
     }
 
     private static CodeProving codeProving() throws IOException {
-        return CodeProving.of(SpecFiles.extract().root(), SpecFiles.extractCore(), 0, call -> true);
+        return CodeProving.of(SpecLoader.builtIn().root(), SpecFiles.extractCore(), 0, call -> true);
     }
 
     private boolean proveCode(CodeProving proving) throws IOException, InterruptedException {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -29,7 +30,13 @@ final class FormulaModule {
     /** The modules whose names a formula has anyway, when it uses them. */
     private static final List<String> OFFERED = List.of(RAFT, MEMBERS, "RaftProperties", PROOF);
 
-    private static final List<String> STANDARD = List.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC");
+    static final List<String> STANDARD = List.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC");
+
+    /** Set relations that TLA+ has a symbol for, but leaves undefined. */
+    private static final Map<String, String> RELATIONS = Map.of(
+            "\\supseteq", "b_ \\subseteq a_",
+            "\\supset", "b_ \\subseteq a_ /\\ a_ # b_",
+            "\\subset", "a_ \\subseteq b_ /\\ a_ # b_");
 
     private static final Pattern UNKNOWN =
             Pattern.compile("(?:Unknown operator: `|declaration or definition of symbol ')(\\S+)'");
@@ -102,6 +109,9 @@ final class FormulaModule {
         if (names.contains("-.") || names.contains("Int")) {
             extended.add("Integers");
         }
+        names.stream()
+                .filter(RELATIONS::containsKey)
+                .forEach(name -> added.add("a_ " + name + " b_ == " + RELATIONS.get(name)));
         SpecTree proof = SpecTree.read(folder, PROOF);
         List<String> offered = names.stream().filter(proof::knows).toList();
         List<String> history = new ArrayList<>(proof.variables());

@@ -11,7 +11,7 @@ import tla2sany.st.Location;
 
 /**
  * A user's text, without the lines that make it a module. It has nothing that the parser would accept and no check would
- * look at, such as a theorem.
+ * look at, such as an assumption.
  */
 final class FormulaText {
     /** With this, and a line of = at its end, a file opens in an editor. */
@@ -21,12 +21,15 @@ final class FormulaText {
     private static final Pattern END = Pattern.compile("={4}[=\\s]*");
 
     /** The head of an operator, a function or an infix operator. */
-    private static final Pattern DEFINITIONS = Pattern.compile("[\\s-]*+(RECURSIVE\\b"
+    private static final Pattern DEFINITIONS = Pattern.compile("[\\s-]*+((?:RECURSIVE|THEOREM|LEMMA|PROPOSITION|COROLLARY)\\b"
             + "|\\w+\\s*(\\([\\w\\s,()]*\\)|\\[[^=]*])?\\s*=="
             + "|\\w+\\s*(\\\\[a-z]+\\s|\\(.{1,2}\\)|[^\\w\\s.'=#(\\[]{1,4})\\s*\\w+\\s*==)");
 
-    private static final Pattern STATEMENT = Pattern.compile("\\b(THEOREM|LEMMA|PROPOSITION|COROLLARY|AXIOM|ASSUME"
-            + "|ASSUMPTION|USE|HIDE|VARIABLES?|CONSTANTS?|INSTANCE|LOCAL|MODULE|EXTENDS)\\b");
+    private static final Pattern STATEMENT = Pattern.compile("\\b(AXIOM|ASSUME|ASSUMPTION|USE|HIDE|VARIABLES?|CONSTANTS?|INSTANCE|MODULE|EXTENDS)\\b");
+
+    /** No other module uses this one, so LOCAL has no effect, and an instance of a standard module is like EXTENDS. */
+    private static final Pattern LOCAL = Pattern.compile(
+            "\\bLOCAL\\b|(?<!==\\s{0,80})\\bINSTANCE\\s+(" + String.join("|", FormulaModule.STANDARD) + ")\\b");
 
     private static final Pattern FOREIGN = Pattern.compile("[^\\x20-\\x7E\\n\\f]");
     private static final Pattern STRING = Pattern.compile("\" *\"");
@@ -64,15 +67,25 @@ final class FormulaText {
         }
         extension = modules == null ? source : place(source, code, head.start(1));
         int to = end(code, source);
-        Matcher statement = STATEMENT.matcher(code).region(from, to);
+        StringBuilder kept = new StringBuilder(ascii(plain.text(), code, source).substring(0, to));
+        kept.replace(0, from, code.substring(0, from).replaceAll("\\S", " "));
+        for (Matcher local = LOCAL.matcher(code).region(from, to); local.find(); ) {
+            kept.replace(local.start(), local.end(), local.group().replaceAll("\\S", " "));
+            String standard = local.group(1);
+            if (standard != null) {
+                extended.add(standard);
+            }
+        }
+        body = kept.toString();
+        String rest = TlaText.code(body);
+        Matcher statement = STATEMENT.matcher(rest);
         if (statement.find()) {
             throw new IllegalArgumentException(place(source, code, statement.start()) + ": " + statement.group()
-                    + " is not supported here: write only definitions, such as Name == formula, over the variables and"
-                    + " constants of the spec");
+                    + " is not supported here: "
+                    + (statement.group().equals("MODULE")
+                            ? "write one module, and make any text before its header a comment"
+                            : "write only definitions, such as Name == formula, over the variables and constants of the spec"));
         }
-        body = code.substring(0, from).replaceAll("\\S", " ")
-                + ascii(plain.text(), code, source).substring(from, to);
-        String rest = code.substring(from, to);
         hasNames = rest.isBlank() || DEFINITIONS.matcher(rest).lookingAt();
     }
 

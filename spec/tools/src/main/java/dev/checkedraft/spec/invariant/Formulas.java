@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.OpDefNode;
 import tla2sany.semantic.SemanticNode;
@@ -53,7 +54,8 @@ public final class Formulas {
                         && one.getBody().getLocation().endLine() > 1)
                 .sorted(Comparator.comparing(OpDefNode::getLocation))
                 .toList();
-        List<OpDefNode> checked = formulas(own);
+        List<OpDefNode> checked = Stream.concat(formulas(own).stream(), StatedFormulas.of(tree, MODULE).stream())
+.distinct().toList();
         if (checked.isEmpty()) {
             throw new IllegalArgumentException(text.source() + ": no formula: write one, or definitions without"
                     + " parameters, such as Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");

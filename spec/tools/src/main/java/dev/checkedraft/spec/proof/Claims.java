@@ -45,7 +45,11 @@ final class Claims {
     /** The claims whose entries have no sort, and are yet to be completed. */
     private final Set<String> unplanned;
 
+    /** What the inherited plans name, by the names in this plan's module. */
+    private final List<String> inheritedNames;
+
     private Claims(Claims other, Plan plan) {
+        this.inheritedNames = other.inheritedNames;
         this.file = other.file;
         this.plan = plan;
         this.extended = other.extended;
@@ -66,6 +70,9 @@ final class Claims {
         this.file = file;
         this.unplanned = unplanned;
         this.inheritedAssumptions = inherited == null ? List.of() : inherited.assumed();
+        this.inheritedNames = inherited == null
+                ? List.of()
+                : inherited.names().stream().map(own.inherits().get(0).as()::concat).toList();
         Plan base = inherited == null ? null : inherited.plan;
         boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
         this.extended = isExtension ? base : null;
@@ -242,7 +249,13 @@ final class Claims {
         return extended == null ? "" : extended.module();
     }
 
-    private String instance() {
+    /** The operators and assumptions that this plan and the inherited ones name. */
+    List<String> names() {
+        return Lists.join(inheritedNames, List.copyOf(plan.names()));
+    }
+
+    /** The prefix of the inherited claims; "" if they have none. */
+    String instance() {
         return plan.inherits().stream().map(Base::as).findFirst().orElse("");
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
@@ -154,6 +155,18 @@ record Plan(
             Map<String, String> witnesses,
             List<String> hints,
             List<String> cases) {}
+
+    /** The operators and assumptions that the plan names, outside its expressions. */
+    Set<String> names() {
+        Set<String> all = new LinkedHashSet<>(List.of(init, next, history));
+        Stream.of(actions, assumptions, kinds, named, closed, total).forEach(all::addAll);
+        claims.forEach(claim -> all.add(claim.name));
+        for (Refinement refinement : refinements) {
+            all.addAll(List.of(refinement.init, refinement.next));
+            all.addAll(refinement.assumptions);
+        }
+        return all;
+    }
 
     /** All TLA+ expressions of the plan. */
     Set<String> expressions() {

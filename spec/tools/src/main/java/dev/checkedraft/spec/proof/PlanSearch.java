@@ -123,7 +123,8 @@ final class PlanSearch {
         for (int k = 0; k < choices.size() && entry == null; k++) {
             entry = asConsequence(claim, choices.get(k));
         }
-        return entry;
+        // With all facts, the solver can reach its limit before it has compared two sequences entry by entry.
+        return entry != null ? entry : asConsequence(claim, trials.related(claim.name(), all, 0));
     }
 
     private void record(Attempt attempt, boolean isComplete) {

@@ -68,7 +68,7 @@ public final class Proof {
                     known + ": " + plan.module() + " does not extend " + spec + ", so it proves none of its theorems");
         }
         Assumptions.checkStated(expressions.tree(), plan);
-        ProofModules.checkNamesAreUnique(expressions.tree());
+        ProofModules.checkUsedText(expressions, known);
         known.checkInherited(expressions.tree());
         return new Proof(folder, known, expressions, servers);
     }

@@ -3,12 +3,14 @@ package dev.checkedraft.spec.proof;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import tla2sany.semantic.ASTConstants;
@@ -24,26 +26,54 @@ import tla2sany.semantic.SymbolNode;
 
 /** Checks that the names in a plan mean the same definitions as in the theorems, and in the proof that it builds on. */
 final class ProofModules {
+    private static final String PLAIN = " (use EXTENDS, or a top-level Name == INSTANCE M)";
+
     private ProofModules() {}
 
-    /** Rejects two definitions with one name, which LOCAL, nested modules and selectors make possible. */
-    static void checkNamesAreUnique(SpecTree tree) {
-        Map<String, OpDefNode> seen = new HashMap<>();
+    /** Rejects constructs that could give a name two meanings, unless the proof depends on none of their text. */
+    static void checkUsedText(PlanExpressions expressions, Claims known) {
+        SpecTree tree = expressions.tree();
+        Set<String> names = new HashSet<>(known.names());
+        names.addAll(expressions.operators().values());
+        if (!known.plan().history().isEmpty()) {
+            names.addAll(histories(tree));
+        }
+        UsedText used = new UsedText(tree, names);
+        tree.checkStrings(used::touchesLine);
         Set<Integer> inScope = new HashSet<>();
         Set<Integer> visited = new HashSet<>();
         for (ModuleNode module : tree.modules()) {
             if (module.getInnerModules().length > 0) {
-                throw Nodes.unknown(module.getInnerModules()[0], "a nested MODULE");
+                // It could take the name of a standard or proved module, which would hide its uses.
+                throw Nodes.unknown(module.getInnerModules()[0], "a nested MODULE (move it to its own file)");
             }
-            Stream.of(module.getInstances()).forEach(ProofModules::checkIsPlain);
+            Stream.of(module.getInstances()).forEach(one -> checkIsPlain(one, module, used, known.instance()));
             Stream.of(module.getOpDefs()).forEach(definition -> inScope.add(definition.getUid()));
-            checkScopes(module, inScope, visited);
+            Stream.of(module.getOpDefs()).filter(used::contains).forEach(one -> checkScopes(one, inScope, visited));
+        }
+        used.statements().forEach(statement -> checkScopes(statement, inScope, visited));
+        checkNamesAreUnique(tree, used);
+    }
+
+    /** The operators that a plan with the key history may add to an action. */
+    static Set<String> histories(SpecTree tree) {
+        return tree.definitions().stream()
+                .map(definition -> definition.getName().toString())
+                .filter(name -> name.endsWith("History"))
+                .collect(Collectors.toSet());
+    }
+
+    /** A name in a plan needs a single definition, since an inherited proof may have used one that is unused here. */
+    private static void checkNamesAreUnique(SpecTree tree, UsedText used) {
+        Map<String, OpDefNode> seen = new HashMap<>();
+        for (ModuleNode module : tree.modules()) {
             if (!tree.includes(module.getName().toString())) {
                 continue;
             }
             for (OpDefNode definition : module.getOpDefs()) {
                 String name = definition.getName().toString();
-                OpDefNode other = seen.putIfAbsent(name, definition);
+                boolean matters = used.contains(definition) || used.isLookedUp(name) || SpecTree.isStandard(definition);
+                OpDefNode other = matters ? seen.putIfAbsent(name, definition) : null;
                 if (other != null
                         && other.getUid() != definition.getUid()
                         && !(SpecTree.isStandard(other) && SpecTree.isStandard(definition))) {
@@ -54,10 +84,30 @@ final class ProofModules {
         }
     }
 
-    /** With any other form, two modules could supply definitions under one prefix. */
-    private static void checkIsPlain(InstanceNode instance) {
-        if (!SpecTree.isStandard(instance.getModule()) && (Objects.isNull(instance.getName()) || instance.getLocal())) {
-            throw Nodes.unknown(instance, "an INSTANCE that is LOCAL or has no name");
+    /**
+     * Rejects a LOCAL or unnamed instance that supplies a name to the proof. Two modules could then supply definitions
+     * under one prefix.
+     *
+     * @param inherited the prefix of the inherited claims; "" if they have none
+     */
+    private static void checkIsPlain(InstanceNode instance, ModuleNode owner, UsedText used, String inherited) {
+        ModuleNode library = instance.getModule();
+        String prefix = Objects.isNull(instance.getName()) ? "" : instance.getName() + "!";
+        if (SpecTree.isStandard(library) || (!prefix.isEmpty() && !instance.getLocal())) {
+            return;
+        }
+        List<SymbolNode> supplied = new ArrayList<>(List.of(library.getThmOrAssDefs()));
+        Stream.of(library.getOpDefs())
+                .filter(definition -> !definition.isLocal() && !SpecTree.isStandard(definition))
+                .forEach(supplied::add);
+        for (SymbolNode symbol : supplied) {
+            String name = prefix + symbol.getName();
+            OpDefNode definition = owner.getOpDef(name);
+            if (used.isLookedUp(name)
+                    || (!inherited.isEmpty() && name.startsWith(inherited))
+                    || (definition != null && used.contains(definition))) {
+                throw Nodes.unknown(instance, name + " from an INSTANCE that is LOCAL or has no name" + PLAIN);
+            }
         }
     }
 
@@ -68,15 +118,15 @@ final class ProofModules {
     private static void checkScopes(SemanticNode node, Set<Integer> inScope, Set<Integer> seen) {
         OpDefNode applied = Nodes.ownDefinition(node);
         if (applied != null && !inScope.contains(applied.getSource().getUid())) {
-            throw Nodes.unknown(node, "a subexpression selector");
+            throw Nodes.unknown(node, "a subexpression selector (give the subexpression a name)");
         }
         if (applied != null && applied.getArity() != applied.getSource().getArity()) {
-            throw Nodes.unknown(node, "an INSTANCE with parameters");
+            throw Nodes.unknown(node, "an INSTANCE with parameters" + PLAIN);
         }
         if (seen.add(node.getUid())) {
             List<OpDefNode> local = node instanceof LetInNode let ? List.of(let.getLets()) : List.of();
             if (node instanceof LetInNode && Nodes.children(node).stream().anyMatch(InstanceNode.class::isInstance)) {
-                throw Nodes.unknown(node, "an INSTANCE in a LET");
+                throw Nodes.unknown(node, "an INSTANCE in a LET" + PLAIN);
             }
             local.forEach(definition -> inScope.add(definition.getUid()));
             Nodes.children(node).forEach(child -> checkScopes(child, inScope, seen));

@@ -8,9 +8,16 @@ import dev.checkedraft.spec.proof.translation.ActionPath;
 import dev.checkedraft.spec.proof.translation.Definedness;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ASTConstants;
+import tla2sany.semantic.LevelNode;
+import tla2sany.semantic.SemanticNode;
 
 /**
  * Generates the obligations that a claim would have with another entry in the plan. They serve searches and reports only:
@@ -85,6 +92,32 @@ final class Trials {
                 .filter(fact ->
                         !Nodes.uses(spec.tree.definition(fact), known.plan().closed()))
                 .toList();
+    }
+
+    /** The types, and the facts that share a variable with a claim and read at most so many other variables. */
+    List<String> related(String claim, List<String> facts, int mostOthers) {
+        Set<String> own = variables(claim);
+        List<String> related = new ArrayList<>();
+        for (String fact : facts) {
+            Set<String> others = variables(Claims.stateOf(fact));
+            if (known.plan().kinds().contains(fact) || (others.removeAll(own) && others.size() <= mostOthers)) {
+                related.add(fact);
+            }
+        }
+        return related;
+    }
+
+    /** The variables that a claim reads, apart from the subscript of {@code [][A]_v}. */
+    private Set<String> variables(String claim) {
+        SemanticNode body = spec.tree.definition(claim).getBody();
+        Stream<SemanticNode> parts = known.isStep(claim)
+                ? TemporalFormula.of(body).always().stream().map(TemporalFormula.Part::node)
+                : Stream.of(body);
+        return parts.map(part -> Nodes.operator(part).equals("$SquareAct") ? Nodes.arguments(part)[0] : part)
+                .flatMap(part -> ((LevelNode) part).getAllParams().stream())
+                .filter(symbol -> symbol.getKind() == ASTConstants.VariableDeclKind)
+                .map(symbol -> symbol.getName().toString())
+                .collect(Collectors.toCollection(HashSet::new));
     }
 
     private List<Claim> earlier(String name) {

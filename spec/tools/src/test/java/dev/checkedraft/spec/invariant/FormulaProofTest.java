@@ -229,4 +229,20 @@ class FormulaProofTest {
             assertTrue(verdict.isProved(), () -> verdict.obligation().toString());
         }
     }
+
+    @Test
+    void prefixesMayBeWrittenWithSubSeq() throws IOException, InterruptedException {
+        assertTrue(prove("""
+                Prefix(a, b) == Len(a) <= Len(b) /\\ a = SubSeq(b, 1, Len(a))
+                Done(i) == SubSeq(log[i], 1, commitIndex[i])
+                Comparable == \\A i, j \\in Server : Prefix(Done(i), Done(j)) \\/ Prefix(Done(j), Done(i))
+                """).isProved("Comparable"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4})
+    void aCounterexampleMayNeedAnEvenNumberOfServers(int servers) throws IOException, InterruptedException {
+        String formula = "Cardinality(Server) = " + servers + " => \\A i \\in Server : role[i] # Candidate";
+        assertNotNull(prove(formula).counterexample("Formula").counterexample());
+    }
 }

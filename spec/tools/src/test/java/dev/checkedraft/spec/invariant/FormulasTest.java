@@ -160,10 +160,13 @@ class FormulasTest {
             "A == TRUE\\nB == A /\\ A \\/ A"                   | mine.tla:2:8:  | add parentheses
             "\\A i \\in Server : role[i] != Leader"            | mine.tla:1:    | compare with = and #
             "∀ i ∈ Server : term[i] ≥ 0"                       | mine.tla:1:16: | bind it
-            "Server ⊂ Server"                                  | mine.tla:1:    | U+2282
+            "Server ☃ Server"                                  | mine.tla:1:    | U+2603
             "A == TRUE\\nASSUME FALSE"                         | mine.tla:      | only definitions
-            "A == TRUE\\nTHEOREM FALSE"                        | mine.tla:2:    | only definitions
-            "A == TRUE\\nLEMMA(FALSE)"                         | mine.tla:2:    | only definitions
+            "A == TRUE\\nTHEOREM FALSE"                        | mine.tla:2:    | Spec => []Inv
+            "A == TRUE\\nTHEOREM Spec => A"                    | mine.tla:2:    | Spec => []Inv
+            "A == TRUE\\nTHEOREM Init => []A"                  | mine.tla:2:    | Spec => []Inv
+            "My notes\\n---- MODULE M ----\\nA == TRUE"        | mine.tla:2:    | before its header
+            "A == TRUE\\nLEMMA(FALSE)"                         | mine.tla:2:    | Spec => []Inv
             "A == TRUE AXIOM FALSE"                            | mine.tla:1:    | only definitions
             "A == TRUE\\nASSUMPTION FALSE"                     | mine.tla:2:    | only definitions
             "A == TRUE\\n=========\\nB == FALSE"               | mine.tla:3:    | move it up
@@ -204,5 +207,17 @@ class FormulasTest {
                         "seed " + seed + ": " + e.getMessage());
             }
         }
+    }
+
+    @Test
+    void aTheoremStatesFormulasThatWouldOtherwiseBeHelpers() throws IOException {
+        Formulas formulas = parse("""
+                LOCAL INSTANCE Integers
+                LOCAL A == Server ⊇ {}
+                B == A => TRUE
+                Steps == [][log' = log]_vars
+                THEOREM Mine == Spec => [](A /\\ TypeOK) /\\ Steps
+                """);
+        assertEquals(List.of("B", "Steps", "A", "TypeOK"), formulas.names());
     }
 }

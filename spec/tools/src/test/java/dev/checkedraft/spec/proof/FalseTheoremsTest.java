@@ -331,12 +331,19 @@ class FalseTheoremsTest extends SmallTheorem {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', textBlock = """
-            LOCAL I == INSTANCE Library;                 is LOCAL
+            LOCAL I == INSTANCE Library Q == I!P;        is LOCAL
+            INSTANCE Library Q == P;                     has no name
+            LOCAL INSTANCE Library Q == P;               use EXTENDS
+            I(a) == INSTANCE Library Q == I(0)!P;        an INSTANCE with parameters
+            F == LET G == x = 0 IN G Q == F!:!G;         a subexpression selector
+            Q == "é" = "è";                              expected only printable ASCII
             Q == LET I == INSTANCE Library IN I!P;       an INSTANCE in a LET
             """)
-    void instancesArePlain(String definition, String reason) throws Exception {
+    void unsupportedTextIsRejectedOnlyIfItIsUsed(String definition, String reason) throws Exception {
         module("Library", "VARIABLE x\nP == x = 0");
         edit(PROOF, "VARIABLE h", "VARIABLE h\n" + definition);
+        assertEquals("proved", outcome("Count"));
+        claimHasHint("Q");
         assertRejected("Count", reason);
     }
 
@@ -450,5 +457,28 @@ class FalseTheoremsTest extends SmallTheorem {
         claimHasHint("y");
         edit(PLAN, "hints", "cases");
         assertRejected("Count", "case y, which is not a Boolean");
+    }
+
+    @Test
+    void librariesAndTlapsProofsAreAccepted() throws Exception {
+        module("Inner", "Range(f) == {f[k] : k \\in DOMAIN f}");
+        module("Library", "LOCAL INSTANCE Inner\nLOCAL Step == 1\nShifted(f) == <<Range(f), Step>>");
+        edit(SPEC, "EXTENDS", "EXTENDS Library,");
+        edit(SPEC, "[]Claim", "[]Claim\n<1> DEFINE P == Claim\n<1>1. P => P OBVIOUS\n<1> QED OMITTED");
+        assertEquals("proved", outcome("Count"));
+    }
+
+    @Test
+    void anExtensionRedefinesNoLocalClaim() throws Exception {
+        edit(PROOF, "VARIABLE h", "VARIABLE h\nLOCAL Lemma == TRUE");
+        edit(PLAN, "\"claims\": [", "\"claims\": [{\"name\": \"Lemma\", \"sort\": \"consequence\"},");
+        module("OtherInduction", """
+                EXTENDS CountInduction
+                Lemma == y = 0
+                THEOREM ProofInit /\\ [][ProofNext]_<<x, y, h>> => []Lemma""");
+        plan("Other", """
+                "inherits": [{"plan": "CountInduction", "as": ""}], "init": "ProofInit", "next": "ProofNext"
+                """);
+        assertRejected("Other", "Lemma is also defined at");
     }
 }

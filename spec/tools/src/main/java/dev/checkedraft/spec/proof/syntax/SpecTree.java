@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
@@ -387,6 +388,16 @@ public final class SpecTree {
         return List.copyOf(theorems);
     }
 
+    /** The formulas of all theorems and assumptions, and of those in instances that have one of these names. */
+    public List<SemanticNode> statements(Set<String> names) {
+        List<SemanticNode> statements = new ArrayList<>(theorems(""));
+        Stream.of(module.getAssumptions()).forEach(one -> statements.add(one.getAssume()));
+        Stream.of(module.getThmOrAssDefs())
+                .filter(one -> names.contains(one.getName().toString()))
+                .forEach(one -> statements.add(one.getBody()));
+        return statements;
+    }
+
     /** The name of the definition that a node is part of; "" if there is none. */
     public String definitionAround(SemanticNode node) {
         Location at = node.getLocation();
@@ -414,15 +425,22 @@ public final class SpecTree {
     public void checkCharacters() {
         for (ModuleNode one : modules) {
             Location at = one.getLocation();
-            if (file(at).isEmpty() && InFolder.standard(at.source() + ".tla") != null) {
-                continue;
+            if (!file(at).isEmpty() || InFolder.standard(at.source() + ".tla") == null) {
+                checkHeader(at);
             }
-            checkHeader(at);
+        }
+        checkStrings((name, line) -> false);
+    }
+
+    /** Rejects ambiguous strings and comments. A non-ASCII string is rejected only in the selected lines of a module. */
+    public void checkStrings(BiPredicate<String, Integer> isUsed) {
+        for (ModuleNode one : modules) {
+            Location at = one.getLocation();
             List<String> own = file(at).stream()
                     .limit(at.endLine())
                     .skip(at.beginLine() - 1L)
                     .toList();
-            int line = TlaText.firstAmbiguousLine(String.join("\n", own));
+            int line = TlaText.firstAmbiguousLine(String.join("\n", own), k -> isUsed.test(at.source(), at.beginLine() + k));
             if (line >= 0) {
                 throw new UntranslatableException(
                         at.source() + ".tla:" + (at.beginLine() + line)

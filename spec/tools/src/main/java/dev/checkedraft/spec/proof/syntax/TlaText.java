@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
 
 /**
  * A text in TLA+ as people write it, in the form that SANY reads: with ASCII for mathematical symbols, and with spaces for
@@ -59,7 +60,64 @@ public final class TlaText {
             "◇<>",
             "◊<>",
             "ℕNat ",
-            "ℤInt ");
+            "ℤInt ",
+            "⊇\\supseteq ",
+            "⊂\\subset ",
+            "⊃\\supset ",
+            "↝~>",
+            "⇝~>",
+            "⇸-+->",
+            "⥅-+->",
+            "⟶->",
+            "⟵<-",
+            "⟼|->",
+            "∷::",
+            "…...",
+            "≔:=",
+            "⩴::=",
+            "⋄<>",
+            "ℝReal ",
+            "⋃UNION ",
+            "≈\\approx ",
+            "≍\\asymp ",
+            "≅\\cong ",
+            "≐\\doteq ",
+            "≫\\gg ",
+            "≪\\ll ",
+            "≺\\prec ",
+            "≻\\succ ",
+            "⪯\\preceq ",
+            "≼\\preceq ",
+            "⪰\\succeq ",
+            "≽\\succeq ",
+            "∝\\propto ",
+            "∼\\sim ",
+            "≃\\simeq ",
+            "⊏\\sqsubset ",
+            "⊐\\sqsupset ",
+            "⊑\\sqsubseteq ",
+            "⊒\\sqsupseteq ",
+            "⊓\\sqcap ",
+            "⊔\\sqcup ",
+            "⊎\\uplus ",
+            "⊕\\oplus ",
+            "⊖\\ominus ",
+            "⊙\\odot ",
+            "⊘\\oslash ",
+            "⊗\\otimes ",
+            "◯\\bigcirc ",
+            "●\\bullet ",
+            "⋆\\star ",
+            "⋅\\cdot ",
+            "≀\\wr ",
+            "⊢|-",
+            "⊨|=",
+            "⊣-|",
+            "⫤=|",
+            "‖||",
+            "‼!!",
+            "⁇??",
+            "⁺^+");
 
     private static final int TAB = 8;
 
@@ -143,8 +201,10 @@ public final class TlaText {
     /**
      * The first line, counted from 0, that has a backquote or anything but printable ASCII in a string, or a non-ASCII
      * character before code; -1 if there is none. SANY may read such a line differently from its author.
+     *
+     * @param isUsed selects lines. In the others, strings may be non-ASCII, which only shifts the columns of that line
      */
-    static int firstAmbiguousLine(String text) {
+    static int firstAmbiguousLine(String text, IntPredicate isUsed) {
         String code = code(text);
         int line = 0;
         boolean isString = false;
@@ -152,7 +212,8 @@ public final class TlaText {
             char c = text.charAt(at);
             isString = c != '\n' && isString != (code.charAt(at) == '"');
             // For SANY, a backquote in a string quotes all text up to the next prime.
-            if ((isString && (c < ' ' || c == '`')) || (c > '~' && precedesCode(code, at))) {
+            if ((isString && (c < ' ' || c == '`'))
+                    || (c > '~' && (isString ? isUsed.test(line) : precedesCode(code, at)))) {
                 return line;
             }
             line += c == '\n' ? 1 : 0;

@@ -55,4 +55,12 @@ class TlaTextTest {
             assertEquals(plain, new TlaText(plain).text(), "seed " + seed);
         }
     }
+
+    @Test
+    void tabsCauseAWarningOnlyIfAlignmentDependsOnTheirWidth() {
+        List<String> warnings = TabAlignment.warnings("A ==\n    /\\ p => q\n\t/\\ r", "a.tla");
+        assertTrue(warnings.get(0).startsWith("a.tla:3: warning"), warnings::toString);
+        assertEquals(1, TabAlignment.warnings("Inv  == ∧ p\n\t\t∧ r", "a.tla").size());
+        assertEquals(List.of(), TabAlignment.warnings("A ==\n\t/\\ p\n\t/\\ r\nB ==\n    /\\ q", "a.tla"));
+    }
 }

@@ -1,0 +1,57 @@
+package dev.checkedraft.spec.proof.syntax;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Finds bulleted lists whose alignment depends on the tab width. TLA+ counts eight columns, and many editors show fewer. */
+public final class TabAlignment {
+    private static final Pattern JUNCTION = Pattern.compile("/\\\\|\\\\/|[∧∨]");
+
+    /** After such text, a junction is a bullet and not an infix operator. */
+    private static final Pattern BEFORE_BULLET =
+            Pattern.compile("(?:^|=>|->|[=:(\\[~/\\\\∧∨≜⇒¬]|\\b(?:IN|IF|THEN|ELSE))$");
+
+    /** The position of a bullet with tab widths 2, 4 and 8. */
+    private record Columns(int two, int four, int eight) {
+        boolean dependsOnTabWidth(Columns other) {
+            return eight == other.eight ? four != other.four : two == other.two || four == other.four;
+        }
+    }
+
+    private TabAlignment() {}
+
+    /** A warning for the first such bullet in a text, which is called {@code source}; none if there is none. */
+    public static List<String> warnings(String text, String source) {
+        List<String> lines = text.contains("\t") ? text.lines().toList() : List.of();
+        String[] codes = TlaText.code(String.join("\n", lines)).split("\n", -1);
+        Map<Columns, Integer> earlier = new LinkedHashMap<>();
+        for (int line = 0; line < lines.size(); line++) {
+            if (codes[line].matches("\\w.*(==|≜).*")) {
+                earlier.clear();
+            }
+            for (MatchResult junction : JUNCTION.matcher(codes[line]).results().toList()) {
+                String before = lines.get(line).substring(0, junction.start());
+                String code = codes[line].substring(0, junction.start()).strip();
+                Columns own = new Columns(width(before, 2), width(before, 4), width(before, 8));
+                for (Map.Entry<Columns, Integer> other : earlier.entrySet()) {
+                    if (code.isEmpty() && own.dependsOnTabWidth(other.getKey())) {
+                        return List.of(source + ":" + (line + 1) + ": warning: whether this " + junction.group()
+                                + " aligns with the bullet in line " + other.getValue()
+                                + " depends on the tab width, which is 8 in TLA+: replace the tabs with spaces");
+                    }
+                }
+                if (BEFORE_BULLET.matcher(code).find()) {
+                    earlier.put(own, line + 1);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private static int width(String text, int tab) {
+        return text.codePoints().reduce(0, (column, c) -> c == '\t' ? column + tab - column % tab : column + 1);
+    }
+}

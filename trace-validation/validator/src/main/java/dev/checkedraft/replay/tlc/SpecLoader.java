@@ -1,0 +1,82 @@
+package dev.checkedraft.replay.tlc;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.proof.syntax.TabAlignment;
+import dev.checkedraft.spec.proof.syntax.TlaText;
+import dev.checkedraft.text.TextInput;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Loads the specs for every command. SANY and TLC read only plain text, so this converts other encodings, mathematical
+ * symbols and tabs.
+ */
+public final class SpecLoader {
+    /** Far more than any module or plan has. */
+    private static final int MOST_BYTES = 1 << 26;
+
+    /** A command may load a module several times, but prints each warning once. */
+    private static final Set<String> WARNINGS = ConcurrentHashMap.newKeySet();
+
+    private SpecLoader() {}
+
+    /** The built-in specs, in a new temporary directory. In a checkout, they include the user's edits. */
+    public static SpecFiles builtIn() throws IOException {
+        SpecFiles files = SpecFiles.extract();
+        for (Map.Entry<Path, String> file : plainTexts(files).entrySet()) {
+            Files.writeString(file.getKey(), file.getValue());
+        }
+        return files;
+    }
+
+    /** The files that are not plain, each with its plain text. */
+    public static Map<Path, String> plainTexts(SpecFiles files) throws IOException {
+        Map<Path, String> changed = new LinkedHashMap<>();
+        for (Path folder : files.folders()) {
+            try (Stream<Path> all = Files.list(folder)) {
+                for (Path file : all.filter(SpecLoader::isRead).toList()) {
+                    String plain = plain(TextInput.read(file, MOST_BYTES), String.valueOf(file.getFileName()));
+                    if (!Arrays.equals(plain.getBytes(StandardCharsets.UTF_8), Files.readAllBytes(file))) {
+                        changed.put(file, plain);
+                    }
+                }
+            }
+        }
+        return changed;
+    }
+
+    /** The plain text of a file with this name. */
+    static String read(InputStream in, String name) throws IOException {
+        return plain(new String(TextInput.utf8(in).readAllBytes(), StandardCharsets.UTF_8), name);
+    }
+
+    private static String plain(String text, String name) {
+        if (!(name.endsWith(".tla") || name.endsWith(".cfg")) || isPlain(text)) {
+            return text;
+        }
+        TabAlignment.warnings(text, name).stream()
+                .filter(WARNINGS::add)
+                .forEach(warning -> System.err.println("raft: " + warning));
+        return new TlaText(text).text();
+    }
+
+    private static boolean isPlain(String text) {
+        return text.indexOf('\t') < 0
+                && text.indexOf('\r') < 0
+                && text.getBytes(StandardCharsets.UTF_8).length == text.length();
+    }
+
+    /** Not what editors and file systems leave beside a file, such as "._Raft.tla". */
+    private static boolean isRead(Path file) {
+        return String.valueOf(file.getFileName()).matches("\\w[^#]*\\.(tla|cfg|json)") && Files.isRegularFile(file);
+    }
+}
