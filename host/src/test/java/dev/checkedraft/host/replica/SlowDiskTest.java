@@ -163,11 +163,17 @@ class SlowDiskTest {
         assertNotEquals("a", cluster.leader());
     }
 
-    @Test
-    void electionWaitsForDisksThatAreSlowerThanItsTimeout() {
-        cluster.start().crash("a");
+    /** A vote takes two transactions. Unless the timers pause for them, every candidate times out before it can win. */
+    @ParameterizedTest
+    @ValueSource(ints = {15, 24, 46})
+    void electionWaitsForDisksThatAreSlowerThanItsTimeout(int ticks) {
+        cluster.start().diskNanos = id -> ticks * TICK;
+        // Until the nodes are used to such disks, they count as hung, which also pauses the timers.
+        for (int k = 0; k < 5; k++) {
+            cluster.await(cluster.write("b", "x"));
+        }
+        cluster.crash("a");
         long term = cluster.status("b").term();
-        cluster.diskNanos = id -> 15 * TICK;
         cluster.runUntil(() -> cluster.await(cluster.write("b", "x")).reason() == null);
         assertTrue(cluster.status("b").term() <= term + 3, cluster.status("b")::toString);
     }
