@@ -47,7 +47,7 @@ public final class ScheduleGenerator {
     }
 
     /**
-     * Makes a random run with its stories, and returns the worst failure among them, or else the run. A failure is shrunk
+     * Makes a random run with its stories and crashes, and returns the worst failure among them, or else the run. A failure is shrunk
      * here, because jqwik limits its own shrinking by the clock.
      *
      * @throws AssertionError if a run fails but its replay passes, so that a property would miss the failure
@@ -59,7 +59,7 @@ public final class ScheduleGenerator {
             FailureLog log = new FailureLog(options);
             log.add(0, run);
             if (!log.hasEnded()) {
-                cluster.stories(plan).forEach(story -> log.add(0, story));
+                cluster.furtherRuns(plan, run).forEach(further -> log.add(0, further));
             }
             for (FailedRun failed : log.findings()) {
                 if (options.acceptance().fails(failed.failure())) {

@@ -6,6 +6,7 @@ import dev.checkedraft.schedule.LinkedSchedule;
 import dev.checkedraft.schedule.LinkedSchedule.Item;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -17,6 +18,8 @@ public final class StepRecord {
     private final Decision decision;
     private final @Nullable NetworkMessage message;
     private final List<Supplier<List<String>>> effects = new ArrayList<>();
+    private Function<Decision.Input, List<CrashPoint>> crashPoints = input -> List.of();
+    private boolean hasEffects = false;
     private boolean startsElection = false;
     private boolean sends = false;
     private boolean hasInput = false;
@@ -31,6 +34,21 @@ public final class StepRecord {
     /** Adds descriptions of effects. */
     public void add(Supplier<List<String>> descriptions) {
         effects.add(descriptions);
+    }
+
+    /** Records how to find a node's write boundaries. A crash can hit only the first input of a step that has effects. */
+    public void offerCrashPoints(int node, Function<Decision.Input, List<CrashPoint>> points) {
+        if (!hasEffects && decision.node() == node) {
+            hasEffects = true;
+            crashPoints = points;
+        }
+    }
+
+    /** The write boundaries within this step. */
+    public List<CrashPoint> crashPoints() {
+        return decision instanceof Decision.Input input && !(input instanceof Decision.Append)
+                ? crashPoints.apply(input)
+                : List.of();
     }
 
     /** Forgets all effects. */

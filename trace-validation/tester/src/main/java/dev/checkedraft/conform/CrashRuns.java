@@ -1,0 +1,103 @@
+package dev.checkedraft.conform;
+
+import dev.checkedraft.drive.ClusterRun;
+import dev.checkedraft.drive.CrashPoint;
+import dev.checkedraft.drive.Level;
+import dev.checkedraft.drive.NetworkMessage;
+import dev.checkedraft.drive.RunResult;
+import dev.checkedraft.drive.Scheduler;
+import dev.checkedraft.safety.ProgressCheck;
+import dev.checkedraft.schedule.Decision.Crash;
+import dev.checkedraft.schedule.Decision.Deliver;
+import dev.checkedraft.schedule.Decision.Drop;
+import dev.checkedraft.schedule.Decision.Timeout;
+import dev.checkedraft.schedule.LinkedSchedule.Item;
+import dev.checkedraft.sim.search.Rng;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Tests crash consistency: repeats a passing run up to one of its write boundaries, crashes there, and checks recovery.
+ * This needs a second pass, because an input's writes are known only after it has run.
+ */
+final class CrashRuns {
+    /** One run in this many is repeated, since each repetition costs about as much as the run. */
+    private static final int EVERY = 4;
+
+    /** Without states, only a crash can reveal a wrong write order, and runs are cheap. So there are more crashes. */
+    private static final int CRASHES_WITHOUT_STATES = 4;
+
+    /** Round trips for PreVote and the vote, and the first AppendEntries. */
+    private static final int ELECTION_ROUNDS = 5;
+
+    private CrashRuns() {}
+
+    /** The further runs, up to the first with a finding that is not known. They depend only on the plan's seed. */
+    static List<RunResult> after(RunResult passed, RandomRun plan, TestCluster cluster) throws InterruptedException {
+        Rng rng = new Rng(~plan.seed() - 1);
+        // As in RandomRun.withoutStory, a single server crashes only if the options ask for that size.
+        boolean isAlone = passed.setup().nodes() == 1 && plan.options().nodes() == 0;
+        if (cluster.isExact() || plan.options().level() != Level.ALL || isAlone || rng.below(EVERY) > 0) {
+            return List.of();
+        }
+        List<RunResult> results = new ArrayList<>();
+        boolean lacksStates = passed.counts().lacksStates;
+        RunResult last = passed;
+        if (lacksStates && passed.failure() == null && passed.setup().nodes() > 2 && rng.chance(0.5)) {
+            last = cluster.playStory(passed.setup(), new CatchUpSteps(plan.seed()));
+            results.add(last);
+        }
+        List<List<Scheduler>> kinds = byKind(last, rng.chance(0.5));
+        int crashes = Math.min(kinds.size(), lacksStates ? CRASHES_WITHOUT_STATES : 1);
+        for (int k = 0; k < crashes && last.failure() == null; k++) {
+            List<Scheduler> similar = kinds.remove(rng.below(kinds.size()));
+            last = cluster.playStory(passed.setup(), similar.get(rng.below(similar.size())));
+            results.add(last);
+        }
+        return results;
+    }
+
+    /** Groups the crashes, so that frequent writes do not crowd out rare ones, such as a snapshot's. */
+    private static List<List<Scheduler>> byKind(RunResult result, boolean crashesAll) {
+        Map<String, List<Scheduler>> kinds = new LinkedHashMap<>();
+        for (int step = 0; step < result.records().size(); step++) {
+            List<Item> prefix = result.steps().subList(0, step);
+            for (CrashPoint point : result.records().get(step).crashPoints()) {
+                Item crash = result.steps().get(step).with(point.crash());
+                kinds.computeIfAbsent(point.kind(), kind -> new ArrayList<>())
+                        .add(run -> crashAndRecover(run, prefix, crash, crashesAll));
+            }
+        }
+        return new ArrayList<>(kinds.values());
+    }
+
+    /** @param crashesAll whether the whole cluster loses power, so that no peer's memory can repair the node */
+    private static void crashAndRecover(ClusterRun run, List<Item> prefix, Item crash, boolean crashesAll) {
+        prefix.forEach(run::carryOut);
+        run.carryOut(crash);
+        if (crashesAll) {
+            failOverTo(crash.decision().node(), run);
+        }
+        run.recover();
+        // Some damage shows only when a second restart reads what was written after the first.
+        run.step(new Crash(crash.decision().node()));
+        run.recover();
+    }
+
+    /** The peers act on the crashed node's last messages and lose power. That node is then the first to campaign. */
+    private static void failOverTo(int crashed, ClusterRun run) {
+        for (NetworkMessage message : List.copyOf(run.links().inFlight())) {
+            run.step(message.from() == crashed ? new Deliver(message.ref()) : new Drop(message.ref()));
+        }
+        List.copyOf(run.links().inFlight()).forEach(message -> run.step(new Drop(message.ref())));
+        for (int node = 1; node <= run.setup().nodes(); node++) {
+            run.step(new Crash(node));
+        }
+        ProgressCheck progress = new ProgressCheck(run, run::step);
+        progress.endFaults();
+        run.step(new Timeout(crashed));
+        progress.rounds(ELECTION_ROUNDS);
+    }
+}

@@ -1,0 +1,49 @@
+package dev.checkedraft.existing;
+
+import dev.checkedraft.drive.CrashPoint;
+import dev.checkedraft.existing.Deeds.Deed;
+import dev.checkedraft.existing.Deeds.Synced;
+import dev.checkedraft.existing.Deeds.Written;
+import dev.checkedraft.schedule.Decision.CrashWithin;
+import dev.checkedraft.schedule.Decision.Input;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Finds the crashes within an input that leave different states on disk. */
+final class WriteBoundaries {
+    private WriteBoundaries() {}
+
+    /**
+     * There is a point after each write, where all writes so far survive. There is another after an fsync that leaves
+     * other files unsynced, and after the first message that overtakes a write. There, no unsynced write survives.
+     *
+     * @param unsynced the number of unsynced writes after each effect
+     */
+    static List<CrashPoint> of(Input input, List<Deed> deeds, int[] unsynced) {
+        String shape = deeds.stream().map(WriteBoundaries::shape).collect(Collectors.joining());
+        List<CrashPoint> points = new ArrayList<>();
+        boolean hasJustWritten = false;
+        for (int k = 0; k < deeds.size(); k++) {
+            Deed deed = deeds.get(k);
+            boolean writes = deed instanceof Written;
+            if (unsynced[k] > 0
+                    && (writes || deed instanceof Synced || (hasJustWritten && deed instanceof Deeds.Sent))) {
+                points.add(
+                        new CrashPoint(shape + points.size(), new CrashWithin(input, k + 1, writes ? unsynced[k] : 0)));
+                hasJustWritten = writes;
+            }
+        }
+        return points;
+    }
+
+    /** Numbered files, such as log segments, have the same shape. */
+    private static String shape(Deed deed) {
+        if (deed instanceof Written written) {
+            return String.valueOf(written.file).replaceAll("[0-9]", "")
+                    + (written.snapshotIndex > 0 ? "+snapshot" : "")
+                    + (written.term != null ? "+term " : " ");
+        }
+        return deed instanceof Synced ? "fsync " : "";
+    }
+}
