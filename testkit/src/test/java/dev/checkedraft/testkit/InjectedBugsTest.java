@@ -100,7 +100,7 @@ class InjectedBugsTest {
     @Test
     @Tag("planted") // a search for each bug
     void findsBugsInAProgramThatEmbedsTheServer() throws IOException, ClassNotFoundException {
-        assertTrue(medianDecisions(detections("ListNodeTest", 1, 0)) <= 60);
+        assertTrue(medianDecisions(detections("ListNodeTest", SEEDS, 0)) <= 60);
     }
 
     @Test
