@@ -1,0 +1,156 @@
+package dev.checkedraft.spec.proof.lean.core;
+
+import static dev.checkedraft.spec.proof.lean.core.Symbols.present;
+
+import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.MemberReferenceTree;
+import com.sun.source.tree.MethodInvocationTree;
+import com.sun.source.tree.MethodTree;
+import com.sun.source.tree.NewClassTree;
+import com.sun.source.tree.Tree;
+import com.sun.source.util.TreePath;
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import javax.lang.model.element.Element;
+import javax.lang.model.element.ExecutableElement;
+import javax.lang.model.element.Modifier;
+
+/**
+ * Detects changes to the code that Lean does not see.
+ *
+ * <p>The JVM runs some of it during a translated call: static initializers and {@code toString}. Callers may run the
+ * rest, such as a new public method that the model of the cluster never calls. A file's checksum covers its tokens
+ * outside imports and translated methods. It also covers the signatures of translated methods that are public or that
+ * untranslated code calls, and whether they write.
+ */
+final class Checksums {
+    /** In the packaged {@code lean} folder. */
+    static final String FILE = "Trusted/Core/checksums.txt";
+
+    /** A comment, or in group 1 a token. */
+    private static final Pattern TOKEN = Pattern.compile(
+            "(?s)//[^\\r\\n]*|/\\*.*?\\*/|(\"(?:[^\"\\\\]|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)*+'|\\w+|[+-]+|\\S)");
+
+    /** Unicode escapes and text blocks, which could make code look like a comment to {@link #TOKEN}. */
+    private static final Pattern AMBIGUOUS = Pattern.compile("\\\\u|\"\"\"");
+
+    private final JavaSources sources;
+    private final Map<Element, Translation.Definition> translated;
+
+    Checksums(Translation translation) {
+        sources = translation.sources;
+        translated = translation.definitions();
+    }
+
+    /** The lines of the {@link #FILE}, without its comments. */
+    static List<String> reviewed() throws IOException {
+        Path file = SpecFiles.extract().root().resolve("lean").resolve(FILE);
+        return Files.readAllLines(file).stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                .toList();
+    }
+
+    /** @throws IllegalArgumentException if a checksum is not the reviewed one */
+    void verify() throws IOException {
+        List<String> reviewed = reviewed();
+        for (String line : lines()) {
+            if (!reviewed.contains(line)) {
+                throw new IllegalArgumentException(line.split(" ", 2)[1]
+                        + ": code outside the Lean translation has changed; review it as spec/lean/" + FILE
+                        + " describes, and then set the file's line there to \"" + line + "\"");
+            }
+        }
+    }
+
+    /** The checksum and the name of each file. */
+    List<String> lines() throws IOException {
+        Set<Element> calledFromOutside = calledFromOutside();
+        List<String> lines = new ArrayList<>();
+        for (CompilationUnitTree file : sources.files()) {
+            List<Tree> omitted = new ArrayList<>(file.getImports());
+            Set<String> exposed = new TreeSet<>();
+            translated.forEach((method, definition) -> {
+                Tree tree = present(sources.declaration(method));
+                if (sources.file(tree).equals(file)) {
+                    omitted.add(tree);
+                    boolean isPublic = method.getModifiers().contains(Modifier.PUBLIC);
+                    if (isPublic || calledFromOutside.contains(method)) {
+                        exposed.add((isPublic ? "public " : "")
+                                + Symbols.signature((ExecutableElement) method)
+                                + (definition.writes() ? " writes" : " reads"));
+                    }
+                }
+            });
+            lines.add(hash(tokens(file, omitted) + "\n" + exposed) + " " + sources.fileName(file));
+        }
+        return lines;
+    }
+
+    private Set<Element> calledFromOutside() {
+        Set<Element> called = new HashSet<>();
+        for (TreePath node : sources.nodes()) {
+            Tree tree = node.getLeaf();
+            boolean isCall = tree instanceof MethodInvocationTree
+                    || tree instanceof NewClassTree
+                    || tree instanceof MemberReferenceTree;
+            if (isCall && !isTranslated(node)) {
+                called.add(sources.symbol(tree));
+            }
+        }
+        return called;
+    }
+
+    /** Whether a node is inside a translated method. */
+    boolean isTranslated(TreePath node) {
+        for (Tree enclosing : node) {
+            if (enclosing instanceof MethodTree) {
+                return translated.containsKey(sources.symbol(enclosing));
+            }
+        }
+        return false;
+    }
+
+    private String tokens(CompilationUnitTree file, List<Tree> omitted) throws IOException {
+        StringBuilder text = new StringBuilder(file.getSourceFile().getCharContent(true));
+        Matcher ambiguous = AMBIGUOUS.matcher(text);
+        if (ambiguous.find()) {
+            throw sources.rejection(file, ambiguous.start(), new Unsupported("a Unicode escape or a text block"));
+        }
+        for (Tree tree : omitted) {
+            int end = sources.end(tree);
+            for (int offset = sources.start(tree); offset < end; offset++) {
+                text.setCharAt(offset, ' ');
+            }
+        }
+        return TOKEN.matcher(text)
+                .results()
+                .filter(match -> match.group(1) != null)
+                .map(MatchResult::group)
+                .collect(Collectors.joining(" "));
+    }
+
+    private static String hash(String text) {
+        try {
+            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(digest, 0, 16);
+        } catch (NoSuchAlgorithmException e) {
+            throw new AssertionError("every JDK has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package dev.checkedraft.spec.proof.lean.core;
+
+import static dev.checkedraft.spec.proof.lean.core.Symbols.erasure;
+import static dev.checkedraft.spec.proof.lean.core.Templates.fill;
+import static dev.checkedraft.spec.proof.lean.core.Unsupported.require;
+
+import javax.lang.model.type.TypeKind;
+import javax.lang.model.type.TypeMirror;
+
+/** Makes Java's implicit conversions explicit: to and from null, from a record to its interface, and from a set to its content. */
+final class Conversions {
+    private final JavaSources sources;
+    private final TypePrinter types;
+
+    Conversions(JavaSources sources, TypePrinter types) {
+        this.sources = sources;
+        this.types = types;
+    }
+
+    Operand convert(Operand operand, TypeMirror type, boolean nullable) {
+        boolean fits = operand.type().getKind() == TypeKind.NULL
+                || types.lean(operand.type()).equals(types.lean(type));
+        Operand widened = fits ? operand : widen(operand, type);
+        String code = widened.nullable() == nullable
+                ? widened.code()
+                : fill(nullable ? "(some #)" : "(← Jdk.nonNull #)", widened.code());
+        return new Operand(code, type, nullable, widened.borrowed());
+    }
+
+    private Operand widen(Operand operand, TypeMirror type) {
+        Operand content = content(operand);
+        if (types.store(operand.type()) != null) {
+            return content;
+        }
+        require(sources.ownType(type) != null, "a conversion to " + erasure(type));
+        return new Operand(fill("(#.of# #)", types.lean(type), types.lean(operand.type()), content.code()), type);
+    }
+
+    /** The operand without null. For a set or a map, this is its current content instead of the reference. */
+    Operand content(Operand operand) {
+        Operand nonNull = convert(operand, operand.type(), false);
+        String store = types.store(operand.type());
+        return store == null
+                ? nonNull
+                : new Operand(fill("(← get_# #)", store, nonNull.code()), operand.type(), false, true);
+    }
+
+    /** Converts an operand that may be stored or returned. */
+    String retain(Operand operand, TypeMirror type, boolean nullable) {
+        Operand converted = convert(operand, type, nullable);
+        require(!converted.borrowed(), "an alias of a mutable collection");
+        return converted.code();
+    }
+}
