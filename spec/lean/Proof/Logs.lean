@@ -10,8 +10,6 @@ namespace Tla
 set_option linter.unusedSectionVars false
 variable [Constants]
 
-@[simp, grind ←] theorem mem_server {i : ServerId} : i ∈ Server := Finite.complete i
-
 abbrev Log := Seq LogEntry
 
 /-- The entry at `k` is of term `t`. -/

@@ -1,4 +1,4 @@
-import Trusted.Tla
+import Trusted.Constants
 /-! # Facts about the operators of TLA+: sets, CHOOSE, functions, sequences and majorities -/
 namespace Tla
 variable {α β : Type} {x : α}
@@ -20,6 +20,8 @@ variable {α β : Type} {x : α}
 @[simp, grind =] theorem Set.mem_range {a b k : Int} : k ∈ Set.range a b ↔ a ≤ k ∧ k ≤ b := by
   simp only [Set.range, Set.mem_of, List.mem_map, List.mem_range]
   exact ⟨by rintro ⟨n, _, _⟩; omega, fun _ => ⟨(k - a).toNat, by omega, by omega⟩⟩
+
+@[simp, grind ←] theorem mem_server [Constants] {i : ServerId} : i ∈ Server := Finite.complete i
 
 theorem Set.union_empty {a : Set α} : a = a ∪ .of [] := Set.ext (by simp)
 

@@ -1,6 +1,7 @@
 import Printed.Spec
 import Proof.Actions
 import Proof.Paths
+import Proof.Unfolding
 /-!
 # Tactics that read the printed specs
 
@@ -29,12 +30,7 @@ theorem present_eq [Constants] (l : Log) (m : Message) :
 
 /-- Replaces the definitions of the specs by their bodies, and simplifies membership in sets. -/
 elab "unfold_spec" place:(Parser.Tactic.location)? : tactic => do
-  let env ← getEnv
-  let printed := env.header.moduleData[(env.getModuleIdx? `Printed.Spec).get!]!.constNames
-  let names ← printed.filterM fun name => do
-    return name.getPrefix == `Tla && name.toString.contains '!' && name ∉ closedDefinitions &&
-      !(← isInstance name)
-  let lemmas ← names.mapM fun name => `(Parser.Tactic.simpLemma| $(mkCIdent name):term)
+  let lemmas ← printedDefinitions closedDefinitions
   evalTactic <| ← `(tactic| classical
     simp only [$lemmas,*, max_eq, min_eq, noMatch_eq, lastTerm_eq, present_eq, AsRecord, Nil,
       Contains, mem_server, Set.mem_range, mem_domain, true_implies, true_and, and_imp] $place ?)
