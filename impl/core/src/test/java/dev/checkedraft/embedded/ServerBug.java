@@ -21,7 +21,12 @@ public record ServerBug(String name, List<Edit> edits, String test) {
 
     /** Reads all bugs, given the path of {@code impl/core}. */
     public static List<ServerBug> all(Path module) throws IOException {
-        String text = Files.readString(module.resolve("src/test/resources/server-bugs.txt"));
+        return read(module.resolve("src/test/resources/server-bugs.txt"));
+    }
+
+    /** Reads the bugs of any file in that format. */
+    public static List<ServerBug> read(Path file) throws IOException {
+        String text = Files.readString(file);
         return Arrays.stream(text.split("\n\n", -1))
                 .skip(1)
                 .map(block ->

@@ -131,6 +131,9 @@ final class LockstepCommand implements Callable<Integer> {
         }
         System.out.println("The port agrees with the Java server on " + Plurals.of(agreed, "inputs") + ".");
         printUnchecked(features);
+        if (port.lacksLongLines()) {
+            System.out.println("Not checked: commands of 64 KiB, since the port cannot read a line of 1 MiB.");
+        }
         return ExitCode.OK;
     }
 
@@ -149,7 +152,11 @@ final class LockstepCommand implements Callable<Integer> {
         print(DifferenceText.of(shortest));
         print(DifferenceText.consequences(shortest, port, features));
         port.close();
-        if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.life()) == null) {
+        if (first.varies(port)) {
+            System.out.println(
+                    "The port is nondeterministic: new processes answer the same inputs differently. Look for"
+                            + " iteration over a hash map, uninitialized memory, and randomness that does not come from the seed.");
+        } else if (!shortest.breaksProtocol() && PortDifference.find(port, shortest.life()) == null) {
             System.out.println("A new process answers these inputs correctly. So the port keeps something from an"
                     + " earlier open, such as the clock, or is not deterministic.");
         }

@@ -1,6 +1,7 @@
 package dev.checkedraft.lockstep;
 
 import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.scenario.BoundaryLives;
 import dev.checkedraft.lockstep.scenario.DirectedLives;
 import dev.checkedraft.lockstep.scenario.Life;
 import dev.checkedraft.lockstep.scenario.Scenarios;
@@ -13,6 +14,9 @@ public final class Lockstep {
     /** The number of random inputs for a port with all features, unless the user gives one. */
     public static final long DEFAULT_INPUTS = 500_000;
 
+    /** A default run has one round of {@link BoundaryLives} for each boundary. */
+    private static final long INPUTS_PER_ROUND = DEFAULT_INPUTS / BoundaryLives.ROUNDS;
+
     /**
      * How a feature has fared.
      *
@@ -24,8 +28,8 @@ public final class Lockstep {
     private Lockstep() {}
 
     /**
-     * Gives the port lives that need this feature and earlier ones: all directed lives, and then random ones until these
-     * have the feature's share of all inputs.
+     * Gives the port lives that need this feature and earlier ones: all directed lives, and then boundary and random lives
+     * until these have the feature's share of all inputs.
      *
      * @param features all that the port has
      */
@@ -33,6 +37,13 @@ public final class Lockstep {
         Scenarios scenarios = new Scenarios(feature, feature.withEarlier(features), seed);
         Result result = compare(port, DirectedLives.of(feature, features), 0);
         long directed = result.inputs;
+        BoundaryLives boundaries = new BoundaryLives(feature, feature.withEarlier(features), seed);
+        for (long round = 0; result.difference == null && round < allInputs / INPUTS_PER_ROUND; round++) {
+            List<Life> lives = boundaries.next().stream()
+                    .map(life -> life.withLinesUpTo(port.longestLine()))
+                    .toList();
+            result = compare(port, lives, result.inputs);
+        }
         while (result.difference == null && (result.inputs - directed) * 100 < allInputs * Scenarios.share(feature)) {
             result = compare(port, scenarios.next(), result.inputs);
         }

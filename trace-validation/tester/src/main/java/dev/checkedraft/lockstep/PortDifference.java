@@ -5,6 +5,7 @@ import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.scenario.Life;
 import dev.checkedraft.port.Failure;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -20,6 +21,8 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public record PortDifference(Life life, String answer, ServerPort.@Nullable Failed failure) {
     /** So many bytes of inputs are sent without waiting for an answer. Every system's pipes hold them. */
     private static final int BATCH_BYTES = 4_000;
+
+    private static final int REPLAYS = 5;
 
     /** Gives a port the inputs of a life. Returns the first difference; null if there is none. */
     public static @Nullable PortDifference find(ServerPort port, Life life) {
@@ -44,7 +47,8 @@ public record PortDifference(Life life, String answer, ServerPort.@Nullable Fail
             }
             for (int k = from; k < to; k++) {
                 String answer = answers.get(k - from);
-                if (!Line.withoutComment(answer).equals(life.answers().get(k))) {
+                String expected = life.answers().get(k);
+                if (!answer.equals(expected) && !Line.withoutComment(answer).equals(expected)) {
                     return new PortDifference(life.first(k + 1), answer, null);
                 }
             }
@@ -91,6 +95,22 @@ public record PortDifference(Life life, String answer, ServerPort.@Nullable Fail
             });
         }
         return found.get(0);
+    }
+
+    /** Whether new processes of the port answer this life differently from one another. */
+    public boolean varies(ServerPort port) {
+        Set<String> outcomes = new HashSet<>();
+        for (int k = 0; k < REPLAYS && outcomes.size() < 2 && !breaksProtocol(); k++) {
+            try (ServerPort fresh = port.another()) {
+                PortDifference again = find(fresh, life);
+                if (again == null) {
+                    outcomes.add("agrees");
+                } else if (!again.breaksProtocol()) { // A timeout may be the machine's fault.
+                    outcomes.add(again.life.size() + " " + Line.withoutComment(again.answer));
+                }
+            }
+        }
+        return outcomes.size() > 1;
     }
 
     private boolean isLike(PortDifference other) {

@@ -3,6 +3,7 @@ package dev.checkedraft.lockstep;
 import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.scenario.Life;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
@@ -19,6 +20,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 public final class ServerPort implements AutoCloseable {
     /** Interpreters, JVMs and build tools may take this long for their first answer. */
     private static final Duration FIRST_ANSWER = Duration.ofSeconds(30);
+
+    /** The length of the longest lines, for a port that can read them. */
+    public static final int LONG_LINE = 1_000_000;
 
     /** Thrown if the process hangs, ends or writes what is no answer. The message completes "the port ...". */
     public static final class Failed extends RuntimeException {
@@ -52,6 +56,9 @@ public final class ServerPort implements AutoCloseable {
     /** The answer to the first input, which each process gets once. */
     private String listedFeatures = "";
 
+    /** 0 until it is known. */
+    private int longestLine = 0;
+
     /** @param deadline how long it may take for an answer */
     public ServerPort(Pipe.Launcher launcher, Duration deadline) {
         this.launcher = launcher;
@@ -76,11 +83,31 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
+    /** The longest line that the port gets. A fixed line buffer is no bug of its server, so a second process tries one. */
+    public int longestLine() {
+        if (longestLine == 0) {
+            try (ServerPort probe = another()) {
+                boolean reads =
+                        probe.ask("packet " + "00".repeat(LONG_LINE / 2)).startsWith(Line.INVALID)
+                                && probe.ask("features").equals(probe.listedFeatures);
+                longestLine = reads ? LONG_LINE : Life.LONGEST_INPUT;
+            } catch (Failed e) {
+                longestLine = Life.LONGEST_INPUT;
+            }
+        }
+        return longestLine;
+    }
+
+    /** Whether {@link #longestLine} has found that the port cannot read long lines. */
+    public boolean lacksLongLines() {
+        return longestLine == Life.LONGEST_INPUT;
+    }
+
     String ask(String input) {
         return askAll(List.of(input)).get(0);
     }
 
-    /** Sends inputs together, which must fit into a pipe, and returns their answers. */
+    /** Sends inputs together, and returns their answers. */
     List<String> askAll(List<String> inputs) {
         try {
             Pipe running = pipe;

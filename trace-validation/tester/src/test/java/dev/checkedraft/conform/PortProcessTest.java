@@ -50,6 +50,13 @@ class PortProcessTest {
         }
     }
 
+    @Test
+    void longInputToAProcessThatDoesNotReadTimesOut() throws Exception {
+        try (PortProcess port = ready("time.sleep(600)")) {
+            assertThrows(PortException.class, () -> port.ask("v".repeat(1_000_000), Duration.ofMillis(100)));
+        }
+    }
+
     /** A leader saves a value, and sends it to all others in the same answer. */
     @Test
     void acceptsLongAnswerOnlyAfterLongInput() throws Exception {

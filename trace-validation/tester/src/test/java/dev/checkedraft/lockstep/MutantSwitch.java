@@ -35,6 +35,12 @@ public final class MutantSwitch {
         return mutant == active;
     }
 
+    /** Marks a {@code throw} statement as reached. */
+    public static <T extends Throwable> T thrown(int site, T exception) {
+        REACHED.set(site);
+        return exception;
+    }
+
     /** Compares two numbers. The mutant returns {@code to} in place of {@code from}. */
     public static int compare(int mutant, int from, int to, long one, long other) {
         int sign = Long.compare(one, other);

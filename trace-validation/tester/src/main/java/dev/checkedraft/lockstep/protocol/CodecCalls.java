@@ -10,7 +10,7 @@ final class CodecCalls {
     private CodecCalls() {}
 
     static Reply packet(String bytes) {
-        Packet packet = Packet.decode(Words.bytes(bytes));
+        Packet packet = Ownership.decode(bytes, Packet::decode);
         return new Reply()
                 .bytes("bytes", packet.encode())
                 .name("from", packet.from())
@@ -19,14 +19,14 @@ final class CodecCalls {
     }
 
     static Reply record(String bytes) {
-        return whole(Save.decode(Words.bytes(bytes)));
+        return whole(Ownership.decode(bytes, Save::decode));
     }
 
     static Reply sum(String records) {
         return whole(Save.sum(records(records)));
     }
 
-    static List<byte[]> records(String list) {
+    private static List<byte[]> records(String list) {
         return Words.items(list).stream().map(Words::bytes).toList();
     }
 
@@ -53,15 +53,17 @@ final class CodecCalls {
     }
 
     private static String ofRow(LogEntry row) {
-        return row.index() + ":" + row.term() + ":" + (row.isCommand() ? 1 : 0) + ":" + Words.hex(row.bytes());
+        return row.index() + ":" + row.term() + ":" + (row.isCommand() ? 1 : 0) + ":" + Ownership.consume(row.bytes());
     }
 
     private static LogEntry row(String word) {
         List<String> parts = Words.parts(word, 4);
-        return LogEntry.of(
-                Words.number(parts.get(0)),
-                Words.number(parts.get(1)),
-                Words.number(parts.get(2)) != 0,
-                Words.bytes(parts.get(3)));
+        return Ownership.decode(
+                parts.get(3),
+                bytes -> LogEntry.of(
+                        Words.number(parts.get(0)),
+                        Words.number(parts.get(1)),
+                        Words.number(parts.get(2)) != 0,
+                        bytes));
     }
 }

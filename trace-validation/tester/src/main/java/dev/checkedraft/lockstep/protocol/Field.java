@@ -1,8 +1,10 @@
 package dev.checkedraft.lockstep.protocol;
 
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
+import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
  * A value in a packet or record, as {@link Formats} has read it.
@@ -17,19 +19,26 @@ import java.util.stream.Collectors;
 public record Field(String name, String type, String word, List<Field> parts, int from, int to) {
     /** The word of the part with this name; empty if there is no such part. */
     public String wordOf(String part) {
-        return parts.stream()
-                .filter(field -> field.name.equals(part))
-                .map(Field::word)
-                .findFirst()
-                .orElse("");
+        Field field = find(part);
+        return field == null ? "" : field.word;
     }
 
     /** The part with this name, which must exist. */
     public Field part(String part) {
-        return parts.stream()
-                .filter(field -> field.name.equals(part))
-                .findFirst()
-                .orElseThrow();
+        Field field = find(part);
+        if (field == null) {
+            throw new NoSuchElementException(part);
+        }
+        return field;
+    }
+
+    private @Nullable Field find(String part) {
+        for (Field field : parts) {
+            if (field.name.equals(part)) {
+                return field;
+            }
+        }
+        return null;
     }
 
     /** The number in the part with this name, which must exist. */

@@ -4,10 +4,10 @@ import dev.checkedraft.text.TextInput;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Writes and reads the values in a line. Each method that reads throws a {@link BadLineException} for other text. */
@@ -18,7 +18,11 @@ public final class Words {
     /** Stands for the empty list, and for no name at all. */
     public static final String NONE = "~";
 
-    private static final HexFormat HEX = HexFormat.of();
+    private static final byte[] DIGITS = "0123456789abcdef".getBytes(StandardCharsets.ISO_8859_1);
+
+    /** By character; -1 for one that is no hex digit. */
+    private static final int[] DIGIT_VALUES =
+            IntStream.range(0, 256).map(c -> Character.digit(c, 16)).toArray();
 
     private Words() {}
 
@@ -31,16 +35,29 @@ public final class Words {
         }
     }
 
+    // HexFormat's methods for whole arrays are several times slower, and most of a lockstep run is hex.
     public static String hex(byte[] bytes) {
-        return bytes.length == 0 ? EMPTY : HEX.formatHex(bytes);
+        byte[] digits = new byte[2 * bytes.length];
+        for (int k = 0; k < bytes.length; k++) {
+            digits[2 * k] = DIGITS[(bytes[k] >> 4) & 0xf];
+            digits[2 * k + 1] = DIGITS[bytes[k] & 0xf];
+        }
+        return bytes.length == 0 ? EMPTY : new String(digits, StandardCharsets.ISO_8859_1);
     }
 
     public static byte[] bytes(String word) {
-        try {
-            return word.equals(EMPTY) ? new byte[0] : HEX.parseHex(word);
-        } catch (IllegalArgumentException e) {
+        byte[] digits = word.getBytes(StandardCharsets.ISO_8859_1);
+        byte[] bytes = new byte[digits.length / 2];
+        boolean isValid = digits.length % 2 == 0 || word.equals(EMPTY);
+        for (int k = 0; k < bytes.length; k++) {
+            int value = (DIGIT_VALUES[digits[2 * k] & 0xff] << 4) | DIGIT_VALUES[digits[2 * k + 1] & 0xff];
+            isValid &= value >= 0;
+            bytes[k] = (byte) value;
+        }
+        if (!isValid) {
             throw new BadLineException("bytes in hex", word);
         }
+        return bytes;
     }
 
     public static String ofName(@Nullable String name) {
@@ -48,21 +65,27 @@ public final class Words {
     }
 
     static String escaped(byte[] bytes) {
-        StringBuilder word = new StringBuilder();
+        byte[] word = new byte[3 * bytes.length];
+        int length = 0;
         for (byte next : bytes) {
             if (isPlain(next)) {
-                word.append((char) next);
+                word[length++] = next;
             } else {
-                word.append('%').append(HEX.toHexDigits(next));
+                word[length++] = '%';
+                word[length++] = DIGITS[(next >> 4) & 0xf];
+                word[length++] = DIGITS[next & 0xf];
             }
         }
-        return bytes.length == 0 ? EMPTY : word.toString();
+        return length == 0 ? EMPTY : new String(word, 0, length, StandardCharsets.ISO_8859_1);
     }
 
-    private static boolean isPlain(int character) {
-        return character > 0
-                && character < 128
-                && (Character.isLetterOrDigit(character) || "-_.".indexOf(character) >= 0);
+    private static boolean isPlain(int c) {
+        return ('a' <= c && c <= 'z')
+                || ('A' <= c && c <= 'Z')
+                || ('0' <= c && c <= '9')
+                || c == '-'
+                || c == '_'
+                || c == '.';
     }
 
     public static String name(String word) {

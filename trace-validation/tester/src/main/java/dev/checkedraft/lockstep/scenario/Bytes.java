@@ -21,7 +21,7 @@ final class Bytes {
 
     /** Whether an input is one of these, which needs no server. */
     static boolean isCall(String input) {
-        return CALLS.contains(Line.of(input).head());
+        return CALLS.contains(Line.headOf(input));
     }
 
     /** Decodes a few packets of each kind, and a few records. */
@@ -93,7 +93,7 @@ final class Bytes {
 
     private static void addTables(Dice dice, String record, List<String> inputs) {
         inputs.add("toTable " + record);
-        Line table = Line.of(new JavaServer().answer("toTable " + record));
+        Line table = Line.of(JavaServer.reference().answer("toTable " + record));
         if (!table.isOk()) {
             return;
         }

@@ -25,6 +25,10 @@ public final class DirectedLives {
             this(life, NeededFeatures.of(life));
         }
 
+        static Directed of(List<String> inputs) {
+            return new Directed(Life.validPrefix(inputs, EnumSet.allOf(Feature.class)));
+        }
+
         boolean needsSlips() {
             return needed.contains(Feature.SLIPS);
         }
@@ -35,7 +39,13 @@ public final class DirectedLives {
         }
     }
 
-    private static final List<Directed> STORED = read();
+    private static final List<Directed> STORED =
+            read(RESOURCE).map(Directed::of).toList();
+
+    /** Cases that no mutant selects. */
+    private static final List<Directed> WRITTEN = Stream.concat(read("written-lives.txt"), InvalidCalls.all().stream())
+            .map(Directed::of)
+            .toList();
 
     private static final List<Directed> REPAIRED = STORED.stream()
             .filter(Directed::needsSlips)
@@ -46,10 +56,10 @@ public final class DirectedLives {
 
     /** The lives that need this feature, no later one, and none that the port lacks. */
     public static List<Life> of(Feature feature, Set<Feature> features) {
-        return select(Stream.concat(STORED.stream(), REPAIRED.stream()), feature, features);
+        return select(Stream.of(STORED, REPAIRED, WRITTEN).flatMap(List::stream), feature, features);
     }
 
-    /** Like {@link #of}, but without the copies that {@link LifeRepair} makes of lives with forged packets. */
+    /** Like {@link #of}, but only the lives of {@link #RESOURCE}, without the copies that {@link LifeRepair} makes. */
     public static List<Life> stored(Feature feature, Set<Feature> features) {
         return select(STORED.stream(), feature, features);
     }
@@ -75,15 +85,12 @@ public final class DirectedLives {
         return lives;
     }
 
-    private static List<Directed> read() {
-        try (InputStream in = DirectedLives.class.getResourceAsStream(RESOURCE)) {
+    private static Stream<List<String>> read(String resource) {
+        try (InputStream in = DirectedLives.class.getResourceAsStream(resource)) {
             if (in == null) {
-                throw new IOException("the jar lacks " + RESOURCE + ": build it again");
+                throw new IOException("the jar lacks " + resource + ": build it again");
             }
-            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)).stream()
-                    .map(inputs -> Life.validPrefix(inputs, EnumSet.allOf(Feature.class)))
-                    .map(Directed::new)
-                    .toList();
+            return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8)).stream();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -63,21 +63,36 @@ final class ForgedPackets {
         };
     }
 
-    private static String response(Field request, String kind, long... numbers) {
+    static String response(Field request, String kind, long... numbers) {
+        return packet(
+                request.number("cluster"),
+                request.number("term"),
+                request.wordOf("to"),
+                request.wordOf("from"),
+                kind,
+                numbers);
+    }
+
+    static String packet(long cluster, long term, String from, String to, String kind, long... numbers) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(PACKET_FORMAT);
-        out.writeBytes(Formats.encoded(request.number("cluster")));
-        out.writeBytes(Formats.encoded(request.number("term")));
-        out.writeBytes(name(request.wordOf("to")));
-        out.writeBytes(name(request.wordOf("from")));
+        out.writeBytes(Formats.encoded(cluster));
+        out.writeBytes(Formats.encoded(term));
+        out.writeBytes(name(from));
+        out.writeBytes(name(to));
         out.writeBytes(Formats.encoded(Formats.packetKind(kind)));
         for (long number : numbers) {
             out.writeBytes(Formats.encoded(number));
         }
+        return sealed(out);
+    }
+
+    /** The word for these bytes and their checksum. */
+    static String sealed(ByteArrayOutputStream out) {
         return Words.hex(Formats.replaced(new byte[Integer.BYTES], 0, 0, out.toByteArray()));
     }
 
-    private static byte[] name(String word) {
+    static byte[] name(String word) {
         byte[] text = Words.name(word).getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.writeBytes(Formats.encoded(text.length));

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
  * crash. Such a life depends on nothing else, so a port can be given it alone.
  */
 public record Life(List<String> inputs, List<String> answers) {
-    /** A longer input might not fit into a pipe, so that writing it to a port that hangs would hang, too. */
-    private static final int LONGEST_INPUT = 60_000;
+    /** Every port must read inputs of this length. Many line readers stop at 64 KiB. */
+    public static final int LONGEST_INPUT = 60_000;
 
     /**
      * Lets the Java server answer the inputs of a scenario. The life ends early only by design: where elections lead to
@@ -37,7 +37,7 @@ public record Life(List<String> inputs, List<String> answers) {
     }
 
     private static Life answered(List<String> inputs, Set<Feature> features, Consumer<String> onFailure) {
-        JavaServer java = new JavaServer();
+        JavaServer java = JavaServer.reference();
         Life life = empty();
         boolean onlyElects = !features.contains(Feature.REPLICATION);
         for (String input : inputs) {
@@ -85,6 +85,17 @@ public record Life(List<String> inputs, List<String> answers) {
 
     boolean fitsPipe() {
         return inputs.stream().allMatch(input -> input.length() <= LONGEST_INPUT);
+    }
+
+    /** The prefix in which no input or answer is longer than this. */
+    public Life withLinesUpTo(int length) {
+        int count = 0;
+        while (count < size()
+                && inputs.get(count).length() <= length
+                && answers.get(count).length() <= length) {
+            count++;
+        }
+        return first(count);
     }
 
     public int size() {

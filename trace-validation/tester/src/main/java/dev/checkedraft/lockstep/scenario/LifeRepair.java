@@ -16,7 +16,7 @@ final class LifeRepair {
     /** A request may wait for the Save that is being written, and for the next one. */
     private static final List<String> FLUSH = List.of("takeOutput", "saved", "takeOutput", "saved", "takeOutput");
 
-    private final JavaServer server = new JavaServer();
+    private final JavaServer server = JavaServer.reference();
     private final Life life = Life.empty();
     private final PacketHistory history;
     private boolean isSaving = false;

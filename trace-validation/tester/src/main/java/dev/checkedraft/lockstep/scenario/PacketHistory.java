@@ -4,9 +4,9 @@ import dev.checkedraft.lockstep.protocol.Field;
 import dev.checkedraft.lockstep.protocol.Formats;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Words;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.checkerframework.checker.nullness.qual.NonNull;
@@ -25,7 +25,10 @@ final class PacketHistory {
     private final long earlierTerm;
 
     private final String id;
-    private final List<Field> sent = new ArrayList<>();
+
+    /** By recipient, the newest first. */
+    private final Map<String, Deque<Field>> sent = new HashMap<>();
+
     private final Map<Long, String> leaders = new HashMap<>();
 
     /** The term of the entry at an index in the log of a term's leader. */
@@ -46,7 +49,10 @@ final class PacketHistory {
     boolean admits(Line input) {
         return switch (input.head()) {
             case "receive", "receiveSnapshot" -> mayArrive(read(input.argument(0)));
-            case "reportSnapshot" -> sent.contains(read(input.argument(0)));
+            case "reportSnapshot" -> {
+                Field packet = read(input.argument(0));
+                yield sentTo(packet.wordOf("to")).contains(packet);
+            }
             default -> true;
         };
     }
@@ -56,10 +62,14 @@ final class PacketHistory {
         boolean isPossible = true;
         for (String word : answer.items("packets")) {
             Field packet = read(word);
-            sent.add(packet);
+            sentTo(packet.wordOf("to")).addFirst(packet);
             isPossible &= !OF_LEADERS.contains(packet.name()) || addOfLeader(packet);
         }
         return isPossible;
+    }
+
+    private Deque<Field> sentTo(String recipient) {
+        return sent.computeIfAbsent(recipient, first -> new ArrayDeque<>());
     }
 
     private static Field read(String word) {
@@ -77,9 +87,7 @@ final class PacketHistory {
             return packet.number("lastLogTerm") < packet.number("term");
         }
         return mayAnswerEarlierLife(packet)
-                || sent.stream()
-                        .anyMatch(request ->
-                                request.wordOf("to").equals(packet.wordOf("from")) && answers(packet, request));
+                || sentTo(packet.wordOf("from")).stream().anyMatch(request -> answers(packet, request));
     }
 
     private boolean addOfLeader(Field packet) {

@@ -23,7 +23,7 @@ final class Rivals {
 
     private final Dice dice;
     private final List<String> voters;
-    private final JavaServer server = new JavaServer();
+    private final JavaServer server = JavaServer.reference();
     private final List<String> inputs = new ArrayList<>();
     private final long cluster;
     private long lastIndex = 0;

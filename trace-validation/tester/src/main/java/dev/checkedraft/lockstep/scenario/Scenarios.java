@@ -28,13 +28,14 @@ public final class Scenarios {
     public static int share(Feature feature) {
         return switch (feature) {
             case CODEC, STORAGE -> 1;
-            case READS -> 2;
+            case READS -> 3;
             case REPLICATION, LEASES -> 6;
-            case START -> 7;
+            case START -> 5;
             case ELECTIONS -> 8;
             case TRANSFER -> 9;
-            case SNAPSHOTS, VOTERS, REJOIN -> 14;
-            case SLIPS -> 18;
+            case REJOIN -> 11;
+            case SNAPSHOTS -> 14;
+            case VOTERS, SLIPS -> 18;
         };
     }
 
@@ -112,7 +113,7 @@ public final class Scenarios {
         }
         List<Life> lives = new ArrayList<>();
         ScenarioCluster.runHarshly(dice, used, mostFaults, id -> {
-            JavaServer server = new JavaServer();
+            JavaServer server = JavaServer.reference();
             Life life = Life.empty();
             lives.add(life);
             return input -> life.add(input, server.answer(input));

@@ -14,7 +14,7 @@ final class Slips {
     private static final int LONGEST_LIFE = 600;
 
     /** Values at and beyond the ends of each setting's range. */
-    private static final List<String> ODD_SETTINGS = List.of(
+    static final List<String> ODD_SETTINGS = List.of(
             "clusterName=%",
             "clusterName=other",
             "heartbeatInterval=0",

@@ -16,7 +16,7 @@ public final class Variations {
     private static final int MOST_STEPS = 20;
 
     private final Dice dice;
-    private final JavaServer server = new JavaServer();
+    private final JavaServer server = JavaServer.reference();
     private final Life life = Life.empty();
     private final List<String> servers;
     private final List<Line> received = new ArrayList<>();

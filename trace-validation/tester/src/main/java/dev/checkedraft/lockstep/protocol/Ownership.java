@@ -1,0 +1,89 @@
+package dev.checkedraft.lockstep.protocol;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Checks that a server shares no mutable memory with its caller. Answers alone cannot show that, because the driver encodes
+ * each result at once, while a real caller keeps it for its disk and network threads.
+ */
+final class Ownership {
+    private final Map<String, Runnable> checks = new HashMap<>();
+    private final List<Runnable> overwrites = new ArrayList<>();
+
+    private final boolean keepsResults;
+
+    Ownership(boolean keepsResults) {
+        this.keepsResults = keepsResults;
+    }
+
+    /** Returns a buffer that is overwritten after the current call, as a caller that reuses it would. */
+    byte[] lend(byte[] buffer) {
+        overwrites.add(() -> overwrite(buffer));
+        return buffer;
+    }
+
+    List<String> lend(List<String> names) {
+        List<String> list = new ArrayList<>(names);
+        overwrites.add(() -> Collections.fill(list, "overwritten"));
+        return list;
+    }
+
+    void endCall() {
+        overwrites.forEach(Runnable::run);
+        overwrites.clear();
+    }
+
+    /** Decodes a word's bytes, and overwrites them before the result is used. */
+    static <T> T decode(String word, Function<byte[], T> decoder) {
+        byte[] bytes = Words.bytes(word);
+        T result = decoder.apply(bytes);
+        overwrite(bytes);
+        return result;
+    }
+
+    /** Encodes bytes that the server has returned, and overwrites them, since they now belong to the caller. */
+    static String consume(byte[] bytes) {
+        String word = Words.hex(bytes);
+        overwrite(bytes);
+        return word;
+    }
+
+    private static void overwrite(byte[] bytes) {
+        Arrays.fill(bytes, (byte) 0xdd);
+    }
+
+    /** Returns the encoding of a result, and keeps the result until it is released or the next of its name replaces it. */
+    Reply keep(String name, Supplier<Reply> encoder) {
+        release(name);
+        Reply reply = encoder.get();
+        if (!keepsResults) {
+            return reply;
+        }
+        String first = reply.toString();
+        checks.put(name, () -> {
+            if (!first.equals(encoder.get().toString())) {
+                throw new IllegalStateException("an earlier " + name + " has changed while the caller held it");
+            }
+        });
+        return reply;
+    }
+
+    /** Encodes a kept result again, and throws an {@link IllegalStateException} if it has changed. */
+    void release(String name) {
+        Runnable check = checks.remove(name);
+        if (check != null) {
+            check.run();
+        }
+    }
+
+    void forgetResults() {
+        checks.clear();
+    }
+}

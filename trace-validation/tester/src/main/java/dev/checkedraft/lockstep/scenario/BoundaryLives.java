@@ -1,0 +1,175 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Repeats a feature's directed and scripted lives with values that ports mishandle: large numbers, long commands and unusual
+ * names. Random clusters have such values too, but seldom in the rare states that those lives reach.
+ */
+public final class BoundaryLives {
+    /** Rounds take these in turn. */
+    private static final List<Integer> BOUNDARY_BITS = List.of(31, 32, 53, 32);
+
+    /** In the last of these rounds, numbers jump by about 2^32, which overflows a narrow difference. */
+    public static final int ROUNDS = BOUNDARY_BITS.size();
+
+    private static final long MAX_LEASE_NANOS = 3_600_000_000_000L;
+    private static final int MAX_INPUTS = 400;
+    private static final int JOINT_SCRIPTS = 48;
+    private static final int STATELESS_INPUTS = 300;
+
+    /** Long names and commands are slow, so only short lives get them. In characters. */
+    private static final int SHORT_LIFE = 3_000;
+
+    private final Feature focus;
+    private final Set<Feature> features;
+    private final Dice dice;
+    private final List<LifeProfile> directed = new ArrayList<>();
+    private int round = 0;
+
+    /** The arguments are as for {@link Scenarios}. */
+    public BoundaryLives(Feature focus, Set<Feature> features, long seed) {
+        this.focus = focus;
+        this.features = features;
+        dice = new Dice(~seed ^ ((long) focus.label().hashCode() << 32));
+    }
+
+    /** The lives of the next round. */
+    public List<Life> next() {
+        if (round == 0) {
+            // A large index needs a snapshot, so the lives of the earlier features run again with that feature.
+            for (Feature feature : focus == Feature.SNAPSHOTS ? features : Set.of(focus)) {
+                DirectedLives.of(feature, features).stream()
+                        .filter(life -> life.size() <= MAX_INPUTS
+                                && (life.size() > 1 || life.answers().get(0).startsWith(Line.OK)))
+                        .forEach(life -> directed.add(new LifeProfile(life)));
+            }
+        }
+        List<Life> lives = new ArrayList<>();
+        for (LifeProfile profile : directed) {
+            if (!isGapRound() || dice.oneIn(2)) { // A gap cuts many lives short.
+                lives.add(rewritten(profile));
+            }
+        }
+        for (Life life : generated()) {
+            lives.add(rewritten(new LifeProfile(life)));
+        }
+        // These do not depend on the seed, so that every run checks each use of a quorum.
+        Dice fixed = new Dice(round);
+        for (int k = 0; focus == Feature.VOTERS && k < JOINT_SCRIPTS; k++) {
+            lives.add(withinFeatures(LeaderScript.play(fixed, features)));
+        }
+        round++;
+        return focus == Feature.STORAGE ? lives.stream().map(this::throughTable).toList() : lives;
+    }
+
+    private List<Life> generated() {
+        return switch (focus) {
+            case CODEC, STORAGE -> validCalls();
+            case ELECTIONS ->
+                Stream.concat(
+                                Stream.generate(() -> Life.of(Rivals.play(dice), features))
+                                        .limit(10),
+                                scripts(10).stream())
+                        .toList();
+            case VOTERS -> scripts(isGapRound() ? 2 : 16);
+            case SLIPS, START -> List.of();
+            case REJOIN -> scripts(3);
+            default -> scripts(isGapRound() ? 2 : 8);
+        };
+    }
+
+    private boolean isGapRound() {
+        return round % ROUNDS == ROUNDS - 1;
+    }
+
+    private List<Life> scripts(int count) {
+        return Stream.generate(() -> LeaderScript.play(dice, features))
+                .limit(count)
+                .toList();
+    }
+
+    private List<Life> validCalls() {
+        List<Life> calls = new ArrayList<>();
+        for (Life life : new Scenarios(focus, features, dice.any()).next()) {
+            for (int k = 0; k < life.size(); k++) {
+                if (life.answers().get(k).startsWith(Line.OK)) {
+                    calls.add(new Life(
+                            life.inputs().subList(k, k + 1), life.answers().subList(k, k + 1)));
+                }
+            }
+        }
+        return dice.shuffled(calls).stream().limit(STATELESS_INPUTS).toList();
+    }
+
+    /** Reads back the table that a rewritten record has become. */
+    private Life throughTable(Life life) {
+        List<String> inputs = new ArrayList<>(life.inputs());
+        for (String header : life.all("header")) {
+            inputs.add("fromTable " + header + " " + Words.list(life.all("rows")));
+        }
+        return Life.of(inputs, features);
+    }
+
+    private Life rewritten(LifeProfile profile) {
+        List<String> inputs = LifeRewrite.of(profile.inputs, profile.timedTerms, mapping(profile));
+        if (inputs.size() > 1 && features.contains(Feature.REPLICATION)) {
+            // A directed life ends as soon as it has exposed its own mutant.
+            inputs.addAll(List.of("status", "takeOutput", "saved", "takeOutput"));
+        }
+        return withinFeatures(Life.validPrefix(inputs, features));
+    }
+
+    private Life withinFeatures(Life life) {
+        return features.contains(Feature.SLIPS) ? life : NeededFeatures.prefixWithin(life, features);
+    }
+
+    private ValueMapping mapping(LifeProfile profile) {
+        ValueMapping mapping = new ValueMapping();
+        boolean isStateless = Bytes.isCall(profile.inputs.get(0));
+        if (profile.canBeShifted()) {
+            mapping.terms = shift(profile.maxTerm);
+            mapping.counters = shift(3);
+            if (isStateless || (features.contains(Feature.SNAPSHOTS) && !profile.isSynchronous)) {
+                mapping.indexes = shift(profile.maxIndex);
+            }
+        }
+        boolean isShort = profile.characters <= SHORT_LIFE;
+        if (profile.characters <= 2 * SHORT_LIFE && dice.oneIn(20)) {
+            mapping.lengthenNames(dice);
+        } else if (!dice.oneIn(3)) {
+            mapping.rename(dice);
+        }
+        if (profile.leaseDuration > 0) {
+            long duration = dice.oneOf(1L, 3L << 30, 5L << 30, MAX_LEASE_NANOS);
+            mapping.timeScale = Math.max(1, duration / profile.leaseDuration);
+            mapping.uptime = dice.oneOf(0L, 0L, (1L << dice.oneOf(31, 32, 53, 57)) - 1);
+        }
+        if (dice.oneIn(isShort ? 4 : 12)) {
+            boolean isLong = isShort && dice.oneIn(focus == Feature.REPLICATION ? 3 : 24);
+            mapping.padding = (1 << (isLong ? dice.oneOf(14, 16) : dice.oneOf(7, 8))) - dice.below(4);
+        }
+        return mapping;
+    }
+
+    /** Puts this round's boundary among the numbers up to a maximum, mostly among the last ones. */
+    private ValueMapping.Shift shift(long max) {
+        long boundary = 1L << BOUNDARY_BITS.get(round % ROUNDS);
+        long first = max - dice.mostlyLow((int) max);
+        if (boundary == 1L << 53 && !dice.oneIn(4)) {
+            // Right at 2^53, a double still tells most neighbors apart.
+            return new ValueMapping.Shift(0, (boundary << 5) - first);
+        } else if (!isGapRound()) {
+            return new ValueMapping.Shift(0, boundary - first);
+        }
+        return dice.oneIn(3)
+                ? ValueMapping.Shift.NONE
+                : new ValueMapping.Shift(first, dice.oneOf(boundary / 2, boundary - 1));
+    }
+}

@@ -1,0 +1,215 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.JavaServer;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.server.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+
+/**
+ * Makes a server the leader, in joint consensus if the port has membership changes, and then plays a few episodes. In most,
+ * only some peers respond, such as the old or the new voters, so that each use of a quorum decides an answer. Others
+ * change the log under a pending Save, which exposes shared buffers.
+ */
+final class LeaderScript {
+    private static final int MAX_TIMEOUT = 5;
+    private static final int LEASE = 1000;
+
+    private final Dice dice;
+    private final Set<Feature> features;
+    private final List<String> servers = new ArrayList<>(List.of(ScriptedPeers.ID));
+    private final List<String> oldVoters;
+    private final List<String> newVoters;
+    private final ScriptedPeers peers;
+    private final boolean hasLeases;
+    private long clock = 0;
+
+    private LeaderScript(Dice dice, Set<Feature> features) {
+        this.dice = dice;
+        this.features = features;
+        boolean changes = features.contains(Feature.VOTERS);
+        // Large clusters overflow bit sets and fixed arrays, and leave the range in which most sorts are stable.
+        int size = dice.oneIn(changes ? 100 : features.contains(Feature.REPLICATION) ? 16 : 4)
+                ? dice.oneOf(9, 14, 17, 34, 66)
+                : dice.oneOf(2, 3, 3, 3, 4, 5);
+        IntStream.range(1, size + (changes ? 3 : 0)).forEach(k -> servers.add("p" + k));
+        oldVoters = servers.subList(0, size);
+        newVoters = changes ? dice.shuffled(servers).subList(0, 2 + dice.below(3)) : oldVoters;
+        hasLeases = features.contains(Feature.LEASES) && !dice.oneIn(4);
+        peers = new ScriptedPeers(dice, oldVoters, features.contains(Feature.REPLICATION) ? "status" : "role");
+    }
+
+    static Life play(Dice dice, Set<Feature> features) {
+        LeaderScript script = new LeaderScript(dice, features);
+        script.open();
+        if (!features.contains(Feature.REPLICATION)) {
+            script.campaign();
+        }
+        script.lead();
+        for (int episodes = 0; episodes < 3 && features.contains(Feature.REPLICATION); episodes++) {
+            script.episode();
+        }
+        return script.peers.life;
+    }
+
+    private void open() {
+        String server = ScriptedPeers.ID + " " + Words.list(oldVoters);
+        String state =
+                Line.of(JavaServer.reference().answer("create " + server)).field("bytes");
+        String settings = " electionTimeout=4:" + MAX_TIMEOUT + " heartbeatInterval=2";
+        long limit = 1L << dice.oneOf(31, 32);
+        settings += features.contains(Feature.REPLICATION)
+                ? " maxBytesInFlight=" + limit + " requestTimeout=" + Integer.MAX_VALUE
+                : "";
+        settings += features.contains(Feature.SNAPSHOTS)
+                ? " maxKeptBytes=" + limit + " tailBytes=" + dice.oneOf(0L, 0L, limit)
+                : "";
+        peers.give("open " + server + " " + state + " 0" + settings + (hasLeases ? " leases=" + LEASE + ":100" : ""));
+    }
+
+    private void lead() {
+        peers.give("campaign");
+        peers.flush();
+        // A voter that never responds keeps the match index 0, far from the others' once indexes are large.
+        List<String> running =
+                oldVoters.size() > 2 && dice.oneIn(2) ? oldVoters.subList(0, oldVoters.size() - 1) : oldVoters;
+        for (int round = 0; round < 4; round++) {
+            peers.respond(running, true, false);
+        }
+        if (features.contains(Feature.VOTERS)) {
+            if (dice.oneIn(3)) { // The others fall silent, so the change may have to wait for them.
+                tick(dice.shuffled(oldVoters).subList(0, oldVoters.size() / 2 + 1), MAX_TIMEOUT + 1);
+            }
+            peers.give("changeVoters " + Words.list(newVoters));
+            peers.flush();
+            for (int round = 0; round < 4 && !peers.hasEnteredJointConsensus(); round++) {
+                peers.respond(round < 2 ? servers.subList(oldVoters.size(), servers.size()) : servers, true, true);
+            }
+        }
+    }
+
+    private List<String> someServers() {
+        return dice.oneOf(
+                oldVoters, newVoters, dice.shuffled(servers).subList(0, 1 + servers.size() / 2), dice.some(servers));
+    }
+
+    private void episode() {
+        switch (peers.leads() ? dice.below(9) : 6 + dice.below(2)) {
+            case 0, 1 -> read();
+            case 2 -> commit();
+            case 3 -> tick(someServers(), MAX_TIMEOUT + 2);
+            case 4, 8 -> transfer();
+            case 5 -> compactUnderPendingSave();
+            case 6 -> {
+                peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), 0);
+                campaign();
+            }
+            default -> truncateUnderPendingSave();
+        }
+    }
+
+    private void expireLeases() {
+        if (hasLeases) {
+            clock += 2 * LEASE;
+            peers.give("clock " + clock);
+        }
+    }
+
+    private void read() {
+        if (!features.contains(Feature.READS)) {
+            commit();
+            return;
+        }
+        expireLeases();
+        for (int reads = 0; reads < 2; reads++) { // The second may use the lease.
+            peers.give("readIndex");
+            peers.flush();
+            peers.respond(someServers(), true, true);
+        }
+    }
+
+    private void propose() {
+        for (int left = servers.size() <= 3 && dice.oneIn(12) ? 260 : 1 + dice.below(3); left > 0; left--) {
+            peers.give("propose " + Words.hex(new byte[] {(byte) left, (byte) peers.life.size()}));
+        }
+        peers.flush();
+    }
+
+    private void commit() {
+        propose();
+        peers.respond(someServers(), true, false);
+        peers.respond(someServers(), true, false);
+    }
+
+    private void tick(List<String> responding, int ticks) {
+        for (int k = 0; k < ticks; k++) {
+            peers.give("tick");
+            peers.respond(responding, true, true);
+        }
+        peers.loseRequests();
+    }
+
+    /** Some voters still owe an earlier leader a promise, and so would not vote for the successor. */
+    private void transfer() {
+        if (!features.contains(Feature.TRANSFER)) {
+            commit();
+            return;
+        }
+        String successor = dice.among(someServers());
+        expireLeases();
+        peers.give("transferLeadership " + successor);
+        peers.flush();
+        peers.respond(List.of(successor), true, false);
+        peers.respond(someServers(), true, true);
+        peers.respond(servers, false, true);
+        propose();
+    }
+
+    private void campaign() {
+        expireLeases();
+        peers.loseRequests();
+        peers.give("campaign");
+        peers.flush();
+        long term = peers.status(Status::term);
+        peers.respond(someServers(), !dice.oneIn(4), true);
+        if (peers.status(Status::term) == term) {
+            peers.respond(servers, true, true);
+        }
+        peers.respond(someServers(), dice.oneIn(2), true);
+        tick(List.of(), dice.oneOf(0, MAX_TIMEOUT));
+    }
+
+    private void truncateUnderPendingSave() {
+        long last = peers.status(Status::lastIndex);
+        peers.isDiskStalled = true;
+        if (peers.leads()) {
+            propose();
+        } else {
+            peers.appendInNextTerm(servers.get(1), last, 1 + dice.below(3));
+            peers.flush();
+        }
+        peers.appendInNextTerm(
+                servers.get(1),
+                dice.oneOf(last, peers.status(Status::lastIndex) - 1, peers.status(Status::commitIndex)),
+                1 + dice.below(3));
+        peers.isDiskStalled = false;
+        peers.flush();
+    }
+
+    private void compactUnderPendingSave() {
+        propose();
+        peers.respond(servers, true, false);
+        peers.isDiskStalled = true;
+        propose();
+        if (features.contains(Feature.SNAPSHOTS)) {
+            peers.give("compact " + peers.status(Status::appliedIndex) + " s" + peers.life.size());
+        }
+        propose();
+        peers.isDiskStalled = false;
+        peers.flush();
+    }
+}

@@ -1,0 +1,132 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.core.Config;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Words;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Applies a {@link ValueMapping} to the inputs of a life. The result usually takes the same path through the server. It need
+ * not, because the Java server answers it again.
+ */
+final class LifeRewrite {
+    private static final List<String> BYTE_LIMITS =
+            List.of("maxPacketBytes", "maxBytesInFlight", "maxWaitingBytes", "maxKeptBytes", "tailBytes");
+
+    /** What most commands count for in those limits. */
+    private static final int USUAL_ENTRY_BYTES = 18;
+
+    private static final int MAX_SEEDS = 2_000;
+
+    private final ValueMapping mapping;
+    private final Set<Long> timedTerms;
+    private long cluster = 0xffffffffL;
+    private long clockOrigin = 0;
+
+    private LifeRewrite(ValueMapping mapping, Set<Long> timedTerms) {
+        this.mapping = mapping;
+        this.timedTerms = timedTerms;
+    }
+
+    /** @param timedTerms the terms in which the life depends on the length of the election timeout */
+    static List<String> of(List<String> inputs, Set<Long> timedTerms, ValueMapping mapping) {
+        LifeRewrite rewrite = new LifeRewrite(mapping, timedTerms);
+        List<String> rewritten = new ArrayList<>();
+        for (String text : inputs) {
+            Line input = Line.of(text);
+            rewrite.change(input);
+            rewritten.add(input.toString());
+            if (input.beginsLife() && mapping.uptime > 0) {
+                rewritten.add("clock " + Long.toUnsignedString(rewrite.clockOrigin + mapping.uptime));
+            }
+        }
+        return rewritten;
+    }
+
+    /** The types of a call's arguments: names, encoded bytes, an index, a command, a time, or a value that stays. */
+    private static String signature(String call) {
+        return switch (call) {
+            case "open", "start" -> "nnbi";
+            case "create", "rejoin", "changeVoters", "setLearners", "transferLeadership" -> "nn-n";
+            case "packet", "record", "sum", "toTable", "receive", "receiveSnapshot", "reportSnapshot" -> "bn";
+            case "compact", "offerSnapshot" -> "in";
+            case "propose" -> "c";
+            case "clock" -> "t";
+            default -> "--";
+        };
+    }
+
+    private void change(Line input) {
+        if (input.beginsLife()) {
+            changeSettings(input);
+        }
+        for (int k = 0; k < input.words().size(); k++) {
+            input.words().set(k, mapped(signature(input.head()).charAt(k), input.argument(k)));
+        }
+        if (input.beginsLife()) {
+            cluster = BytesRewrite.cluster(
+                    input.fields().getOrDefault("clusterName", Words.EMPTY), Words.items(input.argument(1)));
+        }
+    }
+
+    private String mapped(char type, String word) {
+        return switch (type) {
+            case 'n' -> Words.list(Words.items(word), mapping::name);
+            case 'b' -> Words.list(Words.items(word), bytes -> BytesRewrite.of(bytes, mapping, cluster));
+            case 'i' -> Long.toUnsignedString(mapping.indexes.of(Words.number(word)));
+            case 'c' -> mapping.command(word);
+            case 't' -> Long.toUnsignedString(clockOrigin + mapping.time(Words.number(word) - clockOrigin));
+            default -> word;
+        };
+    }
+
+    private void changeSettings(Line start) {
+        Map<String, String> settings = start.fields();
+        clockOrigin = Words.number(settings.getOrDefault("clock", "0"));
+        settings.computeIfPresent(
+                "leases",
+                (key, times) -> Words.parts(times, 2).stream()
+                        .map(time -> "" + mapping.timeScale * Words.number(time))
+                        .collect(Collectors.joining(":")));
+        for (String limit : BYTE_LIMITS) {
+            settings.computeIfPresent(limit, (key, word) -> "" + withPadding(Words.number(word)));
+        }
+        if (!timedTerms.isEmpty()) {
+            settings.put("seed", "" + seedWithSameTimeouts(start));
+        }
+    }
+
+    /** A small limit still holds as many commands. */
+    private long withPadding(long limit) {
+        return limit < 1 << 16 ? limit + limit / USUAL_ENTRY_BYTES * mapping.padding : limit;
+    }
+
+    /** Election timeouts depend on the name and the term. This finds a seed that preserves as many of them as it can. */
+    private long seedWithSameTimeouts(Line start) {
+        List<String> range = Words.parts(start.fields().getOrDefault("electionTimeout", "10:20"), 2);
+        Config before = config(
+                Words.name(start.argument(0)),
+                range,
+                Words.number(start.fields().getOrDefault("seed", "0")));
+        String id = Words.name(mapping.name(start.argument(0)));
+        long best = 0;
+        long mostPreserved = 0;
+        for (int seed = 0; seed < MAX_SEEDS && mostPreserved < timedTerms.size(); seed++) {
+            Config after = config(id, range, seed);
+            long preserved = timedTerms.stream()
+                    .takeWhile(term -> before.electionTimeout(term) == after.electionTimeout(mapping.terms.of(term)))
+                    .count();
+            best = preserved > mostPreserved ? seed : best;
+            mostPreserved = Math.max(preserved, mostPreserved);
+        }
+        return best;
+    }
+
+    private static Config config(String id, List<String> range, long seed) {
+        return new Config(id, List.of(id), Integer.parseInt(range.get(0)), Integer.parseInt(range.get(1)), 1, 1, seed);
+    }
+}

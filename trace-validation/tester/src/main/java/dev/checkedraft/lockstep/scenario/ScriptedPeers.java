@@ -1,0 +1,135 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Field;
+import dev.checkedraft.lockstep.protocol.Formats;
+import dev.checkedraft.lockstep.protocol.JavaServer;
+import dev.checkedraft.lockstep.protocol.Line;
+import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.server.Status;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** One Java server, and peers that respond to its requests only when a script says so. */
+final class ScriptedPeers {
+    static final String ID = "a";
+
+    final Life life = Life.empty();
+
+    /** Whether the pending Save stays pending. */
+    boolean isDiskStalled = false;
+
+    private final Dice dice;
+    private final JavaServer server = JavaServer.reference();
+    private final List<Field> requests = new ArrayList<>();
+
+    /** The terms of the entries in the Saves so far, by index. */
+    private final Map<Long, Long> entryTerms = new HashMap<>();
+
+    private final String statusCall;
+    private final long cluster;
+    private boolean isSaving = false;
+    private long jointIndex = Long.MAX_VALUE;
+
+    ScriptedPeers(Dice dice, List<String> voters, String statusCall) {
+        this.dice = dice;
+        this.statusCall = statusCall;
+        cluster = BytesRewrite.cluster(Words.EMPTY, voters);
+    }
+
+    /** A script can contradict a commit that the status does not show yet. The server then stops, and gets no more inputs. */
+    Line give(String input) {
+        boolean hasStopped = life.size() > 0 && !server.isRunning();
+        return Line.of(hasStopped ? Line.BROKEN : life.add(input, server.answer(input)));
+    }
+
+    /** A number of the server's status; 0 once it has stopped. */
+    long status(ToLongFunction<Status> field) {
+        Status status = server.status();
+        return status == null ? 0 : field.applyAsLong(status);
+    }
+
+    boolean leads() {
+        return server.leads();
+    }
+
+    boolean hasEnteredJointConsensus() {
+        return jointIndex < Long.MAX_VALUE;
+    }
+
+    /** Takes outputs, and completes their Saves unless the disk is stalled. */
+    void flush() {
+        takeOutput();
+        while (isSaving && !isDiskStalled) {
+            isSaving = false;
+            give("saved");
+            takeOutput();
+        }
+    }
+
+    private void takeOutput() {
+        Line output = give("takeOutput");
+        output.items("packets").forEach(word -> requests.add(Formats.read(Words.bytes(word))));
+        for (String word : output.items("save")) {
+            isSaving = true;
+            Field save = Formats.read(Words.bytes(word));
+            long index = save.number("lastIndex") - save.part("entries").parts().size();
+            for (Field entry : save.part("entries").parts()) {
+                entryTerms.put(++index, entry.number("term"));
+                if (entry.number("kind") == 2 && entry.part("voters").parts().size() == 2) {
+                    jointIndex = index;
+                }
+            }
+        }
+    }
+
+    void loseRequests() {
+        requests.clear();
+    }
+
+    /**
+     * Some peers respond to their open requests, in any order.
+     *
+     * @param staysJoint whether they reject Appends that would commit the joint configuration
+     */
+    void respond(List<String> peers, boolean accepts, boolean staysJoint) {
+        for (String peer : dice.shuffled(peers)) {
+            for (Field request : requests) {
+                String response = request.wordOf("to").equals(peer) ? response(request, accepts, staysJoint) : null;
+                if (response != null) {
+                    give("receive " + response);
+                }
+            }
+        }
+        requests.removeIf(request -> peers.contains(request.wordOf("to")));
+        give(statusCall);
+        flush();
+    }
+
+    private @Nullable String response(Field request, boolean accepts, boolean staysJoint) {
+        if (staysJoint && request.name().equals("Append")) {
+            long last = request.number("prevLogIndex")
+                    + request.part("entries").parts().size();
+            if (last >= jointIndex) {
+                return ForgedPackets.response(request, "AppendResponse", 0, jointIndex - 1, request.number("attempt"));
+            }
+        }
+        return ForgedPackets.responseTo(request, accepts);
+    }
+
+    /** A leader of the next term sends commands after an index, which a Save must already have had. */
+    void appendInNextTerm(String leader, long after, int count) {
+        long term = status(Status::term) + 1;
+        List<Long> fields = new ArrayList<>(List.of(after, entryTerms.getOrDefault(after, 0L), (long) count));
+        for (long k = 1; k <= count; k++) {
+            fields.addAll(List.of(term, 1L, 1L, (term + k) % 128)); // a command of one byte
+            entryTerms.put(after + k, term);
+        }
+        fields.addAll(List.of(status(Status::commitIndex), 1L, 0L));
+        long[] numbers = fields.stream().mapToLong(Long::longValue).toArray();
+        give("receive " + ForgedPackets.packet(cluster, term, leader, ID, "Append", numbers));
+    }
+}

@@ -1,0 +1,85 @@
+package dev.checkedraft.lockstep.scenario;
+
+import dev.checkedraft.lockstep.protocol.Words;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Maps the small values of one life to values at a boundary. Names and commands are words of the protocol. */
+final class ValueMapping {
+    /** No name contains ", ", with which two different voter sets could tie in their order. */
+    private static final List<List<String>> NAME_POOLS = List.of(
+            // UTF-8 and UTF-16 order these differently.
+            List.of("\uFF5E", "\uD83D\uDE00", "\uE000", "\uD800\uDC00", "\uFFFD", "\uD83D\uDE01"),
+            // A JavaScript object puts integer keys first, and has some keys of its own.
+            List.of("10", "9", "2", "__proto__", "constructor", "02"),
+            // Prefixes of each other, whose sets sort differently as strings and as lists.
+            List.of("n", "n1", "n 1", "n,1", "n\u00001", "n^"),
+            // Case folding, collation, normalization, signed bytes, and decoders that drop a byte order mark.
+            List.of("e", "E", "F", "\u00E9", "e\u0301", "\uFEFFe"));
+
+    private static final List<String> LONG_NAMES =
+            List.of("x".repeat(128), "x".repeat(256), "x".repeat(256) + "y", "\u00E9".repeat(130));
+
+    /** Adds a distance to all numbers from some point on. Unless that is 0, it opens a gap there. */
+    record Shift(long from, long distance) {
+        static final Shift NONE = new Shift(0, 0);
+
+        long of(long number) {
+            return number >= from ? number + distance : number;
+        }
+
+        /** For a field in which 0 stands for none. */
+        long unlessZero(long number) {
+            return number == 0 ? 0 : of(number);
+        }
+    }
+
+    Shift indexes = Shift.NONE;
+    Shift terms = Shift.NONE;
+
+    /** For the numbers of Saves, and for the attempts and read rounds of other leaders. */
+    Shift counters = Shift.NONE;
+
+    /** Multiplies lease durations and the time since the start. */
+    long timeScale = 1;
+
+    /** The nanoseconds that pass right after the start. */
+    long uptime = 0;
+
+    /** The bytes to add to each command. */
+    int padding = 0;
+
+    private List<String> pool = List.of();
+    private final Map<String, String> names = new HashMap<>();
+
+    void rename(Dice dice) {
+        pool = dice.shuffled(dice.oneIn(3) ? NAME_POOLS.get(0) : dice.among(NAME_POOLS));
+    }
+
+    void lengthenNames(Dice dice) {
+        pool = dice.shuffled(LONG_NAMES);
+    }
+
+    String name(String word) {
+        if (pool.isEmpty() || word.equals(Words.EMPTY)) {
+            return word;
+        }
+        int count = names.size();
+        return names.computeIfAbsent(
+                word, first -> Words.ofName(pool.get(count % pool.size()) + (count < pool.size() ? "" : "0" + count)));
+    }
+
+    String command(String word) {
+        return word.equals(Words.EMPTY) ? word : "00e9ff".repeat(padding / 3) + "80".repeat(padding % 3) + word;
+    }
+
+    /** The term of a log position. That of the empty log stays 0, unless a snapshot takes its place. */
+    long logTerm(long term) {
+        return indexes.of(0) > 0 ? terms.of(term) : terms.unlessZero(term);
+    }
+
+    long time(long sinceStart) {
+        return uptime + timeScale * sinceStart;
+    }
+}
