@@ -12,6 +12,7 @@ import dev.checkedraft.host.service.Table;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -126,9 +127,10 @@ class RaftHostTest {
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("a"), data.resolve("a/raft.db")));
     }
 
+    /** An idle leader admits most of this burst at once. With the default timeout, the test would measure the machine. */
     @Test
     void savingManyRowsCausesNoElection() throws Exception {
-        assertNoElection(300, new Tally() {
+        long done = doneWithoutElection(300, Duration.ofMinutes(10), new Tally() {
             @Override
             void also(String command, Table table) {
                 for (int k = 0; k < 1000; k++) {
@@ -136,33 +138,38 @@ class RaftHostTest {
                 }
             }
         });
+        assertEquals(300, done);
     }
 
     @Test
     void slowApplyUnderABurstCausesNoElection() throws Exception {
-        assertNoElection(1500, new Tally() {
+        long done = doneWithoutElection(1500, Duration.ofSeconds(5), new Tally() {
             @Override
             void also(String command, Table table) {
                 LockSupport.parkNanos(5_000_000);
             }
         });
+        assertTrue(done > 1500 / 3, "done: " + done); // The rest would not be applied within the timeout.
     }
 
     /** Each write of the burst is done or refused, and all nodes apply those that are done. */
-    private void assertNoElection(int burst, StateMachine machine) throws IOException {
+    private long doneWithoutElection(int burst, Duration timeout, StateMachine machine) throws IOException {
         try (Hosts hosts = new Hosts(data, "abc")) {
-            RaftHost leader = hosts.startAll(machine);
+            for (String id : hosts.members.keySet()) {
+                hosts.start(hosts.builder(id).requestTimeout(timeout), machine);
+            }
+            RaftHost leader = hosts.leader();
             long term = leader.status().server().term();
             List<Reason> reasons = Stream.generate(() -> leader.write("x")).limit(burst).toList().stream()
                     .map(Hosts::reason)
                     .toList();
             long done = reasons.stream().filter(Objects::isNull).count();
             assertEquals(burst - done, Collections.frequency(reasons, Reason.BUSY));
-            assertTrue(done > burst / 3, "done: " + done); // The rest would not be applied within the timeout.
             for (String id : hosts.members.keySet()) {
                 await(() -> hosts.host(id).status().details().applied() > done);
                 assertEquals(term, hosts.host(id).status().server().term());
             }
+            return done;
         }
     }
 }
