@@ -27,7 +27,7 @@ final class SqliteLibrary {
             loadFrom(Files.createTempDirectory("raft-sqlite"));
         } catch (Exception e) { // as the driver declares
             try {
-                DiskFiles.makeDirectories(directory, DiskFiles::sync);
+                Files.createDirectories(directory);
                 loadFrom(Files.createDirectories(directory.resolve("sqlite-library")));
             } catch (Exception again) {
                 throw new IOException("cannot load SQLite's library from " + directory + " or "

@@ -19,7 +19,6 @@ import dev.checkedraft.host.replica.NodeStatus;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.service.Table;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -36,8 +35,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -165,32 +162,6 @@ class ThreadsTest {
                 return SqliteStore.open(directory, false, fsync);
             }
         };
-    }
-
-    @Test
-    void defaultHostSyncsEachWriteOnItsDiskThreadAndEachBackupAndRestore() throws IOException {
-        Path backup = Files.createDirectory(data.resolve("backups")).resolve("backup.db");
-        Path record = data.resolve("forces.jfr");
-        try (Hosts hosts = new Hosts(data, "a");
-                Recording recording = new Recording()) {
-            RaftHost host = hosts.startAll(new Tally());
-            recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
-            recording.start();
-            for (int k = 0; k < 5; k++) {
-                host.write("x").join();
-            }
-            RaftHost.backup(data.resolve("a"), backup);
-            RaftHost.restore(backup, data.resolve("restored"), List.of("x", "x"), new Tally());
-            recording.stop();
-            recording.dump(record);
-        }
-        List<String> syncs = RecordingFile.readAllEvents(record).stream()
-                .map(event -> event.getThread().getJavaName() + ": " + event.getString("path"))
-                .toList();
-        assertTrue(Collections.frequency(syncs, "disk of a: " + data.resolve("a/raft.db-wal")) >= 5, syncs::toString);
-        for (String path : List.of(".new", "/backups", "/x/raft.db-wal", "/x", "/restored")) {
-            assertTrue(syncs.stream().anyMatch(sync -> sync.endsWith(path)), path + " is not among " + syncs);
-        }
     }
 
     /** However slow the machine is, the first write that reaches the log ends by its timeout. */

@@ -122,7 +122,8 @@ class UpgradeTest {
                 "data-of-version-4",
                 "data-traced-by-3fb84817",
                 "data-restored-by-3fb84817",
-                "data-just-restored-by-3fb84817"
+                "data-just-restored-by-3fb84817",
+                "data-traced-by-14031c0f"
             })
     void opensDataAndContinuesTraces(String sample) throws IOException, InterruptedException {
         JsonNode expected = unpack(sample);
@@ -141,7 +142,7 @@ class UpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"backup-of-version-3", "data-of-version-4", "data-traced-by-3fb84817"})
+    @ValueSource(strings = {"backup-of-version-3", "data-of-version-4", "data-traced-by-3fb84817", "data-traced-by-14031c0f"})
     void restoresBackup(String sample) throws IOException, InterruptedException {
         JsonNode expected = unpack(sample);
         Path data = directory.resolve("restored");

@@ -98,7 +98,8 @@ abstract sealed class PlantedDisks implements ServerProvider {
                 }
                 Map<String, String> rows = new TreeMap<>(whole.rows());
                 rows.keySet().removeIf(name -> name.startsWith("ses "));
-                return new Changes(saved.save(), null, new Checkpoint(whole.applied(), rows, rows.size()));
+                return new Changes(
+                        saved.save(), null, new Checkpoint(whole.applied(), rows, rows.size(), whole.digest()));
             });
         }
     }

@@ -44,7 +44,7 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
      */
     public static Backup read(Path file, Path directory, ReplicatedState state, boolean asIs)
             throws StoreException, IOException {
-        DiskFiles.makeDirectories(directory, DiskFiles::sync);
+        Files.createDirectories(directory);
         Path copy = Files.createTempDirectory(directory, "backup");
         try {
             DatabaseFiles.copy(file, copy, asIs);
@@ -105,7 +105,8 @@ public record Backup(NodeIdentity owner, long term, long lastIndex, long lastTer
         Save first = node.server().create(new DurableState(new HardState(term, null), snapshot, List.of()));
         List<Map.Entry<String, String>> all = new ArrayList<>();
         rows.forEach((name, text) -> all.add(Map.entry(name, text)));
-        store.save(new Store.Changes(first, null, new Install(new Stage(1, all), lastIndex, rows.size())));
+        store.save(new Store.Changes(
+                first, null, new Install(new Stage(1, all), lastIndex, rows.size(), NodeRows.digestOf(rows))));
     }
 
     /** Creates a directory for each voter of a new cluster, with the beginning of its trace. */

@@ -28,7 +28,6 @@ public final class BackupWriter {
             throw new IOException(backup + ": expected a file outside the directory of a node");
         }
         DistrustMark.checkAbsent(database.toRealPath().resolveSibling(""));
-        BackupSummary.read(database);
         Path unfinished = Files.createTempFile(target.resolveSibling(""), "backup", ".new");
         try {
             copy(database, unfinished);
@@ -47,6 +46,7 @@ public final class BackupWriter {
             throw new IOException(database + ": cannot be copied to " + backup + ": " + e.getMessage(), e);
         } finally {
             Files.deleteIfExists(unfinished);
+            Files.deleteIfExists(Path.of(unfinished + "-journal"));
         }
     }
 
@@ -123,14 +123,18 @@ public final class BackupWriter {
     }
 
     /** Opens the database only through SQLite, since closing it in any other way would release the node's locks. */
-    private static void copy(Path database, Path copy) throws SQLException, IOException {
-        try (Connection db = Sqlite.connectForCheck(database)) {
-            Sqlite.execute(db, "VACUUM INTO ?", copy.toString());
+    private static void copy(Path database, Path copy) throws SQLException, IOException, StoreException {
+        BackupLock start = BackupLock.forBackup(database);
+        try (start) {
+            BackupSummary.read(database);
+            try (Connection db = Sqlite.connectForCheck(database)) {
+                Sqlite.execute(db, "VACUUM INTO ?", copy.toString());
+            }
         }
         try (Connection db = Sqlite.connect(copy)) {
             BackupMark.set(db);
             if (StagingTables.dropAll(db)) {
-                Sqlite.tryToExecute(db, "VACUUM");
+                Sqlite.vacuumIfSpaceAllows(db);
             }
         }
         force(copy);

@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** A node's directory that is locked and validated. Only its lock file is written until a store is opened on it. */
+/** A node's directory that is locked and validated. Its data is not written until a store is opened on it. */
 public final class DataDirectory implements Closeable {
     private final Path path;
     private final NodeIdentity owner;
@@ -27,7 +27,7 @@ public final class DataDirectory implements Closeable {
      */
     public static DataDirectory check(Path path, NodeIdentity owner) throws StoreException {
         try {
-            DiskFiles.makeDirectories(path, DiskFiles::sync);
+            Files.createDirectories(path);
             DirectoryLock lock = DirectoryLock.take(path);
             try {
                 return new DataDirectory(path, owner, lock, read(path, owner));
@@ -44,6 +44,10 @@ public final class DataDirectory implements Closeable {
         Path file = path.resolve(SqliteStore.FILE);
         Path inner = path.resolve(owner.node());
         if (Files.exists(file)) {
+            BackupLock backups = BackupLock.forStart(file);
+            try (backups) {
+                WriteAheadLog.invalidateIndex(file);
+            }
             return NodeData.read(file, owner, (name, text) -> {});
         } else if (Files.exists(inner.resolve(SqliteStore.FILE))) {
             throw new StoreException(

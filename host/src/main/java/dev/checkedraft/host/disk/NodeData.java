@@ -20,6 +20,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  * @param owner the node that the database names; without initial voters if an old version has written it
  * @param state null if nothing was ever saved
  * @param applied the index up to which the persisted rows have applied the log
+ * @param digest the digest of these rows
  * @param voters the voters according to the log, both old and new ones during a membership change
  * @param isBackup whether it has the {@link BackupMark}
  */
@@ -27,6 +28,7 @@ record NodeData(
         NodeIdentity owner,
         @Nullable Save state,
         long applied,
+        long digest,
         Set<String> voters,
         HardStateRow hardState,
         LogChecksums log,
@@ -34,15 +36,18 @@ record NodeData(
     /** "raft" in the file's header, where {@code file} and this class look for it. */
     static final int APPLICATION_ID = 0x72616674;
 
-    /** Version 3 has added snapshots and membership changes, 4 the {@link FileMark}, 5 the header, and 6 the cluster ID. */
-    static final int VERSION = 6;
+    /**
+     * Version 3 has added snapshots and membership changes, 4 the {@link FileMark}, 5 the header, 6 the cluster ID, and 7
+     * the digest of the rows.
+     */
+    static final int VERSION = 7;
 
     private static final int OLDEST_VERSION = 2;
 
     /** The data of a node that has no database yet. */
     static NodeData empty(NodeIdentity owner) {
         return new NodeData(
-                owner, null, 0, Set.copyOf(owner.members()), HardStateRow.INITIAL, new LogChecksums(0, 0), false);
+                owner, null, 0, 0, Set.copyOf(owner.members()), HardStateRow.INITIAL, new LogChecksums(0, 0), false);
     }
 
     /**
@@ -100,14 +105,12 @@ record NodeData(
         if (expected != null) {
             checkOwner(expected, owner, header != null || row.hardState().currentTerm() > 0, file);
         }
-        if (base != null) {
-            StateMachineTable.read(db, base, file, rows);
-        }
+        long digest = base == null ? 0 : StateMachineTable.read(db, base, file, rows);
         NodeIdentity node = expected != null ? expected : withSomeVoter(owner);
         Save state = header == null ? OldFormats.state(node, row.hardState(), base, entries) : Save.of(header, entries);
         long applied = base == null ? 0 : base.applied();
         Set<String> voters = state == null ? Set.copyOf(node.members()) : votersOf(node.statusOf(state, applied));
-        return new NodeData(owner, state, applied, voters, row, log, BackupMark.isIn(db));
+        return new NodeData(owner, state, applied, digest, voters, row, log, BackupMark.isIn(db));
     }
 
     private static NodeIdentity withSomeVoter(NodeIdentity owner) {

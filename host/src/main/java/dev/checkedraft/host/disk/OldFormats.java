@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
 /**
- * Reads and migrates databases of versions 2 to 4. They hold the state of a bare core instead of a server's header, and
- * may lack the transaction count and the initial voters.
+ * Reads and migrates the databases of earlier versions. None of them has the digest of the rows. Versions 2 to 4 hold the
+ * state of a bare core instead of a server's header, and may lack the transaction count and the initial voters.
  */
 final class OldFormats {
     /** @param advice what to add to a refusal that rests on this guess */
@@ -46,6 +46,15 @@ final class OldFormats {
         addColumn(db, "owner", "members", "TEXT");
         addColumn(db, "hard_state", "header", "BLOB");
         addColumn(db, "hard_state", "saves", "INTEGER");
+    }
+
+    /** Adds the digest of the persisted rows. Earlier releases cannot write the snapshot table afterwards. */
+    static void addDigest(Connection db, long digest) throws SQLException {
+        if (Sqlite.hasColumn(db, "snapshot", "size") && !Sqlite.hasColumn(db, "snapshot", "digest")) {
+            // With the default, a stale page from before this change does not pass for data without a digest.
+            addColumn(db, "snapshot", "digest", "INTEGER NOT NULL DEFAULT 0");
+            Sqlite.execute(db, "UPDATE snapshot SET digest = ?", digest);
+        }
     }
 
     private static void addColumn(Connection db, String table, String column, String type) throws SQLException {

@@ -12,8 +12,10 @@ public sealed interface RowChange {
      * @param applied the index of the last entry that the rows have applied
      * @param rows the changed rows by name; null for a deleted one
      * @param size the number of rows after the change
+     * @param digest the digest of all these rows, as the node has them in memory
      */
-    record Checkpoint(long applied, Map<String, ? extends @Nullable String> rows, int size) implements RowChange {}
+    record Checkpoint(long applied, Map<String, ? extends @Nullable String> rows, int size, long digest)
+            implements RowChange {}
 
     /**
      * Adds a chunk of a snapshot to a staging table. Staged rows are not part of the node's state, and a restart drops them.
@@ -26,7 +28,7 @@ public sealed interface RowChange {
      * Stages the last chunk of a snapshot, and replaces all rows and entries by that snapshot. It comes with the Save that
      * relies on it.
      */
-    record Install(Stage last, long applied, int size) implements RowChange {}
+    record Install(Stage last, long applied, int size, long digest) implements RowChange {}
 
     /** Drops a staged snapshot. */
     record Discard(long table) implements RowChange {}

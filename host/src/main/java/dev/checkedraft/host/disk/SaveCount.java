@@ -18,16 +18,16 @@ final class SaveCount implements Closeable {
 
     private static final int BYTES = 2 * Long.BYTES;
 
-    /** The file is not synced: after a power failure, it may have an earlier number. */
+    /** Only a start and a close fsync the file: after a power failure, it may have an earlier number. */
     private final FileChannel file;
 
     SaveCount(Path directory) throws IOException {
-        boolean isNew = !Files.exists(directory.resolve(FILE));
-        file = FileChannel.open(
-                directory.resolve(FILE), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-        if (isNew) {
-            DiskFiles.sync(directory); // a missing file counts as removed
+        Path path = directory.resolve(FILE);
+        if (!Files.exists(path)) {
+            Files.createFile(path);
         }
+        DiskFiles.sync(directory); // A missing file counts as removed, and an earlier start may not have got this far.
+        file = FileChannel.open(path, StandardOpenOption.WRITE);
     }
 
     /** The file with the count of a database. */
@@ -46,6 +46,10 @@ final class SaveCount implements Closeable {
 
     void write(long saves) throws IOException {
         DiskFiles.write(file, record(saves), 0);
+    }
+
+    void sync() throws IOException {
+        file.force(false);
     }
 
     /** The number, and its checksum. */

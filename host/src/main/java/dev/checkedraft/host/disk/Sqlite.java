@@ -7,13 +7,24 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Set;
 import org.sqlite.SQLiteConfig;
 import org.sqlite.SQLiteErrorCode;
 import org.sqlite.SQLiteException;
+import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.SQLiteOpenMode;
 
 /** Opens SQLite databases, and runs single statements. */
 public final class Sqlite {
+    private static final String UPGRADE_ADVICE = "use sqlite-jdbc 3.46.1.3 or later";
+
+    /** How SQLite reports that it has no space or quota for a copy, or no directory for it. */
+    private static final Set<SQLiteErrorCode> NO_SPACE = Set.of(
+            SQLiteErrorCode.SQLITE_FULL,
+            SQLiteErrorCode.SQLITE_IOERR_WRITE,
+            SQLiteErrorCode.SQLITE_IOERR_GETTEMPPATH,
+            SQLiteErrorCode.SQLITE_CANTOPEN);
+
     private Sqlite() {}
 
     /** Opens a database. */
@@ -22,21 +33,69 @@ public final class Sqlite {
     }
 
     private static Connection connect(Path file, SQLiteConfig config) throws SQLException, IOException {
-        // Otherwise, a query follows each insert, which takes longer than the insert.
-        config.setGetGeneratedKeys(false);
+        try {
+            // Otherwise, a query follows each insert, which takes longer than the insert.
+            config.setGetGeneratedKeys(false);
+        } catch (NoSuchMethodError e) {
+            throw new SQLException(
+                    "sqlite-jdbc " + SQLiteJDBCLoader.getVersion() + " is too old: " + UPGRADE_ADVICE, e);
+        }
         config.setOpenMode(SQLiteOpenMode.NOMUTEX); // One thread at a time uses a connection.
         // As a URI, because the driver would take what follows a question mark for options.
         return config.createConnection("jdbc:sqlite:" + file.toUri());
     }
 
-    /**
-     * Opens a database for reading only, if it has a write-ahead log: otherwise, SQLite would overwrite what follows a
-     * damaged part. Without one, SQLite may have to undo a change of the journal mode that a crash has interrupted.
-     */
-    static Connection connectForCheck(Path file) throws SQLException, IOException {
+    /** Opens a database for reading only. Such a connection never checkpoints or deletes the WAL. */
+    static Connection connectReadOnly(Path file) throws SQLException, IOException {
         SQLiteConfig config = new SQLiteConfig();
-        config.setReadOnly(!WriteAheadLog.isEmpty(WriteAheadLog.of(file)));
-        return connect(file, config);
+        config.setReadOnly(true);
+        Connection db = connect(file, config);
+        try {
+            readHeader(db);
+            return db;
+        } catch (SQLException e) {
+            DiskFiles.closeQuietly(db);
+            throw e;
+        }
+    }
+
+    /** Opens a database to validate or copy it, without changing its content or its WAL. */
+    static Connection connectForCheck(Path file) throws SQLException, IOException {
+        if (!DatabaseFiles.isOfNode(file) && WriteAheadLog.isEmpty(WriteAheadLog.of(file))) {
+            return connect(file); // A read-only connection could leave an empty WAL beside a backup.
+        }
+        try {
+            return connectReadOnly(file);
+        } catch (SQLiteException e) {
+            if (e.getResultCode() != SQLiteErrorCode.SQLITE_READONLY_ROLLBACK) {
+                throw e;
+            }
+            // A crash has interrupted a change of the journal mode, which only a writer can roll back.
+            try (Connection writer = connect(file)) {
+                readHeader(writer);
+                return connectReadOnly(file);
+            }
+        }
+    }
+
+    /** SQLite takes locks, opens the WAL and recovers from a crash only when a connection reads. */
+    static void readHeader(Connection db) throws SQLException {
+        text(db, "PRAGMA user_version");
+    }
+
+    /** Sets a pragma and reads it back, since SQLite ignores a pragma or value that it does not know. */
+    static void setPragma(Connection db, String name, Object value) throws SQLException {
+        boolean isKnown;
+        try (Statement statement = db.createStatement()) {
+            // Unlike execute, this runs to the end. A new journal mode is committed only after its result row.
+            statement.executeUpdate("PRAGMA " + name + " = " + value);
+            isKnown = statement.execute("PRAGMA " + name);
+        }
+        String found = isKnown ? text(db, "PRAGMA " + name) : "";
+        if (!found.equals(value.toString())) {
+            throw new SQLException("expected PRAGMA " + name + " to be " + value + ", found \"" + found + "\": "
+                    + UPGRADE_ADVICE + ", and a local file system");
+        }
     }
 
     /** Executes a statement, with a value for each question mark. */
@@ -49,12 +108,14 @@ public final class Sqlite {
         }
     }
 
-    /** Executes a statement that only tidies up. */
-    static void tryToExecute(Connection db, String sql) {
+    /** Compacts a database. Without space for a copy, SQLite rolls back, and the database stays usable. */
+    static void vacuumIfSpaceAllows(Connection db) throws SQLException {
         try {
-            execute(db, sql);
-        } catch (SQLException e) {
-            // The disk is full, or another program reads the database, which remains usable.
+            execute(db, "VACUUM");
+        } catch (SQLiteException e) {
+            if (!NO_SPACE.contains(e.getResultCode())) {
+                throw e;
+            }
         }
     }
 
@@ -84,8 +145,15 @@ public final class Sqlite {
 
     /** Whether the file itself is damaged. A full disk or another program's lock are no reason to give up the data. */
     private static boolean isDamage(SQLException e) {
-        return e instanceof SQLiteException known
-                && ((known.getResultCode().code & 0xff) == SQLiteErrorCode.SQLITE_CORRUPT.code
-                        || known.getResultCode() == SQLiteErrorCode.SQLITE_NOTADB);
+        return hasCode(e, SQLiteErrorCode.SQLITE_CORRUPT) || hasCode(e, SQLiteErrorCode.SQLITE_NOTADB);
+    }
+
+    /** Whether another connection holds a lock. */
+    static boolean isBusy(SQLException e) {
+        return hasCode(e, SQLiteErrorCode.SQLITE_BUSY);
+    }
+
+    private static boolean hasCode(SQLException e, SQLiteErrorCode primary) {
+        return e instanceof SQLiteException known && (known.getResultCode().code & 0xff) == primary.code;
     }
 }

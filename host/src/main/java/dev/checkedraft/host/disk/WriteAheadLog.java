@@ -5,16 +5,21 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 
 /**
- * Finds damage in SQLite's write-ahead log, whose format is that of https://sqlite.org/walformat.html. SQLite takes
+ * Measures SQLite's write-ahead log (https://sqlite.org/walformat.html), and finds damage in it. SQLite takes
  * everything from the first wrong frame on for a transaction that a crash has interrupted. But each transaction is synced
  * before the next begins, so a crash can only damage the last one.
  */
 final class WriteAheadLog {
     private static final int HEADER = 32;
     private static final int FRAME_HEADER = 24;
+
+    /** The length of both copies of the header in the log's index. */
+    private static final int INDEX_HEADERS = 96;
 
     private static final int SECTOR = 512;
     private static final int CHECKSUM = 24;
@@ -65,6 +70,30 @@ final class WriteAheadLog {
         return version.hasRemaining() && version.get() == 2;
     }
 
+    /** Whether a log has at least this many frames. Its size does not tell, since it is reused. */
+    static boolean hasFrames(FileChannel log, int frames) throws IOException {
+        ByteBuffer header = DiskFiles.read(log, 0, HEADER);
+        if (header.remaining() < HEADER) {
+            return false;
+        }
+        ByteBuffer last = DiskFiles.read(log, HEADER + (frames - 1L) * (FRAME_HEADER + header.getInt(8)), FRAME_HEADER);
+        return last.remaining() == FRAME_HEADER && last.getLong(8) == header.getLong(16);
+    }
+
+    /**
+     * Makes SQLite rebuild the log's index at its next read, as it does after a writer has died while updating it. The index
+     * records which frames are valid and which are checkpointed, and a failed fsync makes both wrong. It survives a
+     * restart if another program has the database open. The caller must hold the {@link BackupLock}.
+     */
+    static void invalidateIndex(Path database) throws IOException {
+        Path index = database.resolveSibling(database.getFileName() + "-shm");
+        try (FileChannel file = FileChannel.open(index, StandardOpenOption.WRITE)) {
+            DiskFiles.write(file, ByteBuffer.allocate(INDEX_HEADERS), 0);
+        } catch (NoSuchFileException e) {
+            // SQLite builds a new one.
+        }
+    }
+
     /**
      * Returns the position of a wrong frame, or of a wrong header, that intact transactions follow; -1 if there is none.
      * Reads one frame at a time, since the log may be larger than the heap.
@@ -86,7 +115,11 @@ final class WriteAheadLog {
         long salts = header.getLong(16);
         long checksumBefore = header.getLong(CHECKSUM);
         for (long at = HEADER; read(frame, at); at += frame.capacity()) {
-            salts = !hasHeader && at == HEADER ? frame.getLong(8) : salts;
+            if (hasHeader && isNewerThanHeader(frame, checksumBefore)) {
+                return 0;
+            }
+            // The first frame shares a sector with the header, so it cannot stand in for a damaged one.
+            salts = hasHeader ? salts : frame.getLong(8);
             boolean isCommit = frame.getInt(4) != 0;
             boolean isIntact = isIntact(frame, salts, checksumBefore);
             // Intact frames without a commit may remain from a longer transaction that was given up earlier.
@@ -100,6 +133,16 @@ final class WriteAheadLog {
             checksumBefore = frame.getLong(16);
         }
         return -1;
+    }
+
+    /**
+     * Whether a frame shows that the header is stale. To reuse the log, SQLite increments the first salt, and fsyncs the
+     * header before it writes a frame. A running node may just have done that, so the header is read again.
+     */
+    private boolean isNewerThanHeader(ByteBuffer frame, long checksumBefore) throws IOException {
+        return frame.getInt(8) == header.getInt(16) + 1
+                && isIntact(frame, frame.getLong(8), checksumBefore)
+                && DiskFiles.read(file, 0, HEADER).equals(header);
     }
 
     /** Reads a frame; returns false if the log ends before the frame does. */

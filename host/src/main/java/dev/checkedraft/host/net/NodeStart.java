@@ -51,6 +51,9 @@ public final class NodeStart {
             isOpen = true;
             return loop;
         } catch (StoreException e) {
+            if (store != null) {
+                store.abandon(); // A write to the trace may have failed.
+            }
             throw new IOException(e.getMessage(), e);
         } catch (IllegalArgumentException e) {
             throw new IOException(options.data() + ": invalid state: " + e.getMessage(), e);

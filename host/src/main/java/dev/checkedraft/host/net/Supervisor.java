@@ -136,6 +136,8 @@ public final class Supervisor {
                 isCheckpointed = replica.state().isIntact();
             } else if (failure instanceof NodeFailure) {
                 DistrustMark.write(options.data(), explanation(failure));
+            } else if (failure instanceof StoreException) {
+                replica.abandonStore();
             }
         } catch (StoreException | IOException | RuntimeException | Error e) { // the future must end in any case
             loop.fail(e);

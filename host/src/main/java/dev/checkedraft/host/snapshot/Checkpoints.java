@@ -2,6 +2,7 @@ package dev.checkedraft.host.snapshot;
 
 import dev.checkedraft.host.disk.RowChange.Checkpoint;
 import dev.checkedraft.host.service.Table;
+import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.host.table.ReplicatedState;
 import dev.checkedraft.server.RaftServer;
 
@@ -68,8 +69,8 @@ public final class Checkpoints {
     /** Returns the changed rows. */
     public Checkpoint take() {
         markSaved();
-        return new Checkpoint(
-                state.applied(), state.rows().takeChanges(), state.rows().size());
+        NodeRows rows = state.rows();
+        return new Checkpoint(state.applied(), rows.takeChanges(), rows.size(), rows.digest());
     }
 
     /** Notes that the present rows are persisted. */

@@ -72,7 +72,11 @@ public final class ReceivedSnapshots {
             return null;
         }
         installed.put(name, whole.rows());
-        return new Install(whole.last(), save.snapshotIndex(), whole.rows().size());
+        return new Install(
+                whole.last(),
+                save.snapshotIndex(),
+                whole.rows().size(),
+                whole.rows().digest());
     }
 
     /** Whether the disk is getting rows that are not in memory yet. A checkpoint of the old rows would corrupt them. */

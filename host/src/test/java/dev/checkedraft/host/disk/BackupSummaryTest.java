@@ -36,7 +36,7 @@ class BackupSummaryTest {
             }
             Save state = OWNER.stateOf(durable);
             NodeData data = new NodeData(
-                    OWNER, state, applied, Set.of("a"), HardStateRow.INITIAL, new LogChecksums(0, 0), false);
+                    OWNER, state, applied, 0, Set.of("a"), HardStateRow.INITIAL, new LogChecksums(0, 0), false);
             return new BackupSummary(data, state, "7 1", null, true);
         }
     }

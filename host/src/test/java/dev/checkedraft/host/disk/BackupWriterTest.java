@@ -145,7 +145,7 @@ class BackupWriterTest {
         Path file = Files.createFile(directory.resolve("backup.db"));
         BackupWriter.write(database, file);
         try (Connection db = Sqlite.connect(file)) {
-            Sqlite.execute(db, "PRAGMA user_version = 7");
+            Sqlite.execute(db, "PRAGMA user_version = " + (NodeData.VERSION + 1));
         }
         assertThrows(StoreException.class, () -> BackupWriter.write(database, file));
     }

@@ -12,6 +12,7 @@ import dev.checkedraft.host.disk.RowChange.Checkpoint;
 import dev.checkedraft.host.disk.Store.Changes;
 import dev.checkedraft.host.disk.Store.Machine;
 import dev.checkedraft.host.disk.Store.TraceTail;
+import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.server.Save;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -45,6 +46,11 @@ abstract class StoreFixture {
         return OWNER.stateOf(new DurableState(STATE.hardState(), snapshot, log));
     }
 
+    /** A checkpoint in which all rows have changed. */
+    static Checkpoint checkpoint(long applied, Map<String, String> rows) {
+        return new Checkpoint(applied, rows, rows.size(), NodeRows.digestOf(rows));
+    }
+
     static List<Entry> log(Store store) {
         return store.state().entries().stream()
                 .map(entry -> new Entry(entry.term(), new String(entry.bytes(), StandardCharsets.UTF_8)))
@@ -66,9 +72,7 @@ abstract class StoreFixture {
         try (SqliteStore store = open()) {
             assertEquals(Machine.INITIAL, store.machine());
             store.save(new Changes(
-                    compacted(SNAPSHOT, STATE.log().subList(2, 3)),
-                    TAIL,
-                    new Checkpoint(3, Map.of("a", "1", "b", "2"), 2)));
+                    compacted(SNAPSHOT, STATE.log().subList(2, 3)), TAIL, checkpoint(3, Map.of("a", "1", "b", "2"))));
         }
     }
 }

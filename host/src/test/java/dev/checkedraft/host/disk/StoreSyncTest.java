@@ -2,102 +2,100 @@ package dev.checkedraft.host.disk;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.core.Entry;
-import dev.checkedraft.host.disk.RowChange.Checkpoint;
+import dev.checkedraft.host.Hosts;
 import dev.checkedraft.host.disk.Store.Changes;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
-import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** What a store fsyncs, and when. */
+/** When a store fsyncs and checkpoints, and what it does after a failure. The package {@code crash} tests the real files. */
 class StoreSyncTest extends StoreFixture {
     @Test
-    void syncsCommitsFully() throws StoreException {
-        try (SqliteStore store = open()) {
-            assertTrue(store.syncs());
+    void reportsAPragmaThatSqliteIgnores() throws SQLException, IOException {
+        try (Connection db = Sqlite.connect(directory.resolve("any.db"))) {
+            String problem = assertThrows(SQLException.class, () -> Sqlite.setPragma(db, "of_a_later_version", 1))
+                    .getMessage();
+            assertTrue(problem.contains("of_a_later_version") && problem.contains("sqlite-jdbc"), problem);
         }
     }
 
-    /** Counts the syncs that the JVM's flight recorder reports. */
     @Test
-    void syncsOnEachSaveAndOnStart() throws StoreException, IOException {
-        Path record = directory.resolve("forces.jfr");
-        try (Recording recording = new Recording()) {
-            recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
-            recording.start();
-            SqliteStore store = open();
-            for (int term = 1; term <= 3; term++) {
-                store.save(changes(term, List.of()));
+    void nodesWithTheSameTransactionsCheckpointAtDifferentTimes() throws StoreException, IOException {
+        Set<Integer> checkpointedAt = new HashSet<>();
+        for (String node : MEMBERS) {
+            Path data = directory.resolve(node);
+            List<Integer> own = new ArrayList<>();
+            try (SqliteStore store = SqliteStore.open(data, new NodeIdentity("c", node, MEMBERS), false)) {
+                int resets = walResets(data);
+                for (int transaction = 0; transaction < 4_000; transaction++) {
+                    store.save(new Changes(null, null, null));
+                    if (walResets(data) > resets + own.size()) {
+                        own.add(transaction);
+                    }
+                }
             }
-            store.close();
-            recording.stop();
-            recording.dump(record);
+            assertTrue(own.size() >= 2 && own.size() <= 4, own::toString);
+            own.forEach(transaction -> assertTrue(checkpointedAt.add(transaction), "two nodes at " + transaction));
         }
-        assertEquals(
-                1 + 3,
-                RecordingFile.readAllEvents(record).stream()
-                        .filter(event -> event.getString("path").endsWith("raft.db-wal"))
-                        .count());
-        assertEquals(
-                2,
-                RecordingFile.readAllEvents(record).stream()
-                        .filter(event -> event.getString("path").equals(directory.toString()))
-                        .count(),
-                "the names of the database and of its count");
     }
 
-    /** After a failed sync, the system may hold pages for clean that no later sync writes. */
+    private static int walResets(Path data) throws IOException {
+        return DiskFiles.read(data.resolve("raft.db-wal"), 12, Integer.BYTES).getInt();
+    }
+
     @Test
-    void rewritesExistingWriteAheadLogOnStart() throws StoreException, IOException, SQLException {
+    void writesNothingAfterAFailedFsync() throws StoreException, IOException {
+        AtomicBoolean failsOnce = new AtomicBoolean();
+        SqliteStore.Fsync fsync = log -> {
+            if (failsOnce.getAndSet(false)) {
+                throw new IOException("injected");
+            }
+        };
+        List<ByteBuffer> atFailure;
+        try (SqliteStore store = SqliteStore.open(DataDirectory.check(directory, OWNER), false, fsync)) {
+            failsOnce.set(true);
+            assertThrows(StoreException.class, () -> store.save(changes(1, List.of())));
+            atFailure = databaseAndWal();
+            assertThrows(StoreException.class, () -> store.save(changes(2, List.of())));
+        }
+        assertEquals(atFailure, databaseAndWal());
+    }
+
+    private List<ByteBuffer> databaseAndWal() throws IOException {
+        return List.of(
+                ByteBuffer.wrap(Files.readAllBytes(directory.resolve("raft.db"))),
+                ByteBuffer.wrap(Files.readAllBytes(directory.resolve("raft.db-wal"))));
+    }
+
+    @Test
+    void startWaitsForABackupInTheSameJvm() throws Exception {
         fill();
-        Path log = directory.resolve("raft.db-wal");
-        // While another connection is open, closing the store keeps the log.
-        try (Connection db = DriverManager.getConnection("jdbc:sqlite:" + directory.resolve("raft.db"));
-                Statement statement = db.createStatement()) {
-            statement.execute("PRAGMA journal_mode = WAL");
-            statement.execute("SELECT * FROM owner");
-            open().close();
-            Files.setLastModifiedTime(log, FileTime.fromMillis(0));
-            // Refused before it writes any data.
-            assertThrows(
-                    StoreException.class,
-                    () -> SqliteStore.open(directory, new NodeIdentity("c", "n2", MEMBERS))
-                            .close());
-            assertEquals(0, Files.getLastModifiedTime(log).toMillis());
-
-            DataDirectory checked = DataDirectory.check(directory, OWNER);
-            statement.execute("UPDATE hard_state SET saves = saves + 1");
-            byte[] left = Files.readAllBytes(log);
-            Files.setLastModifiedTime(log, FileTime.fromMillis(0));
-            // Refused right after it has rewritten the log.
-            assertThrows(StoreException.class, () -> SqliteStore.open(checked, true, SqliteStore.Fsync.REAL));
-            assertTrue(left.length > 0 && Files.getLastModifiedTime(log).toMillis() > 0);
-            assertArrayEquals(left, Files.readAllBytes(log));
+        FutureTask<SqliteStore> start = new FutureTask<>(this::open);
+        Thread starter = new Thread(start);
+        BackupLock backup = BackupLock.forBackup(directory.resolve("raft.db"));
+        try (backup) {
+            starter.start();
+            Hosts.await(() -> start.isDone() || starter.getState() == Thread.State.TIMED_WAITING);
+            assertFalse(start.isDone());
         }
-    }
-
-    @Test
-    void syncsParentOfNewDirectory() throws IOException {
-        List<Path> synced = new ArrayList<>();
-        DiskFiles.makeDirectories(directory.resolve("a/b"), synced::add);
-        assertEquals(List.of(directory, directory.resolve("a")), synced);
-        assertTrue(Files.isDirectory(directory.resolve("a/b")));
+        start.get().close();
     }
 
     /** Otherwise, a power failure would leave a count that the database lacks, and the node would refuse to start. */
@@ -107,7 +105,7 @@ class StoreSyncTest extends StoreFixture {
         SqliteStore.Fsync noting = log -> counts.add(SaveCount.read(directory.resolve(SaveCount.FILE)));
         try (SqliteStore store = SqliteStore.open(DataDirectory.check(directory, OWNER), false, noting)) {
             store.save(changes(1, List.of()));
-            store.save(new Changes(null, null, new Checkpoint(0, Map.of(), 0)));
+            store.save(new Changes(null, null, checkpoint(0, Map.of())));
         }
         assertEquals(List.of(0L, 0L, 1L), counts);
     }

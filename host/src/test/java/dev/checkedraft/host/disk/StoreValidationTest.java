@@ -22,10 +22,13 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -47,6 +50,7 @@ class StoreValidationTest extends StoreFixture {
                 "UPDATE snapshot SET applied = 2",
                 "UPDATE snapshot SET voters = 'n1'",
                 "UPDATE snapshot SET term = 1",
+                "UPDATE snapshot SET digest = digest + 1",
                 "DELETE FROM snapshot",
                 "DROP TABLE snapshot",
                 "DROP TABLE machine",
@@ -65,6 +69,34 @@ class StoreValidationTest extends StoreFixture {
                 })
                 .getMessage());
         assertTrue(refusal.startsWith(directory.resolve("raft.db") + ": "), refusal);
+    }
+
+    /** Such a row has a valid checksum, and the number of rows is right. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void startBackupAndRestoreRefuseAStaleRow(boolean isUpgraded, @TempDir Path elsewhere)
+            throws StoreException, SQLException, IOException {
+        compact();
+        Path file = directory.resolve("raft.db");
+        try (Connection db = Sqlite.connect(file)) {
+            if (isUpgraded) {
+                Sqlite.execute(db, "ALTER TABLE snapshot DROP COLUMN digest");
+                Sqlite.execute(db, "PRAGMA user_version = 6");
+                try (SqliteStore store = open()) {
+                    store.save(new Changes(store.state(), null, null));
+                }
+                open().close();
+            }
+            StateMachineTable.write(db, StateMachineTable.NAME, List.of(Map.entry("a", "older")));
+        }
+        List<Executable> uses = List.of(
+                () -> open().close(),
+                () -> BackupWriter.write(file, elsewhere.resolve("backup")),
+                () -> Backup.read(file, elsewhere, null, false));
+        for (Executable use : uses) {
+            String refusal = assertThrows(StoreException.class, use).getMessage();
+            assertTrue(refusal.contains("the rows do not match the digest"), refusal);
+        }
     }
 
     @Test
@@ -136,7 +168,7 @@ class StoreValidationTest extends StoreFixture {
                 "DROP TABLE log",
                 "PRAGMA application_id = 7",
                 "PRAGMA user_version = 1",
-                "PRAGMA user_version = 7"
+                "PRAGMA user_version = 8"
             })
     void refusesModifiedDatabase(String sql) throws StoreException, SQLException {
         fill();

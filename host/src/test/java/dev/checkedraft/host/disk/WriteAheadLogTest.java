@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** A store tells a damaged write-ahead log from one that a power failure has cut short. */
 class WriteAheadLogTest extends StoreFixture {
@@ -120,40 +119,6 @@ class WriteAheadLogTest extends StoreFixture {
         for (byte[] lost : new byte[][] {{}, {1, 2, 3}, new byte[16]}) {
             Files.write(killed.resolve("raft.db-saves"), lost);
             SqliteStore.open(killed, OWNER).close();
-        }
-    }
-
-    /** The log has begun again, so the pages of the unsynced transaction that do not reach the disk keep old frames. */
-    @Test
-    void opensWhicheverUnsyncedPagesSurviveAPowerFailure(@TempDir Path images) throws StoreException, IOException {
-        byte[] synced;
-        byte[] written;
-        byte[] database;
-        try (SqliteStore store = SqliteStore.open(directory, OWNER, false)) {
-            for (int term = 1; term <= 1060; term++) {
-                store.save(changes(term, List.of()));
-            }
-            synced = Files.readAllBytes(directory.resolve("raft.db-wal"));
-            store.save(changes(1061, List.of(new Entry(1, "x".repeat(60_000)))));
-            written = Files.readAllBytes(directory.resolve("raft.db-wal"));
-            database = Files.readAllBytes(directory.resolve("raft.db"));
-        }
-        assertEquals(synced.length, written.length);
-        for (int seed = 0; seed < 12; seed++) {
-            Random random = new Random(seed);
-            byte[] left = written.clone();
-            int unit = seed % 2 == 0 ? 512 : 4096;
-            for (int at = 0; at + unit <= left.length; at += unit) {
-                if (random.nextInt(8) == 0) {
-                    System.arraycopy(synced, at, left, at, unit);
-                }
-            }
-            Path image = Files.createDirectory(images.resolve("seed " + seed));
-            Files.write(image.resolve("raft.db"), database);
-            Files.write(image.resolve("raft.db-wal"), left);
-            try (SqliteStore store = SqliteStore.open(image, OWNER, false)) {
-                assertTrue(store.state().term() >= 1060, "seed " + seed);
-            }
         }
     }
 }

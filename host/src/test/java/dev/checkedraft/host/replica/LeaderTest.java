@@ -12,6 +12,7 @@ import dev.checkedraft.host.message.PeerMessage.RaftPacket;
 import dev.checkedraft.host.replica.TestCluster.Request;
 import dev.checkedraft.host.service.RaftException.Reason;
 import dev.checkedraft.host.table.Assignments;
+import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.host.table.Result;
 import dev.checkedraft.server.LogEntry;
 import java.util.Collections;
@@ -165,7 +166,7 @@ class LeaderTest {
         return new Store.Changes(
                 cluster.store(id).state(),
                 null,
-                new Checkpoint(rows.applied(), rows.rows(), rows.rows().size()));
+                new Checkpoint(rows.applied(), rows.rows(), rows.rows().size(), NodeRows.digestOf(rows.rows())));
     }
 
     @Test

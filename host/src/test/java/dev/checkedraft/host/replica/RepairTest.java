@@ -16,6 +16,7 @@ import dev.checkedraft.host.disk.StoreException;
 import dev.checkedraft.host.message.PeerMessage.DigestRequest;
 import dev.checkedraft.host.message.PeerMessage.SnapshotPart;
 import dev.checkedraft.host.table.Assignments;
+import dev.checkedraft.host.table.NodeRows;
 import dev.checkedraft.host.table.ReplicatedState;
 import dev.checkedraft.server.Save;
 import java.util.HashMap;
@@ -53,7 +54,13 @@ class RepairTest {
                 .create(new DurableState(new HardState(1, null), snapshot, List.of()));
         cluster.store(id)
                 .save(new Store.Changes(
-                        state, null, new Install(new Stage(1, List.copyOf(rows.entrySet())), APPLIED, rows.size())));
+                        state,
+                        null,
+                        new Install(
+                                new Stage(1, List.copyOf(rows.entrySet())),
+                                APPLIED,
+                                rows.size(),
+                                NodeRows.digestOf(rows))));
     }
 
     /** The writes are so few that nothing but a repair saves the rows. */

@@ -108,10 +108,10 @@ class SlowDiskTest {
         Store store = new MemoryStore();
         DiskQueue queue = new DiskQueue(store, null, tasks::add, new Metrics());
         queue.submit(null, new Stage(1, null), () -> fail("acknowledged"));
-        queue.submit(null, new Checkpoint(1, Map.of(), 0), () -> fail("acknowledged"));
+        queue.submit(null, new Checkpoint(1, Map.of(), 0, 0), () -> fail("acknowledged"));
         tasks.forEach(Runnable::run);
         assertThrows(NullPointerException.class, queue::poll);
-        assertThrows(NullPointerException.class, () -> queue.writeLast(new Checkpoint(2, Map.of(), 0)));
+        assertThrows(NullPointerException.class, () -> queue.writeLast(new Checkpoint(2, Map.of(), 0, 0)));
         assertEquals(0, store.machine().applied());
     }
 

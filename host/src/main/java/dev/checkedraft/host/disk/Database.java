@@ -1,0 +1,310 @@
+package dev.checkedraft.host.disk;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Owns the lifecycle of a node's SQLite database: create, open, commit, WAL checkpoint, close, and abandon after a failure.
+ *
+ * <p>A failed fsync cannot be retried: Linux marks the pages clean, and may drop them from its cache. By default, SQLite
+ * runs WAL checkpoints inside a commit and inside a close, ignores their errors, and tries again later. So this class
+ * runs them itself, and writes nothing after an error. DESIGN.md lists what it assumes of SQLite.
+ */
+final class Database implements AutoCloseable {
+    /** The statements of one transaction. */
+    @FunctionalInterface
+    interface Transaction {
+        void run(Connection db) throws SQLException;
+    }
+
+    /** Values of {@code PRAGMA synchronous}. With NORMAL, SQLite fsyncs WAL checkpoints, and leaves commits to us. */
+    private static final int OFF = 0;
+
+    private static final int NORMAL = 1;
+
+    /** Changing the journal mode uses a rollback journal, which only this level makes atomic and durable. */
+    private static final int EXTRA = 3;
+
+    /** After a large transaction, the WAL shrinks to this size, which is above its usual one. */
+    private static final int MAX_WAL_BYTES = 8 << 20;
+
+    /** With fewer free pages, of 4 KB each, the database is not compacted. */
+    private static final int MIN_FREE_PAGES = 2_000;
+
+    /** How often a transaction checks that the WAL is still the same file. Each checks that it exists. */
+    private static final long KEY_CHECK_NANOS = 10_000_000;
+
+    private final Path file;
+    private final Path walFile;
+    private final SyncPolicy policy;
+    private final Connection db;
+
+    /** While this read-only connection is open, closing the other one neither checkpoints nor deletes the WAL. */
+    private final Connection walKeeper;
+
+    private final FileChannel wal;
+
+    /** Identifies the file that {@link #wal} has open; null if the platform cannot. */
+    private final @Nullable Object walKey;
+
+    private final SaveCount saveCount;
+    private long nextKeyCheck = System.nanoTime();
+
+    /** A WAL checkpoint is due when the WAL has this many frames. */
+    private int checkpointFrames;
+
+    /** False during a write, and so for good after one has thrown anything. */
+    private boolean mayWrite = true;
+
+    private Database(
+            Path file, SyncPolicy policy, Connection db, Connection walKeeper, FileChannel wal, SaveCount saveCount)
+            throws IOException {
+        this.file = file;
+        this.policy = policy;
+        this.db = db;
+        this.walKeeper = walKeeper;
+        this.wal = wal;
+        this.saveCount = saveCount;
+        walFile = WriteAheadLog.of(file);
+        walKey = keyOf(walFile);
+        checkpointFrames = policy.checkpointFrames().getAsInt();
+    }
+
+    /** Creates a database under another name first, so that a crash leaves no incomplete one. */
+    static void create(Path file, Transaction schema) throws IOException, SQLException {
+        Path created = file.resolveSibling(file.getFileName() + ".new");
+        Files.deleteIfExists(created);
+        try (Connection db = Sqlite.connect(created)) {
+            setSynchronous(db, EXTRA);
+            Sqlite.setPragma(db, "journal_mode", "off");
+            db.setAutoCommit(false);
+            schema.run(db);
+            FileMark.set(db);
+            db.commit();
+        }
+        Files.move(created, file, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /**
+     * Opens a validated database for writing, and makes all of it durable, however the last run has ended.
+     *
+     * @param saves the number of transactions that the validation has found
+     * @param migration runs before the first {@link #commit}
+     */
+    static Database open(Path file, long saves, SyncPolicy policy, Transaction migration)
+            throws IOException, SQLException, StoreException {
+        SaveCount saveCount = null;
+        Connection walKeeper = null;
+        Connection db = null;
+        FileChannel wal = null;
+        Database opened = null;
+        BackupLock backups = BackupLock.forStart(file);
+        try (backups) {
+            DiskFiles.syncAncestors(directoryOf(file));
+            // The other files are evidence of a database, so their names must not become durable before its own.
+            DiskFiles.sync(directoryOf(file));
+            saveCount = new SaveCount(directoryOf(file));
+            DiskFiles.rewrite(WriteAheadLog.of(file));
+            WriteAheadLog.invalidateIndex(file);
+            // Before SQLite opens the file: closing it afterwards would release SQLite's locks.
+            boolean isMarked = FileMark.isIn(file);
+
+            walKeeper = Sqlite.connectReadOnly(file);
+            if (HardStateRow.savesIn(walKeeper) != saves) {
+                throw new StoreException(file + ": has changed since it was validated: start the node again");
+            }
+            db = Sqlite.connect(file);
+            enterWalMode(db, policy);
+            Sqlite.readHeader(walKeeper); // A connection holds on to the WAL from its first read in that mode.
+            wal = FileChannel.open(WriteAheadLog.of(file), StandardOpenOption.READ, StandardOpenOption.WRITE);
+            DiskFiles.sync(directoryOf(file)); // SQLite also fsyncs the name of a new WAL, but ignores a failure.
+
+            Database database = new Database(file, policy, db, walKeeper, wal, saveCount);
+            database.prepare(migration, isMarked, saves);
+            opened = database;
+            return opened;
+        } finally {
+            if (opened == null) {
+                DiskFiles.closeQuietly(db, walKeeper, wal, saveCount);
+            }
+        }
+    }
+
+    private static void enterWalMode(Connection db, SyncPolicy policy) throws SQLException {
+        Sqlite.setPragma(db, "wal_autocheckpoint", 0);
+        Sqlite.setPragma(db, "journal_size_limit", MAX_WAL_BYTES);
+        setSynchronous(db, policy.syncsDatabase() ? EXTRA : OFF);
+        Sqlite.setPragma(db, "journal_mode", "wal");
+        setSynchronous(db, policy.syncsDatabase() ? NORMAL : OFF);
+    }
+
+    private static void setSynchronous(Connection db, int level) throws SQLException {
+        Sqlite.setPragma(db, "synchronous", level);
+        Sqlite.setPragma(db, "fullfsync", 1); // On macOS, a plain fsync leaves the data in the disk's cache.
+    }
+
+    private void prepare(Transaction migration, boolean isMarked, long saves)
+            throws SQLException, IOException, StoreException {
+        emptyWal();
+        db.setAutoCommit(false);
+        migration.run(db);
+        db.setAutoCommit(true);
+        emptyWal();
+        if (isMostlyFree()) {
+            Sqlite.vacuumIfSpaceAllows(db);
+            emptyWal();
+        }
+        if (!isMarked || !FileMark.isIn(db)) {
+            mark();
+        }
+        // The WAL of a running node is never empty, which tells a complete copy of its files from an incomplete one.
+        Sqlite.execute(db, "PRAGMA user_version = " + Sqlite.text(db, "PRAGMA user_version"));
+        policy.fsync().sync(wal);
+        saveCount.write(saves);
+        syncSaveCount();
+        db.setAutoCommit(false);
+    }
+
+    private boolean isMostlyFree() throws SQLException {
+        long free = Long.parseLong(Sqlite.text(db, "PRAGMA freelist_count"));
+        return free > MIN_FREE_PAGES && free > Long.parseLong(Sqlite.text(db, "PRAGMA page_count")) / 2;
+    }
+
+    /** Puts the mark into the file itself. Until then, a copy of the file would pass for a backup. */
+    private void mark() throws SQLException, StoreException {
+        db.setAutoCommit(false);
+        FileMark.set(db);
+        db.setAutoCommit(true);
+        if (!emptyWal()) {
+            throw new StoreException(file + ": cannot be opened while another program reads it: start the node again"
+                    + " when that has ended");
+        }
+    }
+
+    /** The connection, for reading and for preparing statements. Only a {@link #commit} may write with it. */
+    Connection connection() {
+        return db;
+    }
+
+    /**
+     * Runs a transaction and makes it durable. If this throws, the database is abandoned.
+     *
+     * @param saves the number of transactions, including this one
+     */
+    void commit(long saves, Transaction transaction) throws SQLException, IOException, StoreException {
+        if (!mayWrite) {
+            throw new StoreException(file + ": cannot write after a failure or a close: start the node again");
+        }
+        mayWrite = false;
+        transaction.run(db);
+        db.commit();
+        policy.fsync().sync(wal);
+        checkHasWal();
+        saveCount.write(saves);
+        if (WriteAheadLog.hasFrames(wal, checkpointFrames) && checkpoint("PASSIVE")) {
+            checkpointFrames = policy.checkpointFrames().getAsInt();
+        }
+        mayWrite = true;
+    }
+
+    /**
+     * A process loses its POSIX locks on a file when it closes any descriptor of it. Another SQLite program then takes the
+     * database for unused and deletes the WAL, and later commits would go to a file without a name.
+     */
+    private void checkHasWal() throws IOException, StoreException {
+        // Reading the attributes makes Linux give the next write a new timestamp, which slows its fsync.
+        boolean comparesKey = System.nanoTime() - nextKeyCheck >= 0;
+        if (comparesKey) {
+            nextKeyCheck = System.nanoTime() + KEY_CHECK_NANOS;
+        }
+        if (comparesKey ? !Objects.equals(walKey, keyOf(walFile)) : !Files.exists(walFile)) {
+            throw new StoreException(
+                    walFile + ": was removed while the node ran: read a node's database only with sqlite3 -readonly");
+        }
+    }
+
+    private static @Nullable Object keyOf(Path file) throws IOException {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        } catch (NoSuchFileException e) {
+            return null;
+        }
+    }
+
+    /**
+     * Checkpoints and truncates the WAL, unless a reader prevents that. The frames of an interrupted transaction would take
+     * space, and could look like later transactions after the next crash.
+     */
+    private boolean emptyWal() throws SQLException {
+        return checkpoint("TRUNCATE");
+    }
+
+    /** Copies the WAL into the database file. Returns false if a reader has kept it from finishing. */
+    private boolean checkpoint(String mode) throws SQLException {
+        try (Statement statement = db.createStatement();
+                ResultSet result = statement.executeQuery("PRAGMA wal_checkpoint(" + mode + ")")) {
+            return result.next()
+                    && !result.getBoolean("busy")
+                    && result.getLong("checkpointed") == result.getLong("log");
+        }
+    }
+
+    /** While the WAL has no later version of it, only the count reveals a stale page with the term and vote. */
+    private void syncSaveCount() throws IOException {
+        if (policy.syncsDatabase()) {
+            saveCount.sync();
+        }
+    }
+
+    /** Forbids all further writes. Closing then leaves the files as a killed process does. */
+    void abandon() {
+        mayWrite = false;
+    }
+
+    @Override
+    public void close() throws SQLException, IOException {
+        // Resources close from last to first, so the keeper outlasts the connection that can write.
+        try (saveCount;
+                wal;
+                walKeeper;
+                db) {
+            if (mayWrite) {
+                mayWrite = false;
+                db.setAutoCommit(true);
+                syncSaveCount();
+                if (checkpoint("PASSIVE")) {
+                    leaveWalMode();
+                }
+            }
+        }
+    }
+
+    /** The file then shows that it is complete without a WAL. If another program has it open, the WAL stays. */
+    private void leaveWalMode() throws SQLException {
+        walKeeper.close();
+        setSynchronous(db, policy.syncsDatabase() ? EXTRA : OFF);
+        try {
+            Sqlite.setPragma(db, "journal_mode", "delete");
+        } catch (SQLException e) {
+            if (!Sqlite.isBusy(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private static Path directoryOf(Path file) {
+        return file.toAbsolutePath().resolveSibling("");
+    }
+}
