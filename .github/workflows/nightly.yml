@@ -12,7 +12,7 @@ jobs:
       fail-fast: false
       matrix:
         java: [17, 25]
-        part: [models, reductions, mutants, unmutated, prover, proof, code, lean, lean-mutants, planted, search, variants, rafts, long, real-time, browser, new-seeds, pit, rust, release]
+        part: [models, reductions, mutants, unmutated, prover, proof, code, lean, lean-mutants, planted, search, variants, rafts, long, disk, real-time, browser, new-seeds, pit, rust, release]
     with:
       java: ${{ matrix.java }}
       part: ${{ matrix.part }}
