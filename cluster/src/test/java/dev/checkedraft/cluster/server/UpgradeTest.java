@@ -142,7 +142,9 @@ class UpgradeTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"backup-of-version-3", "data-of-version-4", "data-traced-by-3fb84817", "data-traced-by-14031c0f"})
+    @ValueSource(
+            strings = {"backup-of-version-3", "data-of-version-4", "data-traced-by-3fb84817", "data-traced-by-14031c0f"
+            })
     void restoresBackup(String sample) throws IOException, InterruptedException {
         JsonNode expected = unpack(sample);
         Path data = directory.resolve("restored");

@@ -183,7 +183,7 @@ final class Database implements AutoCloseable {
     }
 
     /** Puts the mark into the file itself. Until then, a copy of the file would pass for a backup. */
-    private void mark() throws SQLException, StoreException {
+    private void mark() throws SQLException, IOException, StoreException {
         db.setAutoCommit(false);
         FileMark.set(db);
         db.setAutoCommit(true);
@@ -214,6 +214,7 @@ final class Database implements AutoCloseable {
         checkHasWal();
         saveCount.write(saves);
         if (WriteAheadLog.hasFrames(wal, checkpointFrames) && checkpoint("PASSIVE")) {
+            syncSaveCount();
             checkpointFrames = policy.checkpointFrames().getAsInt();
         }
         mayWrite = true;
@@ -247,8 +248,12 @@ final class Database implements AutoCloseable {
      * Checkpoints and truncates the WAL, unless a reader prevents that. The frames of an interrupted transaction would take
      * space, and could look like later transactions after the next crash.
      */
-    private boolean emptyWal() throws SQLException {
-        return checkpoint("TRUNCATE");
+    private boolean emptyWal() throws SQLException, IOException {
+        boolean isEmpty = checkpoint("TRUNCATE");
+        if (policy.syncsDatabase()) {
+            wal.force(true); // Otherwise, a power failure could leave the next header in front of the old frames.
+        }
+        return isEmpty;
     }
 
     /** Copies the WAL into the database file. Returns false if a reader has kept it from finishing. */

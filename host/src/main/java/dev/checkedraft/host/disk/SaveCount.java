@@ -18,7 +18,7 @@ final class SaveCount implements Closeable {
 
     private static final int BYTES = 2 * Long.BYTES;
 
-    /** Only a start and a close fsync the file: after a power failure, it may have an earlier number. */
+    /** The file is fsynced only with WAL checkpoints: after a power failure, it may have an earlier number. */
     private final FileChannel file;
 
     SaveCount(Path directory) throws IOException {

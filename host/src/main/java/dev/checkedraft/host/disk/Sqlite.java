@@ -18,12 +18,9 @@ import org.sqlite.SQLiteOpenMode;
 public final class Sqlite {
     private static final String UPGRADE_ADVICE = "use sqlite-jdbc 3.46.1.3 or later";
 
-    /** How SQLite reports that it has no space or quota for a copy, or no directory for it. */
+    /** How SQLite reports that it has no space for a copy, or no directory for it. */
     private static final Set<SQLiteErrorCode> NO_SPACE = Set.of(
-            SQLiteErrorCode.SQLITE_FULL,
-            SQLiteErrorCode.SQLITE_IOERR_WRITE,
-            SQLiteErrorCode.SQLITE_IOERR_GETTEMPPATH,
-            SQLiteErrorCode.SQLITE_CANTOPEN);
+            SQLiteErrorCode.SQLITE_FULL, SQLiteErrorCode.SQLITE_IOERR_GETTEMPPATH, SQLiteErrorCode.SQLITE_CANTOPEN);
 
     private Sqlite() {}
 

@@ -15,7 +15,7 @@ public record SyncPolicy(boolean syncsDatabase, SqliteStore.Fsync fsync, IntSupp
     private static final int MAX_FRAMES = 1_900;
 
     /**
-     * A WAL checkpoint stalls a node's writes for three fsyncs. All nodes write the same entries, so with a fixed length they
+     * A WAL checkpoint stalls a node's writes for four fsyncs. All nodes write the same entries, so with a fixed length they
      * would stall together. With lengths that differ by node, the others usually still form a quorum.
      */
     static IntSupplier staggered(NodeIdentity owner) {

@@ -21,6 +21,9 @@ final class WriteAheadLog {
     /** The length of both copies of the header in the log's index. */
     private static final int INDEX_HEADERS = 96;
 
+    /** A salt that is further ahead of the header's is unrelated to it: a new log may begin with a random one. */
+    private static final int MAX_MISSED_RESETS = 1 << 20;
+
     private static final int SECTOR = 512;
     private static final int CHECKSUM = 24;
 
@@ -140,7 +143,9 @@ final class WriteAheadLog {
      * header before it writes a frame. A running node may just have done that, so the header is read again.
      */
     private boolean isNewerThanHeader(ByteBuffer frame, long checksumBefore) throws IOException {
-        return frame.getInt(8) == header.getInt(16) + 1
+        int resets = frame.getInt(8) - header.getInt(16);
+        return resets > 0
+                && resets <= MAX_MISSED_RESETS
                 && isIntact(frame, frame.getLong(8), checksumBefore)
                 && DiskFiles.read(file, 0, HEADER).equals(header);
     }

@@ -125,22 +125,31 @@ public final class Supervisor {
     }
 
     private void closeReplica(boolean isDiskDrained) {
-        Throwable failure = loop.failure();
         try (Replica replica = loop.replica()) {
-            if (isDiskDrained
-                    && !hasTriedCheckpoint
-                    && (failure == null || failure instanceof ReplicatedState.ApplyFailure)) {
-                hasTriedCheckpoint = true;
-                Thread.interrupted(); // An interrupt would close the store's files.
-                replica.writeLastCheckpoint();
-                isCheckpointed = replica.state().isIntact();
-            } else if (failure instanceof NodeFailure) {
-                DistrustMark.write(options.data(), explanation(failure));
-            } else if (failure instanceof StoreException) {
+            try {
+                finishWriting(replica, isDiskDrained);
+            } catch (StoreException | IOException e) {
                 replica.abandonStore();
+                throw e;
             }
         } catch (StoreException | IOException | RuntimeException | Error e) { // the future must end in any case
             loop.fail(e);
+        }
+    }
+
+    private void finishWriting(Replica replica, boolean isDiskDrained) throws StoreException, IOException {
+        Throwable failure = loop.failure();
+        if (isDiskDrained
+                && !hasTriedCheckpoint
+                && (failure == null || failure instanceof ReplicatedState.ApplyFailure)) {
+            hasTriedCheckpoint = true;
+            Thread.interrupted(); // An interrupt would close the store's files.
+            replica.writeLastCheckpoint();
+            isCheckpointed = replica.state().isIntact();
+        } else if (failure instanceof NodeFailure) {
+            DistrustMark.write(options.data(), explanation(failure));
+        } else if (failure instanceof StoreException) {
+            replica.abandonStore();
         }
     }
 

@@ -84,7 +84,8 @@ final class DiskQueue {
         }
     }
 
-    private void throwFailure() throws StoreException {
+    /** Throws what a transaction has failed with, if one has. */
+    void throwFailure() throws StoreException {
         Throwable thrown = failure;
         if (thrown instanceof StoreException e) {
             throw e;

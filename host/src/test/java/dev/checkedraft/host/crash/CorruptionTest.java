@@ -1,11 +1,21 @@
 package dev.checkedraft.host.crash;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.core.DurableState;
+import dev.checkedraft.core.HardState;
 import dev.checkedraft.host.RaftHost;
 import dev.checkedraft.host.crash.FileOperation.Kind;
+import dev.checkedraft.host.disk.DataDirectory;
+import dev.checkedraft.host.disk.NodeIdentity;
+import dev.checkedraft.host.disk.SqliteStore;
+import dev.checkedraft.host.disk.Store;
+import dev.checkedraft.host.disk.StoreException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
@@ -27,6 +37,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class CorruptionTest {
     private static final int BLOCK = FileModel.PAGE;
     private static final String WAL = Workloads.DATABASE + "-wal";
+
+    /** The position of the page with the table {@code hard_state}. */
+    private static final int TERM_BLOCK = 2 * BLOCK;
 
     private enum Way {
         ZEROS,
@@ -77,10 +90,44 @@ class CorruptionTest {
                 damage -> damage.path.equals(WAL) && (damage.way == Way.TRUNCATION || damage.at + BLOCK > lastTwo));
     }
 
+    /** Right after a WAL checkpoint, only the database file has the term, and nothing else need have changed with it. */
+    @Test
+    void detectsStaleTermAfterWalCheckpointAndClose() throws IOException {
+        NodeIdentity owner = new NodeIdentity("c", "a", List.of("a"));
+        record(recording -> {
+            try (Store store = Harness.openWithShortWal(DataDirectory.check(recording.resolve(Workload.NODE), owner))) {
+                for (int term = 1; term <= 70; term++) {
+                    store.save(new Store.Changes(
+                            owner.stateOf(new DurableState(new HardState(term, "a"), List.of())), null, null));
+                }
+            } catch (StoreException e) {
+                throw new IOException(e);
+            }
+        });
+        Path copy = Harness.WORK.resolve("copy");
+        byte[] older = null;
+        for (Image image : history.subList(history.size() / 3, history.size())) {
+            byte[] wal = image.files().get(WAL);
+            byte[] database = image.files().get(Workloads.DATABASE);
+            if (wal != null && transactionEnds(wal).size() == 1) {
+                older = database;
+            } else if (older != null && (wal == null || transactionEnds(wal).isEmpty())) {
+                image.with(Workloads.DATABASE, withBlockOf(older, TERM_BLOCK, database, TERM_BLOCK))
+                        .writeTo(copy);
+                assertThrows(
+                        StoreException.class,
+                        () -> SqliteStore.open(Path.of(copy + Workload.NODE), owner)
+                                .close());
+                Harness.count(wal == null ? "refused after close" : "refused after WAL checkpoint");
+            }
+        }
+        assertEquals(2, Harness.COUNTS.size(), Harness.COUNTS::toString);
+    }
+
     /** Kills the node when its WAL has been reused, and has several transactions again. */
     private static void leaveWal(Recording recording) throws IOException {
         try (SingleNode node = new SingleNode(recording.resolve(Workload.NODE), SingleNode.Settings.SMALL)) {
-            node.write(recording, 24, 0);
+            node.write(recording, 60, 0);
             do {
                 node.write(recording, 1, 0);
             } while (transactionEnds(DiskModel.after(recording.events())
@@ -119,6 +166,7 @@ class CorruptionTest {
 
     private void check(Image intact, Promise promise, Predicate<Damage> looksLikeCrash) throws IOException {
         PowerFailures.startOn(intact, promise);
+        int refused = 0;
         for (Damage damage : damages(intact.only(promise.path()))) {
             for (byte[] content : damaged(intact.files().get(damage.path), damage)) {
                 Image image = intact.with(damage.path, content);
@@ -127,6 +175,7 @@ class CorruptionTest {
                     Harness.count("harmless");
                 } catch (IOException e) {
                     Harness.count("refused");
+                    refused++;
                 } catch (AssertionError e) {
                     assertTrue(looksLikeCrash.test(damage), damage + ": " + e);
                     // The node has lost the last writes, but its rows must be those of the earlier ones.
@@ -135,7 +184,7 @@ class CorruptionTest {
                 }
             }
         }
-        assertTrue(Harness.COUNTS.get("refused") > 20, Harness.COUNTS::toString);
+        assertTrue(refused > 20, Harness.COUNTS::toString);
     }
 
     private static List<Damage> damages(Image image) {
@@ -143,7 +192,10 @@ class CorruptionTest {
         image.files().forEach((path, content) -> {
             for (int at = 0; at < content.length && !Image.isMapped(path); at += BLOCK) {
                 for (Way way : Way.values()) {
-                    damages.add(new Damage(path, at, way));
+                    boolean isSampled = path.equals(WAL) && at > 0 && !Harness.IS_LONG;
+                    if (!isSampled || Harness.RANDOM.nextInt(5) == 0) {
+                        damages.add(new Damage(path, at, way));
+                    }
                 }
             }
         });

@@ -108,6 +108,14 @@ final class DiskModel {
         return find(path) != null;
     }
 
+    boolean isDirectory(String path) {
+        return find(path).file == null;
+    }
+
+    int durableSize(String path) {
+        return find(path).file.durable().length;
+    }
+
     private Inode find(String path) {
         Inode inode = root;
         for (String name : path.split("/", -1)) {
@@ -123,9 +131,7 @@ final class DiskModel {
 
     /** What is left if a power failure undoes everything that it may. */
     Image durable() {
-        return image(
-                directory -> directory.durableNames,
-                file -> file.afterPowerFailure(FileModel.Survivors.NONE, Harness.RANDOM));
+        return image(directory -> directory.durableNames, FileModel::durable);
     }
 
     /** A random state that a power failure can leave. */

@@ -114,6 +114,10 @@ final class FileModel {
         return cache.copy();
     }
 
+    byte[] durable() {
+        return disk.copy();
+    }
+
     byte[] afterPowerFailure(Survivors survivors, Random random) {
         if (unsynced.isEmpty() || survivors == Survivors.NONE) {
             return disk.copy();

@@ -16,15 +16,16 @@ class IoErrorTest {
     void restartsAfterFailedFsync() throws IOException {
         for (Workload workload : Workloads.SMALL) {
             boolean triesAll = workload.equals(Workloads.READER);
-            new IoErrors(workload).failFsyncs(triesAll ? Integer.MAX_VALUE : 8);
+            new IoErrors(workload).failFsyncs(triesAll ? Integer.MAX_VALUE : 5);
         }
-        new IoErrors(Workloads.VACUUM).failFsyncs(1);
+        new IoErrors(Workloads.VACUUM).failFsyncs(2);
     }
 
     @Test
     void restartsAfterFailedWrite() throws IOException {
         for (Workload workload : Workloads.SMALL) {
-            new IoErrors(workload).failWrites(8);
+            new IoErrors(workload).failWrites(workload.equals(Workloads.TRACED) ? 30 : 8);
         }
+        new IoErrors(Workloads.VACUUM).failWrites(2);
     }
 }

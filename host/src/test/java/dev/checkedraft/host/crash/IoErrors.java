@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.host.crash.FileOperation.Kind;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 
 /** Fails the operations of a workload in turn. The disk then works again, the node restarts, and the power fails. */
 public final class IoErrors {
@@ -31,35 +31,47 @@ public final class IoErrors {
     }
 
     /** Fails each fsync, and restarts the node both while the unwritten pages are cached and after they are dropped. */
-    public void failFsyncs(int inShortRun) throws IOException {
-        for (int skip : Harness.sample(positions(FSYNCS), inShortRun)) {
-            for (boolean evicts : Harness.sample(List.of(false, true), 1)) {
-                inject(fault(FSYNCS, skip), evicts);
-            }
-        }
+    public void failFsyncs(int inShortRun) {
+        failEach(FSYNCS, Harness.sample(positions(FSYNCS), inShortRun), List.of(false, true));
     }
 
     /** Fails each write, truncation and directory change. */
-    public void failWrites(int inShortRun) throws IOException {
-        for (int skip : Harness.sample(positions(OTHERS), inShortRun)) {
-            inject(fault(OTHERS, skip), true);
-        }
+    public void failWrites(int inShortRun) {
+        failEach(OTHERS, Harness.sample(positions(OTHERS), inShortRun), List.of(true));
     }
 
-    /** A few more than there are, since opening a file counts only if that creates it. */
+    private void failEach(Set<Kind> kinds, List<Integer> positions, List<Boolean> evictions) {
+        int injected = 0;
+        for (int skip : positions) {
+            for (boolean evicts : evictions) {
+                injected += inject(fault(kinds, skip), evicts) ? 1 : 0;
+            }
+        }
+        // Group commit can make a run a little shorter than the one that was counted.
+        assertTrue(injected >= positions.size() * evictions.size() / 2, "only " + injected + " faults were injected");
+    }
+
     private List<Integer> positions(Set<Kind> kinds) {
-        long count = body.stream()
-                .filter(event -> event instanceof FileOperation operation && kinds.contains(operation.kind()))
-                .count();
-        assertTrue(count > 0, workload.name() + " has no " + kinds);
-        return IntStream.range(0, (int) count).boxed().toList();
+        DiskModel disk = DiskModel.after(setup);
+        List<Integer> positions = new ArrayList<>();
+        for (Event event : body) {
+            if (event instanceof FileOperation operation
+                    && kinds.contains(operation.kind())
+                    && !(operation.kind() == Kind.OPEN && disk.exists(operation.path()))) {
+                positions.add(positions.size());
+            }
+            disk.apply(event);
+        }
+        assertFalse(positions.isEmpty(), workload.name() + " has no " + kinds);
+        return positions;
     }
 
     private static Shim.Fault fault(Set<Kind> kinds, int skip) {
         return new Shim.Fault(kinds, skip, Harness.any(List.of(Shim.EIO, Shim.ENOSPC)), Harness.RANDOM.nextInt(4) == 0);
     }
 
-    private void inject(Shim.Fault fault, boolean evicts) {
+    /** Returns false if the workload has ended before the fault. */
+    private boolean inject(Shim.Fault fault, boolean evicts) {
         String context = workload.name() + ", " + fault + (evicts ? ", pages evicted" : "");
         try (Recording recording = new Recording(setup)) {
             IOException reported = runBody(recording, fault);
@@ -69,26 +81,41 @@ public final class IoErrors {
                     .count();
             if (failure == untilStop.size()) {
                 assertNull(reported, "nothing has failed");
-                return;
+                return false;
             }
             context += ", " + untilStop.get(failure);
             Harness.count(reported == null ? "errors survived" : "errors reported");
-            assertHasStopped(untilStop, failure, reported);
+            boolean skipsCompaction = workload.equals(Workloads.VACUUM)
+                    && fault.errno() == Shim.ENOSPC
+                    && fault.kinds().equals(OTHERS);
+            if (!skipsCompaction) {
+                assertHasStopped(untilStop, failure, reported);
+            }
 
             if (evicts) {
                 recording.evictCleanPages();
             }
             recording.run(workload.restart());
-            List<Event> events = recording.events();
-            List<Integer> later = PowerFailures.crashPoints(events, failure + 1);
-            PowerFailures.checkAt(events, List.of(untilStop.size(), events.size()), 0, "after the error");
-            PowerFailures.checkAt(
-                    events,
-                    Harness.atMost(later, Harness.IS_LONG && fault.kinds().equals(FSYNCS) ? 6 : 1),
-                    1,
-                    "after the error");
+            cutPower(recording.events(), failure, untilStop.size());
+            return true;
         } catch (IOException | RuntimeException | AssertionError e) {
             throw new AssertionError(context + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void cutPower(List<Event> events, int failure, int restart) {
+        String context = "after the error";
+        List<Integer> later = PowerFailures.crashPoints(events, failure + 1);
+        PowerFailures.checkAt(events, List.of(restart, events.size()), 0, context);
+        PowerFailures.checkAt(events, Harness.atMost(later, 1), 1, context);
+        if (FileOperation.is(events.get(failure), Kind.FSYNC)) {
+            // The next change of the database file relies most on what the fsync should have made durable.
+            List<Integer> next = later.stream()
+                    .filter(at -> at < events.size()
+                            && ((FileOperation) events.get(at)).path().equals(Workloads.DATABASE))
+                    .limit(1)
+                    .toList();
+            PowerFailures.checkAt(events, next, Harness.IS_LONG ? 12 : 3, context);
         }
     }
 
@@ -103,15 +130,18 @@ public final class IoErrors {
         }
     }
 
-    /** After a failed write or fsync of one of its files, a node must report it, and change none of them again. */
+    /** A failed write or fsync of a file must be reported. If that is one of the node's, none of them may change again. */
     private static void assertHasStopped(List<Event> events, int failure, IOException reported) {
         FileOperation failed = (FileOperation) events.get(failure);
-        if (!isOfNode(failed) || (failed.kind() != Kind.WRITE && failed.kind() != Kind.FSYNC)) {
+        DiskModel disk = DiskModel.after(events.subList(0, failure));
+        if ((failed.kind() != Kind.WRITE && failed.kind() != Kind.FSYNC)
+                || Image.isMapped(failed.path())
+                || disk.isDirectory(failed.path())) {
             return;
         }
         assertNotNull(reported, "the error was ignored");
         // SQLite itself rolls back a change of the journal mode.
-        if (!DiskModel.after(events.subList(0, failure)).exists(Workload.NODE + "/raft.db-journal")) {
+        if (isOfNode(failed) && !disk.exists(Workload.NODE + "/raft.db-journal")) {
             for (Event event : events.subList(failure + 1, events.size())) {
                 assertFalse(
                         event instanceof FileOperation later && isOfNode(later) && later.kind() != Kind.OPEN,

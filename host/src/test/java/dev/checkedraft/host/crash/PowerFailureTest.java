@@ -1,11 +1,13 @@
 package dev.checkedraft.host.crash;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import dev.checkedraft.host.crash.FileOperation.Kind;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -41,10 +43,43 @@ class PowerFailureTest {
         }
     }
 
+    /** SQLite then counts its salts from zero, so the old frames would look newer than the next header. */
+    @Test
+    void survivesKillAfterWalTruncationAndThenPowerFailure() throws IOException {
+        List<Event> first = Recording.of(List.of(), recording -> Workloads.runAndKill(recording, 24));
+        List<Event> second = Recording.of(first, Workloads.AFTER_KILL.body());
+        int kill = 1
+                + IntStream.range(first.size(), second.size())
+                        .filter(at -> second.get(at) instanceof FileOperation operation
+                                && operation.kind() == Kind.TRUNCATE
+                                && operation.path().endsWith("-wal"))
+                        .findFirst()
+                        .orElseThrow();
+        List<Event> third = Recording.of(second.subList(0, kill), Workloads.AFTER_KILL.restart());
+        PowerFailures.checkAt(third, PowerFailures.crashPoints(third, kill), 100, "two kills");
+    }
+
+    /** The journal's checksum samples few bytes, so only an fsync keeps SQLite from playing back a torn page. */
+    @Test
+    void survivesTornRollbackJournal() throws IOException {
+        String journal = Workloads.DATABASE + "-journal";
+        int pageStart = FileModel.SECTOR + Integer.BYTES;
+        List<Event> events = Recording.of(List.of(), Workloads.FIRST_START.body());
+        for (int point : PowerFailures.crashPoints(events, 0)) {
+            DiskModel disk = DiskModel.after(events.subList(0, point));
+            if (disk.exists(journal) && disk.durableSize(journal) <= pageStart) {
+                Image torn = disk.cached();
+                torn.files().get(journal)[pageStart] ^= 1;
+                PowerFailures.assertKeeps(new SingleNode.Acknowledged(Workload.NODE, 0), torn, "torn journal");
+            }
+        }
+        assertEquals(2, Harness.COUNTS.get("crash states"), "one at the start, and one at the close");
+    }
+
     /** Tests the harness. */
     @Test
     void noticesMissingFsyncs() throws IOException {
-        assertNeedsFsyncs(Workloads.FIRST_START, "", "/data", "/data/a", ".*/raft.db", ".*-wal", ".*-journal", ".*new");
+        assertNeedsFsyncs(Workloads.FIRST_START, "", "/data", "/data/a", ".*/raft.db", ".*-wal", ".*new");
         assertNeedsFsyncs(Workloads.BACKUPS, "/backups", "/backups/.*new", "/restored", "/restored/.*/raft.db");
     }
 

@@ -3,7 +3,6 @@ package dev.checkedraft.host.crash;
 import dev.checkedraft.host.crash.FileOperation.Kind;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Cuts the power in a recording, and starts a real node on what is left. */
 public final class PowerFailures {
@@ -29,13 +29,22 @@ public final class PowerFailures {
     static void checkAfterKill(Workload workload) throws IOException {
         List<Event> setup = Recording.of(List.of(), workload.setup());
         List<Event> events = Recording.of(setup, workload.body());
-        List<Integer> kills = new ArrayList<>(Harness.sample(crashPoints(events, setup.size()), 3));
-        Harness.RANDOM.ints(kills.size() / 2, setup.size(), events.size()).forEach(kills::add);
-        for (int kill : kills) {
+        List<Integer> kills = IntStream.range(setup.size() + 1, events.size())
+                .filter(at -> FileOperation.is(events.get(at), Kind.FSYNC)
+                        || followsMetadataChange(events, at)
+                        || Harness.RANDOM.nextInt(20) == 0)
+                .boxed()
+                .toList();
+        for (int kill : Harness.sample(kills, 4)) {
             List<Event> both = Recording.of(events.subList(0, kill), workload.restart());
             checkAt(both, crashPoints(both, kill), 1, workload.name() + ", killed before " + describe(events, kill));
             Harness.count("kills");
         }
+    }
+
+    private static boolean followsMetadataChange(List<Event> events, int position) {
+        return Stream.of(Kind.TRUNCATE, Kind.REMOVE, Kind.RENAME)
+                .anyMatch(kind -> FileOperation.is(events.get(position - 1), kind));
     }
 
     /**

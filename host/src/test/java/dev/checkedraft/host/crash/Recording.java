@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.sql.Connection;
-import java.sql.DriverManager;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,7 +13,6 @@ public final class Recording implements Closeable {
     private static final Path ROOT = Harness.WORK.resolve("live");
 
     private final List<Event> events;
-    private final List<Connection> readers = new ArrayList<>();
 
     /** Continues as if the process had been killed after these events. What they left unsynced stays so. */
     Recording(List<Event> earlier) throws IOException {
@@ -72,26 +68,12 @@ public final class Recording implements Closeable {
         Shim.start(ROOT.toString());
     }
 
-    /** Connects as {@code sqlite3 -readonly} does, and stays connected across the node's restarts. */
-    Connection connectReader(String database) throws SQLException {
-        Connection reader =
-                DriverManager.getConnection("jdbc:sqlite:" + resolve(database).toUri() + "?mode=ro");
-        readers.add(reader);
-        return reader;
-    }
-
     List<Event> events() {
         return List.copyOf(events);
     }
 
     @Override
     public void close() throws IOException {
-        try {
-            for (Connection reader : readers) {
-                reader.close();
-            }
-        } catch (SQLException e) {
-            throw new IOException(e);
-        }
+        OtherProcess.disconnect();
     }
 }

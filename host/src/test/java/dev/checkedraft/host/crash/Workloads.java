@@ -94,17 +94,13 @@ final class Workloads {
     private static void runWithReader(Recording recording) throws IOException {
         try (SingleNode node = new SingleNode(recording.resolve(Workload.NODE), SingleNode.Settings.SMALL)) {
             node.write(recording, 3, 0);
-            Connection reader = recording.connectReader(DATABASE);
-            reader.setAutoCommit(false);
+            OtherProcess.beginReading(recording.resolve(DATABASE));
             try {
-                Sqlite.text(reader, "SELECT count(*) FROM log");
                 node.write(recording, 3, 20_000);
             } finally {
-                reader.setAutoCommit(true);
+                OtherProcess.endTransaction();
             }
             node.write(recording, 2, 0);
-        } catch (SQLException e) {
-            throw new IOException(e);
         }
     }
 
