@@ -105,8 +105,8 @@ class OwnStoresTest {
             long index = save.snapshotIndex();
             boolean replacesLog = save.from() == save.firstIndex() && save.from() != lastIndex + 1;
             return replacesLog
-                    ? new RowChange.Install(new RowChange.Stage(index, List.of()), index, 0)
-                    : new RowChange.Checkpoint(index, Map.of(), 0);
+                    ? new RowChange.Install(new RowChange.Stage(index, List.of()), index, 0, 0)
+                    : new RowChange.Checkpoint(index, Map.of(), 0, 0);
         }
 
         Save reopen() throws Exception {
