@@ -23,6 +23,13 @@ public final class PowerFailures {
         List<Event> setup = Recording.of(List.of(), workload.setup());
         List<Event> events = Recording.of(setup, workload.body());
         checkAt(events, crashPoints(events, setup.size()), Harness.IS_LONG ? 20 : 1, workload.name());
+
+        // Directory changes can survive in few combinations, so even the short run can afford nearly all of them.
+        List<Integer> afterRenames = IntStream.range(setup.size(), events.size())
+                .filter(at -> FileOperation.is(events.get(at), Kind.RENAME))
+                .mapToObj(at -> crashPoints(events, at).get(0))
+                .toList();
+        checkAt(events, afterRenames, 40, workload.name());
     }
 
     /** Kills the process before an operation, restarts the node, and cuts the power in that second run. */
