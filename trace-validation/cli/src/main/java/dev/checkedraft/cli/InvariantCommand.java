@@ -3,6 +3,7 @@ package dev.checkedraft.cli;
 import dev.checkedraft.replay.tlc.SpecEvaluator;
 import dev.checkedraft.report.AtomicFile;
 import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.invariant.ClusterSearch;
 import dev.checkedraft.report.invariant.FormulaAnswer;
 import dev.checkedraft.report.invariant.InvariantSearch;
 import dev.checkedraft.schedule.Schedule;
@@ -11,6 +12,7 @@ import dev.checkedraft.text.PrintableText;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import org.checkerframework.checker.nullness.qual.Nullable;
 import picocli.CommandLine.Command;
@@ -22,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "invariant",
         description = {
             "Prove or refute your own TLA+ invariant.",
-            "Takes a state or action formula over Raft.tla. Proves it for any number of servers, terms"
+            "Takes a state or action formula over Raft.tla or Cluster.tla. Proves it for any number of servers, terms"
                     + " and entries, or finds a run that violates it. If neither succeeds, shows a small state where"
                     + " the proof fails. See docs/INVARIANTS.md."
         },
@@ -51,7 +53,8 @@ final class InvariantCommand implements Callable<Integer> {
     @Option(
             names = "--runs",
             paramLabel = "N",
-            description = "search N random runs of the core for a violation; default: 30 seconds per formula")
+            description =
+                    "search N random runs of the core for a violation; default: 30 seconds per formula, or 4,000 walks of Cluster.tla")
     private @Nullable Integer runs;
 
     @Option(names = "--save", paramLabel = "FILE", description = "write the schedule of the first violation to FILE")
@@ -74,13 +77,10 @@ final class InvariantCommand implements Callable<Integer> {
         }
         AtomicFile.check(save);
         Formulas formulas = FormulaArgument.of(argument).parse(SpecFolder.of(folder), members);
-        boolean isEdited = folder != null || SpecEvaluator.isEdited();
-        InvariantSearch search =
-                new InvariantSearch(formulas, folder == null ? count : Integer.valueOf(0), isEdited, this::print);
         formulas.helpers().forEach(name -> System.out.println(name + ": not checked, since it is a helper"));
         int code = ExitCode.OK;
         Schedule first = null;
-        for (FormulaAnswer answer : search.answers()) {
+        for (FormulaAnswer answer : answers(formulas)) {
             code = ExitCode.worse(code, answer.exit());
             first = first == null ? answer.schedule() : first;
         }
@@ -88,8 +88,19 @@ final class InvariantCommand implements Callable<Integer> {
         if (file != null && first != null) {
             AtomicFile.writeString(file, first.text());
             System.out.println("written to " + file);
+        } else if (file != null && code == ExitCode.FAILED) {
+            System.err.println("raft: " + file + " was not written: only a run of the core has a schedule");
         }
         return code;
+    }
+
+    private List<FormulaAnswer> answers(Formulas formulas) throws IOException, InterruptedException {
+        if (formulas.isOfCluster()) {
+            return new ClusterSearch(formulas, runs, this::print).answers();
+        }
+        boolean isEdited = folder != null || SpecEvaluator.isEdited();
+        return new InvariantSearch(formulas, folder == null ? runs : Integer.valueOf(0), isEdited, this::print)
+                .answers();
     }
 
     private void print(FormulaAnswer answer) {

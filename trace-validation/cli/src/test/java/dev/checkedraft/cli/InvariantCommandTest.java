@@ -222,4 +222,9 @@ class InvariantCommandTest {
         assertFalse(run.out().contains("proved for"), run.out());
         assertTrue(run.exit() == 1 || run.exit() == 3, run.out() + run.err());
     }
+
+    @Test
+    void tabsThatChangeAListCauseAWarning() {
+        assertAnswer(1, "formula:3: warning", raft("invariant", "A ==\n    /\\ FALSE\n\t/\\ TRUE"));
+    }
 }

@@ -25,6 +25,15 @@ public interface Evaluator {
     /** The premises in a formula that are not among these, and not within another that is not; see {@link State#premises}. */
     List<Premise> premisesBesides(String formula, Set<Place> met);
 
+    /** The actions of Next, one for each disjunct. */
+    List<String> actions();
+
+    /**
+     * Lets quantifiers over Nat range over the finite set {@code numbers} instead, where that can only make each of these
+     * formulas weaker. So a formula that is then false is really false.
+     */
+    void boundQuantifiers(List<String> formulas, String numbers);
+
     /**
      * Loads a module.
      *

@@ -68,4 +68,25 @@ public interface State {
     /** The arguments, by name, with which an action of this relation leads to another state; null if it does not. */
     @Nullable
     Map<String, TlaValue> arguments(String next, String action, State after);
+
+    /** An initial state with these constants; null if there is none. */
+    @Nullable
+    State initial();
+
+    /** The value of an operator in this state; null if TLC cannot compute it. */
+    @Nullable
+    TlaValue value(String operator, TlaValue... arguments);
+
+    /**
+     * Takes a step of the disjunct of Next that has this action; null if it is disabled, undefined or changes nothing.
+     *
+     * @param usual values for the names that the disjunct binds; those that are missing are drawn from their sets
+     * @param seed unless it is 0, some of the usual values are drawn, too
+     */
+    @Nullable
+    Step step(String action, List<TlaValue> usual, int seed);
+
+    /** Like {@link #failure(String, State)}, but with the values of all that the failing part reads. */
+    @Nullable
+    FailingPart detailedFailure(String formula, State after);
 }

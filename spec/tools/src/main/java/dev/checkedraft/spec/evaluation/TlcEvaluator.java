@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
+import tla2sany.semantic.ExprNode;
 import tla2sany.semantic.ModuleNode;
 import tla2sany.semantic.OpDeclNode;
 import tla2sany.semantic.OpDefNode;
@@ -44,9 +45,12 @@ public final class TlcEvaluator implements Evaluator {
     private final FastTool tool;
     private final SourceText sources;
     private final Map<String, OpDeclNode> variables = new LinkedHashMap<>();
+    private final Map<String, OpDefNode> definitions = new HashMap<>();
 
     /** The constants that the tool has. */
     private @Nullable Map<String, Value> current;
+
+    private @Nullable TlcNext next;
 
     public TlcEvaluator(Path folder, String module, Path config) {
         ToolIO.setMode(ToolIO.TOOL);
@@ -55,6 +59,9 @@ public final class TlcEvaluator implements Evaluator {
         sources = new SourceText(List.of(folder));
         for (OpDeclNode variable : tool.getRootModule().getVariableDecls()) {
             variables.put(variable.getName().toString(), variable);
+        }
+        for (OpDefNode definition : tool.getRootModule().getOpDefs()) {
+            definitions.putIfAbsent(definition.getName().toString(), definition);
         }
         forgetConstantDefinitions(tool);
     }
@@ -106,8 +113,37 @@ public final class TlcEvaluator implements Evaluator {
         }
     }
 
+    @Override
+    public List<String> actions() {
+        synchronized (tool) {
+            return next().actions();
+        }
+    }
+
+    private TlcNext next() {
+        TlcNext known = next;
+        if (known == null) {
+            known = new TlcNext(tool);
+            known.add(body("Next"));
+            next = known;
+        }
+        return known;
+    }
+
+    @Override
+    public void boundQuantifiers(List<String> formulas, String numbers) {
+        synchronized (tool) {
+            TlcBounds.replaceNat(
+                    formulas.stream().map(this::body).toList(), List.of(body("Init"), body("Next")), body(numbers));
+        }
+    }
+
+    private ExprNode body(String operator) {
+        return definition(operator).getBody();
+    }
+
     private OpDefNode definition(String name) {
-        OpDefNode definition = tool.getRootModule().getOpDef(name);
+        OpDefNode definition = definitions.get(name);
         if (definition == null) {
             throw new IllegalArgumentException(tool.getRootName() + " has no operator " + name);
         }
@@ -279,6 +315,62 @@ public final class TlcEvaluator implements Evaluator {
                     put(variable, value);
                 }
                 return value != null;
+            }
+        }
+
+        @Override
+        public @Nullable State initial() {
+            synchronized (tool) {
+                formulas(TLCState.Empty);
+                StateVec all = tool.getInitStates();
+                return all.size() == 0 ? null : new TlcState(all.elementAt(0), constants);
+            }
+        }
+
+        @Override
+        public @Nullable TlaValue value(String operator, TlaValue... arguments) {
+            synchronized (tool) {
+                OpDefNode definition = definition(operator);
+                Context context = Context.Empty;
+                for (int k = 0; k < arguments.length; k++) {
+                    context = context.cons(definition.getParams()[k], TlcConversion.of(arguments[k]));
+                }
+                return formulas(TLCState.Empty).valueIfDefined(definition.getBody(), context);
+            }
+        }
+
+        @Override
+        public @Nullable Step step(String action, List<TlaValue> usual, int seed) {
+            synchronized (tool) {
+                formulas(TLCState.Empty);
+                Map<String, TlaValue> witnesses = new LinkedHashMap<>();
+                try {
+                    TLCState after = next().step(state, action, usual, seed, witnesses);
+                    return after == null ? null : stepTo(new TlcState(after, constants), action, witnesses);
+                } catch (RuntimeException e) {
+                    // The action has no value with these witnesses.
+                    return null;
+                }
+            }
+        }
+
+        @SuppressWarnings("ReferenceEquality") // most values are the same object, which saves comparing them
+        private @Nullable Step stepTo(TlcState after, String action, Map<String, TlaValue> witnesses) {
+            Set<String> changed = new HashSet<>();
+            for (String name : variables.keySet()) {
+                Value value = after.get(name);
+                if (value != get(name) && !value.equals(get(name))) {
+                    value.deepNormalize();
+                    changed.add(name);
+                }
+            }
+            return changed.isEmpty() ? null : new Step(action, witnesses, changed, after);
+        }
+
+        @Override
+        public @Nullable FailingPart detailedFailure(String formula, State after) {
+            synchronized (tool) {
+                return formulas(((TlcState) after).state).detailedFailure(body(formula));
             }
         }
 

@@ -46,6 +46,9 @@ final class TlcFormulas {
     /** Whether {@code [][A]_v} holds of a step that leaves v as it is. */
     private boolean mayStutter = true;
 
+    /** Whether a failure has the values of all subexpressions, and the witnesses of a negated {@code \E}. */
+    private boolean isDetailed;
+
     TlcFormulas(FastTool tool, SourceText sources, TLCState before, TLCState after) {
         this.tool = tool;
         this.sources = sources;
@@ -55,6 +58,15 @@ final class TlcFormulas {
 
     private Value value(SemanticNode node, Context context) {
         return tool.eval(node, context, before, after, EvalControl.Clear, CostModel.DO_NOT_RECORD);
+    }
+
+    @Nullable
+    TlaValue valueIfDefined(SemanticNode node, Context context) {
+        try {
+            return TlcConversion.from(value(node, context));
+        } catch (RuntimeException e) {
+            return null;
+        }
     }
 
     private boolean holds(SemanticNode node, Context context) {
@@ -75,6 +87,12 @@ final class TlcFormulas {
     @Nullable
     FailingPart failureOfAction(SemanticNode formula) {
         mayStutter = false;
+        return failure(formula);
+    }
+
+    @Nullable
+    FailingPart detailedFailure(SemanticNode formula) {
+        isDetailed = true;
         return failure(formula);
     }
 
@@ -146,13 +164,7 @@ final class TlcFormulas {
             for (Context one = instances.nextElement(); one != null; one = instances.nextElement()) {
                 if (!holds(node.getArgs()[0], one)) {
                     Map<String, TlaValue> more = new LinkedHashMap<>(bound);
-                    for (FormalParamNode[] group : node.getBdedQuantSymbolLists()) {
-                        for (FormalParamNode name : group) {
-                            if (one.lookup(name) instanceof Value value) {
-                                more.put(name.getName().toString(), TlcConversion.from(value));
-                            }
-                        }
-                    }
+                    addBound(node, one, more);
                     return failure(node.getArgs()[0], one, more);
                 }
             }
@@ -170,6 +182,9 @@ final class TlcFormulas {
             Value value = value(node, context);
             if (!(value instanceof BoolValue)) {
                 error = "It is neither TRUE nor FALSE, but " + brief(value.toString());
+            } else if (isDetailed) {
+                Nodes.children(node).forEach(part -> addValues(part, context, operands));
+                operands.keySet().removeAll(bound.keySet());
             } else if (COMPARISONS.contains(Nodes.operator(node))) {
                 for (SemanticNode side : Nodes.arguments(node)) {
                     TlaValue its = TlcConversion.from(value(side, context));
@@ -185,6 +200,45 @@ final class TlcFormulas {
             error = "The recursion does not end.";
         }
         return new FailingPart(Nodes.range(node), text(node), bound, operands, error);
+    }
+
+    /** Adds the values of the largest subexpressions that have one, apart from those of built-in Boolean operators. */
+    private void addValues(SemanticNode node, Context context, Map<String, TlaValue> values) {
+        TlaValue value = node instanceof OpApplNode ? valueIfDefined(node, context) : null;
+        String operator = Nodes.operator(node);
+        boolean isAtom = Set.of("$FcnApply", "$RcdSelect", "'").contains(operator);
+        boolean isBoolean = value instanceof TlaValue.Bool;
+        if (value != null && (!isBoolean || isAtom || Nodes.ownDefinition(node) != null)) {
+            if (isWorthShowing(value, text(node))
+                    && !text(node).endsWith("!" + value.toString().replace("\"", ""))) {
+                values.put(text(node), value);
+            }
+        } else if (operator.equals("$BoundedExists") && holds(node, context)) {
+            addWitnesses((OpApplNode) node, context, values);
+        } else if (!isAtom && !operator.equals("UNCHANGED")) {
+            Nodes.children(node).forEach(part -> addValues(part, context, values));
+        }
+    }
+
+    private void addWitnesses(OpApplNode exists, Context context, Map<String, TlaValue> values) {
+        IContextEnumerator instances = tool.contexts(exists, context, before, after, EvalControl.Clear);
+        for (Context one = instances.nextElement(); one != null; one = instances.nextElement()) {
+            if (holds(exists.getArgs()[0], one)) {
+                addBound(exists, one, values);
+                addValues(exists.getArgs()[0], one, values);
+                return;
+            }
+        }
+    }
+
+    private static void addBound(OpApplNode quantifier, Context instance, Map<String, TlaValue> values) {
+        for (FormalParamNode[] group : quantifier.getBdedQuantSymbolLists()) {
+            for (FormalParamNode name : group) {
+                if (instance.lookup(name) instanceof Value value) {
+                    values.put(name.getName().toString(), TlcConversion.from(value));
+                }
+            }
+        }
     }
 
     private static boolean isWorthShowing(TlaValue value, String text) {

@@ -43,7 +43,7 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
      * @param variables those of the spec
      * @throws IllegalArgumentException if it is about more than a state or a step; the message has its place
      */
-    static Formula of(OpDefNode definition, List<String> variables) {
+    public static Formula of(OpDefNode definition, List<String> variables) {
         String name = definition.getName().toString();
         if (definition.getLevel() < LevelConstants.TemporalLevel) {
             boolean isAction = definition.getLevel() == LevelConstants.ActionLevel;

@@ -1,5 +1,7 @@
 package dev.checkedraft.spec.invariant;
 
+import dev.checkedraft.spec.proof.smt.Lists;
+import dev.checkedraft.spec.proof.syntax.ParsedModules;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,9 +14,10 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
- * The module that has a user's text. It extends Raft.tla or RaftMembership.tla. Any other name, such as one of the proof,
+ * The module that has a user's text. It extends Raft.tla, RaftMembership.tla or Cluster.tla. Any other name, such as one of the proof,
  * is defined only if the text uses it without defining it. So none is in the user's way.
  */
 final class FormulaModule {
@@ -23,12 +26,15 @@ final class FormulaModule {
 
     static final String RAFT = "Raft";
     static final String MEMBERS = "RaftMembership";
+    static final String CLUSTER = "Cluster";
+    private static final String CLUSTER_PROPERTIES = "ClusterProperties";
 
     /** The module with the history variables, and the words of the proof. */
     private static final String PROOF = "RaftInduction";
 
     /** The modules whose names a formula has anyway, when it uses them. */
-    private static final List<String> OFFERED = List.of(RAFT, MEMBERS, "RaftProperties", PROOF);
+    private static final List<String> OFFERED =
+            List.of(RAFT, MEMBERS, "RaftProperties", PROOF, CLUSTER, CLUSTER_PROPERTIES);
 
     static final List<String> STANDARD = List.of("Naturals", "Integers", "Sequences", "FiniteSets", "TLC");
 
@@ -43,9 +49,10 @@ final class FormulaModule {
 
     private final FormulaText text;
     private final Path folder;
-    private final boolean isOfMembers;
+    private String spec;
     private final Set<String> extended = new LinkedHashSet<>();
     private final List<String> added = new ArrayList<>();
+    private final ParsedModules modules;
 
     /**
      * @param isOfMembers whether it is about RaftMembership.tla even if the text does not extend that
@@ -54,25 +61,26 @@ final class FormulaModule {
     FormulaModule(FormulaText text, Path folder, boolean isOfMembers) {
         this.text = text;
         this.folder = folder;
-        this.isOfMembers = isOfMembers || text.extended().contains(MEMBERS);
-        extended.add(this.isOfMembers ? MEMBERS : RAFT);
+        this.modules = new ParsedModules(folder);
+        if (text.extended().contains(CLUSTER) || text.extended().contains(CLUSTER_PROPERTIES)) {
+            spec = CLUSTER;
+        } else {
+            spec = isOfMembers || text.extended().contains(MEMBERS) ? MEMBERS : RAFT;
+        }
         for (String module : text.extended()) {
             if (STANDARD.contains(module)) {
                 extended.add(module);
             } else if (!OFFERED.contains(module)) {
                 throw new IllegalArgumentException(text.extension() + ": formulas about " + module
-                        + " cannot be checked: extend " + RAFT + " or " + MEMBERS
+                        + " cannot be checked: extend " + RAFT + ", " + MEMBERS + " or " + CLUSTER
                         + ", and copy the definitions that you need into this file");
             }
         }
-        if (this.isOfMembers) {
-            // TLC loads no module without it.
-            added.add("Init == Raft!Init");
-        }
     }
 
-    boolean isOfMembers() {
-        return isOfMembers;
+    /** The module that the text is about. {@link #read} may find that it is Cluster. */
+    String spec() {
+        return spec;
     }
 
     /**
@@ -81,23 +89,43 @@ final class FormulaModule {
      * @throws SpecTree.Unreadable if that fails
      */
     SpecTree read() throws IOException {
-        try {
-            return parse();
-        } catch (SpecTree.Unreadable e) {
-            Set<String> unknown = new LinkedHashSet<>();
-            UNKNOWN.matcher(e.output()).results().forEach(name -> unknown.add(String.valueOf(name.group(1))));
-            if (unknown.isEmpty()) {
-                throw e;
-            }
+        Set<String> unknown = new LinkedHashSet<>();
+        // SANY skips the arguments of an unknown operator, so each attempt may show further names.
+        while (true) {
             define(unknown);
-            return parse();
+            try {
+                return parse();
+            } catch (SpecTree.Unreadable e) {
+                if (!unknown.addAll(UNKNOWN.matcher(e.output())
+                        .results()
+                        .map(name -> String.valueOf(name.group(1)))
+                        .toList())) {
+                    throw e;
+                }
+                if (!spec.equals(CLUSTER) && usesCluster(unknown)) {
+                    spec = CLUSTER;
+                    unknown.clear();
+                }
+            }
         }
+    }
+
+    /** Whether a text that extends no spec uses a name that only the cluster has. */
+    private boolean usesCluster(Set<String> unknown) throws IOException {
+        if (!STANDARD.containsAll(text.extended()) || !Files.exists(folder.resolve(CLUSTER_PROPERTIES + ".tla"))) {
+            return false;
+        }
+        SpecTree proof = modules.tree(PROOF);
+        List<String> others =
+                unknown.stream().filter(name -> !proof.knows(name)).toList();
+        return !others.isEmpty() && others.stream().anyMatch(modules.tree(CLUSTER_PROPERTIES)::knows);
     }
 
     /** All that is added is in the first line, so that the user's lines and columns are easy to tell. */
     private SpecTree parse() throws IOException {
-        String head = "---- MODULE " + Formulas.MODULE + " ---- EXTENDS " + String.join(", ", extended) + " "
-                + String.join(" ", added) + (text.hasNames() ? "" : " " + UNNAMED + " ==");
+        String head = "---- MODULE " + Formulas.MODULE + " ---- EXTENDS "
+                + String.join(", ", Lists.join(List.of(spec), List.copyOf(extended))) + " " + String.join(" ", added)
+                + (text.hasNames() ? "" : " " + UNNAMED + " ==");
         Files.writeString(
                 folder.resolve(Formulas.MODULE + ".tla"),
                 head + "\n" + text.body().stripTrailing() + "\n====\n");
@@ -106,13 +134,49 @@ final class FormulaModule {
 
     /** Defines those of the names that a module on offer has. */
     private void define(Set<String> names) throws IOException {
+        added.clear();
+        if (spec.equals(MEMBERS)) {
+            // TLC loads no module without it.
+            added.add("Init == Raft!Init");
+        }
+        if (names.isEmpty()) {
+            return;
+        }
         if (names.contains("-.") || names.contains("Int")) {
             extended.add("Integers");
         }
         names.stream()
                 .filter(RELATIONS::containsKey)
                 .forEach(name -> added.add("a_ " + name + " b_ == " + RELATIONS.get(name)));
-        SpecTree proof = SpecTree.read(folder, PROOF);
+        if (spec.equals(CLUSTER)) {
+            defineForCluster(names);
+        } else {
+            defineForRaft(names);
+        }
+    }
+
+    /** Offers the operators of ClusterProperties, and those of the cluster's instances without their prefix. */
+    private void defineForCluster(Set<String> names) throws IOException {
+        SpecTree cluster = modules.tree(CLUSTER_PROPERTIES);
+        if (names.stream().anyMatch(cluster::defines)) {
+            added.add("Offered_ == INSTANCE " + CLUSTER_PROPERTIES);
+        }
+        added.add("Typed_ == INSTANCE Raft WITH Value <- Value \\cup Configurations");
+        Map<String, String> renamed = Map.of("", "Offered_!", "Raft!", "Typed_!");
+        for (String name : names) {
+            Stream.of("", "Core!", "Raft!")
+                    .filter(prefix -> cluster.defines(prefix + name))
+                    .findFirst()
+                    .ifPresent(prefix -> {
+                        String head = name
+                                + parameters(cluster.definition(prefix + name).getArity());
+                        added.add(head + " == " + renamed.getOrDefault(prefix, prefix) + head);
+                    });
+        }
+    }
+
+    private void defineForRaft(Set<String> names) throws IOException {
+        SpecTree proof = modules.tree(PROOF);
         List<String> offered = names.stream().filter(proof::knows).toList();
         List<String> history = new ArrayList<>(proof.variables());
         history.removeAll(proof.variables(RAFT));
@@ -124,7 +188,7 @@ final class FormulaModule {
         }
         // With changing members, an entry may have a configuration.
         added.add("Offered_ == INSTANCE " + (usesHistory ? PROOF : RAFT)
-                + (isOfMembers ? " WITH Value <- Value \\cup Configurations" : ""));
+                + (spec.equals(MEMBERS) ? " WITH Value <- Value \\cup Configurations" : ""));
         if (usesHistory) {
             added.add(Formulas.HISTORY_NEXT + " == Offered_!HistoryNext /\\ Offered_!TermLogNext");
         }

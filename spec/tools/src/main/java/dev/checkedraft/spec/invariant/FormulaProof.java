@@ -7,6 +7,7 @@ import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
+import dev.checkedraft.spec.proof.smt.Lists;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import org.checkerframework.checker.nullness.qual.Nullable;
  */
 public final class FormulaProof {
     private static final String MODULE = "UserInduction";
+    private static final String THEOREM = "UserTheorem";
 
     /** Before the names of the user's formulas in the module of the proof. */
     private static final String USER = "User!";
@@ -99,39 +101,57 @@ public final class FormulaProof {
             throws IOException, InterruptedException {
         Path folder = formulas.files().root();
         String base = base(formulas) + "Induction";
-        List<String> module = new ArrayList<>(List.of(
-                "---- MODULE " + MODULE + " ----",
-                "EXTENDS " + Proof.module(folder, base),
-                "User == INSTANCE " + Formulas.MODULE,
-                "UserInit == " + Proof.init(folder, base),
-                "UserNext == " + Proof.next(folder, base)));
+        List<String> statement = new ArrayList<>(List.of("User == INSTANCE " + Formulas.MODULE));
         List<String> claimed = new ArrayList<>();
         List<Map<String, String>> entries = new ArrayList<>();
         for (String name : names) {
             Formula formula = formulas.formula(name);
             entries.add(Map.of("name", claim(formula)));
             if (claim(formula).startsWith(ALWAYS)) {
-                module.add(claim(formula) + " == " + formula.claim(USER));
+                statement.add(claim(formula) + " == " + formula.claim(USER));
             }
             claimed.add((formula.isOfSteps() ? "" : "[]") + claim(formula));
         }
-        module.add("THEOREM ProofSpec => " + String.join(" /\\ ", claimed) + "\n====");
-        Files.write(folder.resolve(MODULE + ".tla"), module);
+        statement.add(
+                "THEOREM " + (formulas.isOfCluster() ? "Spec" : "ProofSpec") + " => " + String.join(" /\\ ", claimed));
         List<String> facts = Proof.invariants(folder, base);
         Map<String, Object> plan = new HashMap<>();
         plan.put("inherits", List.of(Map.of("plan", base, "as", "")));
         plan.put("module", MODULE);
-        plan.put("init", "UserInit");
-        plan.put("next", "UserNext");
+        List<String> module;
+        if (formulas.isOfCluster()) {
+            // The theorem needs a module without the history variables, which only the plan adds to the steps.
+            write(folder, THEOREM, FormulaModule.CLUSTER, statement);
+            module = write(folder, MODULE, Proof.module(folder, base) + ", " + THEOREM, List.of());
+            plan.put("init", Proof.init(folder, base));
+            plan.put("next", Proof.next(folder, base));
+            plan.put("history", Proof.history(folder, base));
+        } else {
+            statement.add("UserInit == " + Proof.init(folder, base));
+            statement.add("UserNext == " + Proof.next(folder, base));
+            module = write(folder, MODULE, Proof.module(folder, base), statement);
+            plan.put("init", "UserInit");
+            plan.put("next", "UserNext");
+        }
         plan.put("defined", facts);
         if (names.stream().map(formulas::formula).anyMatch(Formula::isOfSteps)) {
-            plan.put("definedAfter", facts.stream().map(fact -> fact + "'").toList());
+            List<String> after = facts.stream().map(fact -> fact + "'").toList();
+            plan.put("definedAfter", Lists.join(after, Proof.stepClaims(folder, base)));
         }
         plan.put("claims", entries);
         new JsonMapper().writeValue(folder.resolve("proof/" + MODULE + ".json").toFile(), plan);
         FormulaProof attempt = new FormulaProof(formulas, Proof.read(folder, MODULE), module);
         attempt.prove();
         return attempt;
+    }
+
+    /** Writes a module, and returns its lines. */
+    private static List<String> write(Path folder, String name, String extended, List<String> body) throws IOException {
+        List<String> lines = new ArrayList<>(List.of("---- MODULE " + name + " ----", "EXTENDS " + extended));
+        lines.addAll(body);
+        lines.add("====");
+        Files.write(folder.resolve(name + ".tla"), lines);
+        return lines;
     }
 
     /** The name of a formula in the module of the proof. */
@@ -252,5 +272,17 @@ public final class FormulaProof {
     public Diagnosis.Finding counterexample(String name) throws IOException {
         Files.write(formulas.files().root().resolve(MODULE + ".tla"), module);
         return proof.diagnosis().counterexample(claim(name), open(name));
+    }
+
+    /** For each action that is not shown to preserve the formula, the first obligation that stays open. */
+    public List<Obligation> openSteps(String name) {
+        return proof.diagnosis().openSteps(claim(name), open(name));
+    }
+
+    /** The proved facts that are about the formula's variables alone. */
+    public List<String> relatedFacts(String name) {
+        return proof.diagnosis().relatedFacts(claim(name)).stream()
+                .map(FormulaProof::plain)
+                .toList();
     }
 }

@@ -21,11 +21,13 @@ final class FormulaText {
     private static final Pattern END = Pattern.compile("={4}[=\\s]*");
 
     /** The head of an operator, a function or an infix operator. */
-    private static final Pattern DEFINITIONS = Pattern.compile("[\\s-]*+((?:RECURSIVE|THEOREM|LEMMA|PROPOSITION|COROLLARY)\\b"
-            + "|\\w+\\s*(\\([\\w\\s,()]*\\)|\\[[^=]*])?\\s*=="
-            + "|\\w+\\s*(\\\\[a-z]+\\s|\\(.{1,2}\\)|[^\\w\\s.'=#(\\[]{1,4})\\s*\\w+\\s*==)");
+    private static final Pattern DEFINITIONS =
+            Pattern.compile("[\\s-]*+((?:RECURSIVE|THEOREM|LEMMA|PROPOSITION|COROLLARY)\\b"
+                    + "|\\w+\\s*(\\([\\w\\s,()]*\\)|\\[[^=]*])?\\s*=="
+                    + "|\\w+\\s*(\\\\[a-z]+\\s|\\(.{1,2}\\)|[^\\w\\s.'=#(\\[]{1,4})\\s*\\w+\\s*==)");
 
-    private static final Pattern STATEMENT = Pattern.compile("\\b(AXIOM|ASSUME|ASSUMPTION|USE|HIDE|VARIABLES?|CONSTANTS?|INSTANCE|MODULE|EXTENDS)\\b");
+    private static final Pattern STATEMENT =
+            Pattern.compile("\\b(AXIOM|ASSUME|ASSUMPTION|USE|HIDE|VARIABLES?|CONSTANTS?|INSTANCE|MODULE|EXTENDS)\\b");
 
     /** No other module uses this one, so LOCAL has no effect, and an instance of a standard module is like EXTENDS. */
     private static final Pattern LOCAL = Pattern.compile(
@@ -80,11 +82,12 @@ final class FormulaText {
         String rest = TlaText.code(body);
         Matcher statement = STATEMENT.matcher(rest);
         if (statement.find()) {
-            throw new IllegalArgumentException(place(source, code, statement.start()) + ": " + statement.group()
-                    + " is not supported here: "
-                    + (statement.group().equals("MODULE")
-                            ? "write one module, and make any text before its header a comment"
-                            : "write only definitions, such as Name == formula, over the variables and constants of the spec"));
+            throw new IllegalArgumentException(
+                    place(source, code, statement.start()) + ": " + statement.group()
+                            + " is not supported here: "
+                            + (statement.group().equals("MODULE")
+                                    ? "write one module, and make any text before its header a comment"
+                                    : "write only definitions, such as Name == formula, over the variables and constants of the spec"));
         }
         hasNames = rest.isBlank() || DEFINITIONS.matcher(rest).lookingAt();
     }

@@ -22,7 +22,8 @@ import tla2sany.semantic.SemanticNode;
  * so each refuses the same texts.
  */
 public final class Formulas {
-    static final String MODULE = "UserFormulas";
+    /** The module that has the formulas. */
+    public static final String MODULE = "UserFormulas";
 
     /** The action that gives the history variables their next values. It is defined if a formula reads one. */
     public static final String HISTORY_NEXT = "Recorded_";
@@ -32,19 +33,19 @@ public final class Formulas {
 
     private final SpecFiles files;
     private final FormulaText text;
-    private final boolean isOfMembers;
+    private final String spec;
     private final List<String> constants;
     private final List<String> history;
     private final Map<String, Formula> formulas = new LinkedHashMap<>();
     private final List<String> helpers = new ArrayList<>();
     private final List<Literal> literals;
 
-    private Formulas(SpecFiles files, FormulaText text, boolean isOfMembers, SpecTree tree) {
+    private Formulas(SpecFiles files, FormulaText text, String spec, SpecTree tree) {
         this.files = files;
         this.text = text;
-        this.isOfMembers = isOfMembers;
+        this.spec = spec;
         this.constants = tree.constants();
-        List<String> variables = tree.variables(isOfMembers ? FormulaModule.MEMBERS : FormulaModule.RAFT);
+        List<String> variables = tree.variables(spec);
         this.history = tree.variables().stream()
                 .filter(name -> !variables.contains(name))
                 .toList();
@@ -55,7 +56,8 @@ public final class Formulas {
                 .sorted(Comparator.comparing(OpDefNode::getLocation))
                 .toList();
         List<OpDefNode> checked = Stream.concat(formulas(own).stream(), StatedFormulas.of(tree, MODULE).stream())
-.distinct().toList();
+                .distinct()
+                .toList();
         if (checked.isEmpty()) {
             throw new IllegalArgumentException(text.source() + ": no formula: write one, or definitions without"
                     + " parameters, such as Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
@@ -98,9 +100,10 @@ public final class Formulas {
         SpecFiles files = spec.copy();
         FormulaModule module = new FormulaModule(own, files.root(), isOfMembers);
         try {
-            return new Formulas(files, own, module.isOfMembers(), module.read());
+            SpecTree tree = module.read();
+            return new Formulas(files, own, module.spec(), tree);
         } catch (SpecTree.Unreadable e) {
-            throw new IllegalArgumentException(ParserAdvice.of(e.output(), own, spec(module.isOfMembers())), e);
+            throw new IllegalArgumentException(ParserAdvice.of(e.output(), own, module.spec()), e);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(own.located(String.valueOf(e.getMessage())), e);
         } catch (StackOverflowError e) {
@@ -170,16 +173,21 @@ public final class Formulas {
     }
 
     public boolean isOfMembers() {
-        return isOfMembers;
+        return spec.equals(FormulaModule.MEMBERS);
+    }
+
+    public boolean isOfCluster() {
+        return spec.equals(FormulaModule.CLUSTER);
+    }
+
+    /** The constants of the spec. */
+    public List<String> constants() {
+        return constants;
     }
 
     /** The module that the formulas are about. */
     public String spec() {
-        return spec(isOfMembers);
-    }
-
-    private static String spec(boolean isOfMembers) {
-        return isOfMembers ? FormulaModule.MEMBERS : FormulaModule.RAFT;
+        return spec;
     }
 
     /** A copy of the specs, with the module of the formulas. */
@@ -189,6 +197,10 @@ public final class Formulas {
 
     /** Loads the formulas into TLC. */
     public Evaluator evaluator() throws IOException {
+        if (isOfCluster()) {
+            throw new IllegalArgumentException(text.extension() + ": traces and simulated runs lack the variables of"
+                    + " Cluster.tla: use those of Raft.tla, or check the formula with `raft invariant`");
+        }
         Evaluator evaluator = Evaluator.of(files.root(), MODULE, "Init", "Next", constants);
         literals.forEach(literal -> evaluator.replaceString(literal.place(), literal.meaning()));
         return evaluator;

@@ -7,6 +7,9 @@ import dev.checkedraft.spec.run.SyntaxErrorReader;
 final class ParserAdvice {
     private static final String FILE = Formulas.MODULE + ".tla";
 
+    private static final String RAFT_VARIABLES =
+            " (currentTerm, votedFor, log, role, commitIndex, votesGranted, votesRefused, matchIndex, messages)";
+
     private ParserAdvice() {}
 
     /** @param spec the module whose names the text may use */
@@ -14,6 +17,10 @@ final class ParserAdvice {
         String error = SyntaxErrorReader.first(output)
                 .filter(first -> !first.startsWith("Could not"))
                 .orElse(FILE + ": this cannot be parsed: close all comments and strings");
+        if (error.matches("(?s)\\w+\\.tla:.*") && !error.startsWith(FILE)) {
+            // The error is in an edited spec.
+            return error;
+        }
         return text.located(advised(error, spec)).replace(FILE, text.source());
     }
 
@@ -23,8 +30,7 @@ final class ParserAdvice {
                 .replaceFirst("[\\s.]*$", "");
         if (error.contains("Unknown operator") || error.contains("Could not find declaration")) {
             return plain + ": bind it, as in \\A i \\in Server : ..., or define it. A formula can use the variables"
-                    + " (currentTerm, votedFor, log, role, commitIndex, votesGranted, votesRefused, matchIndex,"
-                    + " messages) and operators of " + spec + ".tla";
+                    + (spec.equals(FormulaModule.CLUSTER) ? "" : RAFT_VARIABLES) + " and operators of " + spec + ".tla";
         } else if (error.contains("already defined")
                 || error.contains("Multiply-defined")
                 || error.contains("duplicates")) {

@@ -7,6 +7,7 @@ import dev.checkedraft.spec.proof.Plan.Refinement;
 import dev.checkedraft.spec.proof.Plan.Sort;
 import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.ParsedModules;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import dev.checkedraft.spec.proof.translation.ActionPath;
 import java.io.IOException;
@@ -72,7 +73,9 @@ final class Claims {
         this.inheritedAssumptions = inherited == null ? List.of() : inherited.assumed();
         this.inheritedNames = inherited == null
                 ? List.of()
-                : inherited.names().stream().map(own.inherits().get(0).as()::concat).toList();
+                : inherited.names().stream()
+                        .map(own.inherits().get(0).as()::concat)
+                        .toList();
         Plan base = inherited == null ? null : inherited.plan;
         boolean isExtension = own.inherits().stream().anyMatch(from -> from.as().isEmpty());
         this.extended = isExtension ? base : null;
@@ -89,12 +92,16 @@ final class Claims {
      *     one line with the location
      */
     static Claims read(Path folder, String name) throws IOException {
+        return read(folder, name, new ParsedModules(folder.resolveSibling("")));
+    }
+
+    static Claims read(Path folder, String name, ParsedModules modules) throws IOException {
         Path file = folder.resolve(name + ".json");
         Plan written = Plan.read(file);
         checkNames(file, written);
         Set<String> unplanned = new HashSet<>();
         written.claims().stream().filter(claim -> claim.sort() == null).forEach(claim -> unplanned.add(claim.name()));
-        Plan own = unplanned.isEmpty() ? written : withSorts(written, folder.resolveSibling(""));
+        Plan own = unplanned.isEmpty() ? written : withSorts(written, modules.tree(written.module()));
         if (own.inherits().size() > 1) {
             throw new IOException(file + ": inherits names more than one plan");
         }
@@ -108,13 +115,16 @@ final class Claims {
                         file + ": inherits names " + from.plan() + ", expected a name like RaftInduction");
             }
             Claims other = read(folder, from.plan());
-            if (!other.plan.history().isEmpty()) {
+            boolean hasHistory = !other.plan.history().isEmpty();
+            if (hasHistory && !own.onlyAddsClaimsTo(other.plan)) {
                 // Its claims hold only together with steps that its next-state relation does not contain.
-                throw new IOException(file + ": cannot inherit from " + from.plan() + ", which has the key history");
+                throw new IOException(file + ": cannot inherit from " + from.plan() + ", which has the key history,"
+                        + " unless it extends that module, repeats its init, next and history, and only adds claims");
             }
             base = other;
             for (Claim claim : other.all()) {
-                if (from.as().isEmpty() && claim.sort() == Sort.STEP) {
+                boolean isOfAllSteps = hasHistory && !other.provedOf.containsKey(claim.name());
+                if (from.as().isEmpty() && claim.sort() == Sort.STEP && !isOfAllSteps) {
                     provedOf.put(claim.name(), other.provedOf.getOrDefault(claim.name(), other.plan.next()));
                 }
                 // What holds of only some steps of an instance is of no use.
@@ -142,8 +152,7 @@ final class Claims {
     }
 
     /** A claim without a sort is about steps if it has a prime, and otherwise an invariant. */
-    private static Plan withSorts(Plan plan, Path spec) throws IOException {
-        SpecTree tree = SpecTree.read(spec, plan.module());
+    private static Plan withSorts(Plan plan, SpecTree tree) {
         List<Claim> claims = new ArrayList<>();
         for (Claim claim : plan.claims()) {
             boolean isOfState = TemporalFormula.mismatch(tree.definition(claim.name()), Sort.INVARIANT) == null;
@@ -202,6 +211,11 @@ final class Claims {
         return Lists.join(List.copyOf(taken.values()), plan.claims());
     }
 
+    /** Whether the plan has exactly the steps of its base, whose proof shows that they are well-typed and well-defined. */
+    boolean sharesSteps() {
+        return extended != null && !extended.history().isEmpty();
+    }
+
     /** The steps of which the claims are proved. */
     ActionPath.Relation relation() {
         String known = extended == null ? "" : extended.next();
@@ -224,6 +238,10 @@ final class Claims {
         if (!extended().isEmpty() && tree.variables(extended()).isEmpty()) {
             throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended());
         }
+        if (sharesSteps() && !tree.variables(extended()).containsAll(tree.variables())) {
+            throw new UntranslatableException(file + ": " + plan.module() + " may add no variable to " + extended()
+                    + ", whose plan has the key history");
+        }
         Plan base = instantiated;
         if (base != null) {
             ProofModules.checkInstance(tree, instance(), base);
@@ -241,7 +259,7 @@ final class Claims {
 
     /** The initial predicate of the proof that this one builds on, if that is of a module extended by this one's. */
     List<String> initial() {
-        return extended == null ? List.of() : List.of(extended.init());
+        return extended == null || sharesSteps() ? List.of() : List.of(extended.init());
     }
 
     /** The module of the proof that this one extends; "" if there is none. */
@@ -264,6 +282,14 @@ final class Claims {
         if (extended == null) {
             return;
         }
+        String history = step.action() + "History";
+        if (sharesSteps()) {
+            if (tree.defines(history) != tree.of(extended()).defines(history)) {
+                throw new UntranslatableException(file + ": " + history
+                        + " would change the inherited steps: define it in " + extended() + ", without LOCAL");
+            }
+            return;
+        }
         List<String> variables = tree.variables(extended.module());
         if (!step.isKnown() && !step.leaves(variables)) {
             throw new UntranslatableException(file + ": " + step.action() + " is no step of " + extended.next()
@@ -281,7 +307,7 @@ final class Claims {
 
     /**
      * What is known of two states when a formula about both is to be well-defined. What another proof shows of its steps is
-     * not: there may be steps besides.
+     * not, unless this plan {@link #sharesSteps}: there may be steps besides.
      */
     List<String> definedInStep() {
         return Lists.join(plan.defined(), withoutTakenSteps(plan.definedAfter()));
@@ -313,16 +339,25 @@ final class Claims {
                 : List.of();
     }
 
+    /** Whether the base has shown a claim about steps to be well-defined, and true of exactly this plan's steps. */
+    boolean isTakenOfAllSteps(String name) {
+        return sharesSteps() && taken.containsKey(name) && isStep(name) && !provedOf.containsKey(name);
+    }
+
     private List<String> withoutTakenSteps(List<String> uses) {
         return uses.stream()
-                .filter(use -> !taken.containsKey(use) || !isStep(use))
+                .filter(use -> !taken.containsKey(use) || !isStep(use) || isTakenOfAllSteps(use))
                 .toList();
     }
 
     /** A claim of this proof or of the one that it builds on; null if there is none with this name. */
     @Nullable
     Claim find(String name) {
-        return all().stream()
+        Claim inherited = taken.get(name);
+        if (inherited != null) {
+            return inherited;
+        }
+        return plan.claims().stream()
                 .filter(claim -> claim.name().equals(name))
                 .findFirst()
                 .orElse(null);

@@ -80,6 +80,35 @@ public final class Diagnosis {
         return repair != null ? new Finding(repair, null, List.of()) : counterexample(name, List.of(action), isOpen);
     }
 
+    /** For each of these actions, the first obligation of a claim that the related facts do not prove, if there is one. */
+    public List<Obligation> openSteps(String name, List<String> actions) {
+        Claim claim = trials.known.find(name);
+        if (claim == null) {
+            throw new IllegalArgumentException("no claim " + name);
+        }
+        Claim trial = claim.plain().using(trials.related(name, offered(name), PlanSearch.NEAR));
+        return actions.stream()
+                .flatMap(action -> trials.of(trial, action::equals, 0).stream()
+                        .filter(obligation -> UsedFacts.of(obligation) == null)
+                        .limit(1))
+                .toList();
+    }
+
+    /** The planned facts, other than types, that read only variables of a claim. */
+    public List<String> relatedFacts(String name) {
+        List<String> unplanned =
+                trials.known.unplanned().stream().map(Claim::name).toList();
+        List<String> related = trials.related(name, offered(name), 0);
+        related.removeIf(fact -> trials.variables(fact).isEmpty());
+        return without(related, Lists.join(trials.known.plan().kinds(), unplanned));
+    }
+
+    private List<String> offered(String name) {
+        return supported(trials.factsBefore(name, Sort.INVARIANT)).stream()
+                .filter(trials.known::offers)
+                .toList();
+    }
+
     /** Searches only for a state that breaks a claim, by one of these actions. */
     public Finding counterexample(String name, List<String> actions) throws IOException {
         return counterexample(name, actions, obligation -> true);

@@ -140,7 +140,7 @@ final class Obligations {
         }
         for (int k = 0; k < steps.size(); k++) {
             ActionPath step = steps.get(k);
-            if (actions.test(step.action()) && !plan.impossible().contains(step.toString()) && !step.isUndefined()) {
+            if (actions.test(step.action()) && isPossible(step)) {
                 step(step, k);
                 for (Refinement refinement : refinements) {
                     refined(refinement, step, k);
@@ -150,7 +150,18 @@ final class Obligations {
         return all;
     }
 
+    private boolean isPossible(ActionPath step) {
+        return !plan.impossible().contains(step.toString()) && !step.isUndefined();
+    }
+
     private void ofStep(ActionPath step, int number) {
+        if (known.sharesSteps()) {
+            known.check(step, spec.tree);
+            if (isPossible(step)) {
+                step(step, number);
+            }
+            return;
+        }
         Place defined = Place.of(DEFINED, step, number, known.forGuards());
         if (chosen.test(DEFINED)) {
             guardsAreDefined(step, defined);
@@ -175,7 +186,7 @@ final class Obligations {
 
     // -------------------------------------------------------------------------------------- claims about one state
 
-    private void init() {
+    private void initIsDefined() {
         for (ActionPath first : spec.initial(plan.init())) {
             Place defined = Place.initial(DEFINED, first.translator);
             guardsAreDefined(first, defined);
@@ -189,6 +200,12 @@ final class Obligations {
             types(first, Place.initial(TYPES, first.translator));
             restIsDefined(first, defined, List.of());
             consistent(first, Place.initial(Obligation.CONSISTENT, first.translator));
+        }
+    }
+
+    private void init() {
+        if (!known.sharesSteps()) {
+            initIsDefined();
         }
         Translator state = spec.state();
         Term init = definition(state, plan.init(), Moment.BEFORE);
@@ -381,7 +398,8 @@ final class Obligations {
                 .filter(name -> spec.tree.knows(name) && Nodes.uses(spec.tree.definition(name), List.of("Cardinality")))
                 .toList();
         List<String> ofStates = uses.stream().filter(use -> !known.isStep(use)).toList();
-        List<String> facts = ofStates;
+        List<String> facts = Lists.join(
+                ofStates, uses.stream().filter(known::isTakenOfAllSteps).toList());
         for (Claim claim : plan.claims()) {
             if (chosen.test(DEFINED) || chosen.test(claim.name())) {
                 boolean isPrerequisite = !ofSteps && order.isPrerequisite(claim.name());

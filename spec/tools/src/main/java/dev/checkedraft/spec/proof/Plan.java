@@ -8,6 +8,7 @@ import dev.checkedraft.spec.proof.smt.Lists;
 import dev.checkedraft.spec.proof.translation.ActionPath;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,14 @@ record Plan(
                 Lists.join(base.offered, offered),
                 refinements,
                 claims);
+    }
+
+    /** Whether this plan extends another, and has exactly its steps, histories and types. */
+    boolean onlyAddsClaimsTo(Plan base) {
+        return inherits.stream().allMatch(from -> from.as.isEmpty())
+                && List.of(init, next, history).equals(List.of(base.init, base.next, base.history))
+                && Stream.of(actions, kinds, named, impossible, total, refinements)
+                        .allMatch(Collection::isEmpty);
     }
 
     /** The same plan with other entries. */

@@ -28,11 +28,10 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
     private static final Pattern NAME = Pattern.compile("(?<![.!\\w\"\\\\])[A-Za-z]\\w*(?![\\w\"])");
     private static final Set<String> WORDS = Set.of("IF", "THEN", "ELSE", "LET", "IN", "TRUE", "FALSE", "DOMAIN");
 
-    /** Parses a plan's module together with its expressions. */
-    static PlanExpressions read(Path folder, Plan plan) throws IOException {
+    /** Parses a plan's module, whose own tree is {@code plain}, together with its expressions. */
+    static PlanExpressions read(Path folder, Plan plan, SpecTree plain) throws IOException {
         String module = plan.module();
         Set<String> expressions = plan.expressions();
-        SpecTree plain = SpecTree.read(folder, module);
         plain.checkCharacters();
         // A plan that inherits these names looks them up without the expressions.
         List.of(plan.init(), plan.next()).forEach(name -> ProofModules.checkHasNoParameters(plain.definition(name)));

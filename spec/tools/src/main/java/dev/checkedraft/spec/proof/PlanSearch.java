@@ -26,6 +26,9 @@ final class PlanSearch {
      */
     private record Attempt(Claim entry, List<String> open) {}
 
+    /** A fact is near a claim if it reads at most so many other variables. */
+    static final int NEAR = 2;
+
     private final Trials trials;
 
     /** The claims that the search assumes in no induction: they have no proof, or follow from the planned ones. */
@@ -109,6 +112,9 @@ final class PlanSearch {
     /** Tries the lemmas that were added last with the types alone, then all facts, then those without these lemmas. */
     private @Nullable Claim fromPlanned(Claim claim) {
         List<String> all = planned(allowed(trials.factsBefore(claim.name(), Sort.CONSEQUENCE)));
+        if (trials.known.sharesSteps()) {
+            return fromRelated(claim, all);
+        }
         List<String> added = trials.known.lastAdded();
         List<String> types = trials.known.plan().kinds();
         List<List<String>> choices = added.isEmpty()
@@ -125,6 +131,27 @@ final class PlanSearch {
         }
         // With all facts, the solver can reach its limit before it has compared two sequences entry by entry.
         return entry != null ? entry : asConsequence(claim, trials.related(claim.name(), all, 0));
+    }
+
+    /** For a proof with many variables: tries ever wider circles of facts, and at last those that are not offered. */
+    private @Nullable Claim fromRelated(Claim claim, List<String> offered) {
+        Claim closed = claim.as(Sort.CONSEQUENCE);
+        Claim nearest = closed.using(trials.related(claim.name(), offered, 0));
+        List<Claim> choices = new ArrayList<>(List.of(
+                nearest,
+                closed.using(trials.related(claim.name(), offered, NEAR)),
+                closed.using(offered),
+                closed.using(planned(trials.factsBefore(claim.name(), Sort.CONSEQUENCE)))));
+        if (trials.withoutClosed(List.of(claim.name())).isEmpty()) {
+            choices.add(nearest.opening(trials.known.plan().closed()));
+        }
+        for (Claim trial : choices) {
+            List<String> needed = needed(trial, "");
+            if (needed != null) {
+                return trial.using(needed);
+            }
+        }
+        return null;
     }
 
     private void record(Attempt attempt, boolean isComplete) {
@@ -182,13 +209,23 @@ final class PlanSearch {
         List<String> types = trials.known.plan().kinds();
         List<String> others = new ArrayList<>(before);
         others.removeAll(planned(before));
-        List<List<String>> choices = distinct(List.of(
-                Lists.join(types, itself),
-                Lists.join(types, others),
-                Lists.join(trials.withoutClosed(planned(before)), itself),
-                Lists.join(planned(before), itself),
-                before,
-                Lists.join(before, allowed(trials.factsOfStep(claim.name())))));
+        List<String> all = Lists.join(before, allowed(trials.factsOfStep(claim.name())));
+        List<List<String>> choices = distinct(
+                trials.known.sharesSteps()
+                        ? List.of(
+                                itself,
+                                Lists.join(types, others),
+                                trials.related(claim.name(), before, NEAR),
+                                trials.related(claim.name(), all, NEAR),
+                                before,
+                                all)
+                        : List.of(
+                                Lists.join(types, itself),
+                                Lists.join(types, others),
+                                Lists.join(trials.withoutClosed(planned(before)), itself),
+                                Lists.join(planned(before), itself),
+                                before,
+                                all));
         List<Help> help = new ArrayList<>();
         List<String> open = new ArrayList<>();
         for (String action : trials.actions()) {
@@ -224,12 +261,19 @@ final class PlanSearch {
 
     /** The facts of an entry that the proof for an action needs; null if they give no proof. */
     private @Nullable List<String> needed(Claim trial, String action) {
-        Set<String> core = UsedFacts.ofAll(trials.of(trial, action::equals, 0));
+        List<Obligation> obligations = trials.of(trial, action::equals, 0);
+        if (obligations.isEmpty() && trial.uses().equals(List.of(trial.name()))) {
+            // The action leaves the claim untouched.
+            return trial.uses();
+        }
+        Set<String> core = UsedFacts.ofAll(obligations);
         if (core == null) {
             return null;
         }
         // A fact that the proof does not use may yet have led the solver to the terms that it needed.
         List<String> few = trial.uses().stream().filter(core::contains).toList();
-        return UsedFacts.ofAll(trials.of(trial.using(few), action::equals, 0)) != null ? few : trial.uses();
+        return few.equals(trial.uses()) || UsedFacts.ofAll(trials.of(trial.using(few), action::equals, 0)) != null
+                ? few
+                : trial.uses();
     }
 }

@@ -4,6 +4,7 @@ import dev.checkedraft.spec.proof.Plan.Claim;
 import dev.checkedraft.spec.proof.Plan.Sort;
 import dev.checkedraft.spec.proof.smt.Theory;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
+import dev.checkedraft.spec.proof.syntax.ParsedModules;
 import dev.checkedraft.spec.proof.translation.ActionPath;
 import dev.checkedraft.spec.proof.translation.TranslatedSpec;
 import java.io.IOException;
@@ -53,9 +54,10 @@ public final class Proof {
 
     /** Reads a proof for a fixed number of servers, in which majorities are counted explicitly; 0 for any number. */
     public static Proof read(Path folder, String name, int servers) throws IOException {
-        Claims known = Claims.read(folder.resolve("proof"), name);
+        ParsedModules modules = new ParsedModules(folder);
+        Claims known = Claims.read(folder.resolve("proof"), name, modules);
         Plan plan = known.plan();
-        PlanExpressions expressions = PlanExpressions.read(folder, plan);
+        PlanExpressions expressions = PlanExpressions.read(folder, plan, modules.tree(plan.module()));
         for (Claim claim : plan.claims()) {
             String wrong = TemporalFormula.mismatch(expressions.tree().definition(claim.name()), claim.sort());
             if (wrong != null) {
@@ -88,6 +90,11 @@ public final class Proof {
         return plan(folder, name).next();
     }
 
+    /** The default step of a plan's history variables; "" if its next-state relation has them. */
+    public static String history(Path folder, String name) throws IOException {
+        return plan(folder, name).history();
+    }
+
     private static Plan plan(Path folder, String name) throws IOException {
         return Plan.read(folder.resolve("proof").resolve(name + ".json"));
     }
@@ -95,6 +102,11 @@ public final class Proof {
     /** For each entry of the plan that has no sort, by its name, what the search for the rest has found. */
     public Map<String, FoundEntry> found() {
         return found;
+    }
+
+    /** The directory of the spec. */
+    public Path folder() {
+        return folder;
     }
 
     /** Starts to find out why claims are not proved. */
@@ -110,9 +122,18 @@ public final class Proof {
 
     /** The names of the claims about one state that a plan offers to those that build on it. */
     public static List<String> invariants(Path folder, String name) throws IOException {
+        return offered(folder, name, false);
+    }
+
+    /** The same for its claims about steps. */
+    public static List<String> stepClaims(Path folder, String name) throws IOException {
+        return offered(folder, name, true);
+    }
+
+    private static List<String> offered(Path folder, String name, boolean ofSteps) throws IOException {
         Claims known = Claims.read(folder.resolve("proof"), name);
         return known.all().stream()
-                .filter(claim -> claim.sort() != Sort.STEP && known.offers(claim.name()))
+                .filter(claim -> (claim.sort() == Sort.STEP) == ofSteps && known.offers(claim.name()))
                 .map(Claim::name)
                 .toList();
     }

@@ -56,7 +56,7 @@ final class ProofModules {
     }
 
     /** The operators that a plan with the key history may add to an action. */
-    static Set<String> histories(SpecTree tree) {
+    private static Set<String> histories(SpecTree tree) {
         return tree.definitions().stream()
                 .map(definition -> definition.getName().toString())
                 .filter(name -> name.endsWith("History"))

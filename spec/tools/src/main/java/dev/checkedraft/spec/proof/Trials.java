@@ -94,13 +94,15 @@ final class Trials {
                 .toList();
     }
 
-    /** The types, and the facts that share a variable with a claim and read at most so many other variables. */
+    /** The types, the facts about constants, and those that share a variable with a claim and read at most so many other variables. */
     List<String> related(String claim, List<String> facts, int mostOthers) {
         Set<String> own = variables(claim);
         List<String> related = new ArrayList<>();
         for (String fact : facts) {
             Set<String> others = variables(Claims.stateOf(fact));
-            if (known.plan().kinds().contains(fact) || (others.removeAll(own) && others.size() <= mostOthers)) {
+            if (known.plan().kinds().contains(fact)
+                    || others.isEmpty()
+                    || (others.removeAll(own) && others.size() <= mostOthers)) {
                 related.add(fact);
             }
         }
@@ -108,7 +110,7 @@ final class Trials {
     }
 
     /** The variables that a claim reads, apart from the subscript of {@code [][A]_v}. */
-    private Set<String> variables(String claim) {
+    Set<String> variables(String claim) {
         SemanticNode body = spec.tree.definition(claim).getBody();
         Stream<SemanticNode> parts = known.isStep(claim)
                 ? TemporalFormula.of(body).always().stream().map(TemporalFormula.Part::node)

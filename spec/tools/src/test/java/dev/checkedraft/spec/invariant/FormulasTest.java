@@ -220,4 +220,11 @@ class FormulasTest {
                 """);
         assertEquals(List.of("B", "Steps", "A", "TypeOK"), formulas.names());
     }
+
+    @Test
+    void aClusterVariableSelectsTheClusterWhichTracesLack() throws IOException {
+        Formulas formulas = parse("ElectionSafety == \\A i \\in Server : role[i] = Leader => saved[i] >= 0");
+        assertEquals("Cluster", formulas.spec());
+        assertThrows(IllegalArgumentException.class, formulas::evaluator);
+    }
 }

@@ -43,7 +43,7 @@ class FalseTheoremsTest extends SmallTheorem {
 
     /** Otherwise, an instance or an extension could replace the history, and keep the claims about it. */
     @Test
-    void nothingIsInheritedFromAPlanThatAddsHistories() throws Exception {
+    void noOtherStepsInheritFromAPlanThatAddsHistories() throws Exception {
         addHistoryByPlan();
         assertEquals("proved", outcome("Count"));
         instance("CountInduction WITH h <- y");
@@ -480,5 +480,24 @@ class FalseTheoremsTest extends SmallTheorem {
                 "inherits": [{"plan": "CountInduction", "as": ""}], "init": "ProofInit", "next": "ProofNext"
                 """);
         assertRejected("Other", "Lemma is also defined at");
+    }
+
+    @Test
+    void aPlanWithHistoriesIsInheritedOnlyWithItsOwnSteps() throws Exception {
+        addHistoryByPlan();
+        module("Other", "EXTENDS Count\nLow == x <= y\nTHEOREM Spec => []Low");
+        module("OtherInduction", "EXTENDS CountInduction, Other");
+        plan("Other", """
+                "inherits": [{"plan": "CountInduction", "as": ""}], "init": "ProofInit", "next": "ProofNext",
+                "history": "History", "claims": [{"name": "Low", "sort": "invariant", "uses": ["Low"]}]""");
+        assertEquals("proved", outcome("Other"));
+        edit("Other.tla", "x <= y", "y <= x");
+        assertRejected("Other", "open: [Low]");
+        module("OtherInduction", "EXTENDS CountInduction, Other\nStepHistory == h' = y");
+        assertRejected("Other", "StepHistory would change the inherited steps");
+        module("OtherInduction", "EXTENDS CountInduction, Other\nVARIABLE g");
+        assertRejected("Other", "may add no variable");
+        edit("proof/OtherInduction.json", "\"claims\"", "\"impossible\": [\"Step\"], \"claims\"");
+        assertRejected("Other", "cannot inherit from CountInduction");
     }
 }

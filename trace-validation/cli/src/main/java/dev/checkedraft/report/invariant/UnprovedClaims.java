@@ -1,10 +1,13 @@
 package dev.checkedraft.report.invariant;
 
+import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.Diagnosis;
 import dev.checkedraft.spec.proof.InductionFailure;
 import dev.checkedraft.spec.proof.Obligation;
 import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
+import dev.checkedraft.spec.walk.ClusterCheck;
+import dev.checkedraft.spec.walk.Violation;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -26,8 +29,9 @@ public final class UnprovedClaims {
 
     private UnprovedClaims() {}
 
-    /** Passes on the explanations, each as soon as it is known. */
-    public static void explain(Proof proof, List<ProofVerdict> verdicts, Consumer<String> out) throws IOException {
+    /** Passes on the explanations, each as soon as it is known. If the spec is refuted, no other proof is sought. */
+    public static void explain(Proof proof, List<ProofVerdict> verdicts, boolean isRefuted, Consumer<String> out)
+            throws IOException {
         Map<List<String>, List<ProofVerdict>> groups = new LinkedHashMap<>();
         for (ProofVerdict verdict : verdicts) {
             if (!verdict.isProved()) {
@@ -47,6 +51,9 @@ public final class UnprovedClaims {
                     + verdict.obligation().id()
                     + (verdict.result() == ProofVerdict.Result.LIMIT ? ": the solver reached its limit" : "")
                     + ")"));
+            if (isRefuted) {
+                continue;
+            }
             Obligation first = group.get(0).obligation();
             List<String> lines = new ArrayList<>(diagnosis.text(first.claim()));
             if (first.isOfConsistency() || OF_SPEC.containsKey(first.claim())) {
@@ -62,6 +69,30 @@ public final class UnprovedClaims {
                         + (first.action().isEmpty() ? "" : " --action " + first.action()) + ".");
             }
             lines.forEach(line -> out.accept(line.isEmpty() ? "" : "  " + line));
+        }
+    }
+
+    /** Walks a cluster spec whose proof has failed, and passes on the result. Returns whether there is a counterexample. */
+    public static boolean refuteCluster(SpecFiles spec, List<ProofVerdict> verdicts, Consumer<String> out) {
+        List<Obligation> open = verdicts.stream()
+                .filter(verdict -> !verdict.isProved())
+                .map(ProofVerdict::obligation)
+                .toList();
+        if (open.isEmpty()) {
+            return false;
+        }
+        out.accept("");
+        try {
+            ClusterCheck check = new ClusterCheck(
+                    spec, open.stream().map(Obligation::claim).distinct().toList());
+            Violation found = check.search(
+                    open.stream().map(Obligation::action).distinct().toList());
+            check.report(found).forEach(out);
+            return found != null;
+        } catch (IOException | IllegalArgumentException e) {
+            // The proof's verdict stands without the walks.
+            out.accept("No counterexample was searched for: " + e.getMessage());
+            return false;
         }
     }
 

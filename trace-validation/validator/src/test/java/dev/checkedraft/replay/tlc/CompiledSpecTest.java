@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.checkedraft.core.Action;
@@ -13,6 +15,7 @@ import dev.checkedraft.trace.Membership;
 import dev.checkedraft.trace.Quorums;
 import dev.checkedraft.trace.TraceAction;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,5 +138,14 @@ class CompiledSpecTest {
                 .append(CompiledAction.ofInitial(parsed.tool(), parsed.tool().definition(CompiledSpec.INITIAL)))
                 .append('\n')
                 .toString();
+    }
+
+    @Test
+    void aTypoInAnEditedSpecHasItsFileAndLine() {
+        String edited = SpecEvaluator.raft().replace("Max(a, b) == IF a", "Max(a, b) == IF c");
+        String message = assertThrows(UncheckedIOException.class, () -> SpecEvaluator.of(List.of("n1"), edited))
+                .getCause()
+                .getMessage();
+        assertTrue(message.matches("Raft\\.tla:\\d+:\\d+: Unknown operator.*"), message);
     }
 }

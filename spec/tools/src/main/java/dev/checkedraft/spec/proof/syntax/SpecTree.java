@@ -440,7 +440,8 @@ public final class SpecTree {
                     .limit(at.endLine())
                     .skip(at.beginLine() - 1L)
                     .toList();
-            int line = TlaText.firstAmbiguousLine(String.join("\n", own), k -> isUsed.test(at.source(), at.beginLine() + k));
+            int line = TlaText.firstAmbiguousLine(
+                    String.join("\n", own), k -> isUsed.test(at.source(), at.beginLine() + k));
             if (line >= 0) {
                 throw new UntranslatableException(
                         at.source() + ".tla:" + (at.beginLine() + line)

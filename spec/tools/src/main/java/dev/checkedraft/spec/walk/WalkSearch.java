@@ -1,0 +1,169 @@
+package dev.checkedraft.spec.walk;
+
+import dev.checkedraft.spec.evaluation.Premise;
+import dev.checkedraft.spec.invariant.Formula;
+import dev.checkedraft.spec.result.SourceText.Place;
+import dev.checkedraft.spec.result.TlaValue;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** A deterministic, coverage-guided search for a walk that violates one of some formulas. */
+public final class WalkSearch {
+    /** The moves by which a walk is continued. One from the initial state gets three times as many. */
+    private static final int MOVES = 50;
+
+    /** The arbitrary moves at the end of a walk, where they cannot spoil its progress. */
+    private static final int LAST_MOVES = 12;
+
+    /** Shrinking ends in a local minimum. So if the result costs more than this, a few more walks get a turn. */
+    private static final int SHORT_ENOUGH = 160;
+
+    private static final int EXTRA_WALKS = 60;
+    private static final int EXTRA_FAILURES = 2;
+
+    /** A short walk to an element of WalkSituations. Most walks continue from the least visited one. */
+    private record Situation(Walk walk, int length, int visits) {}
+
+    private final WalkModel model;
+    private final List<Formula> formulas;
+    private final List<String> suspects;
+    private final Map<WalkModel.Start, Map<TlaValue, Situation>> situations = new HashMap<>();
+    private final Set<String> actionsTaken = new TreeSet<>();
+    private final Set<Place> metPremises = new HashSet<>();
+    private final Random random = new Random(0);
+    private boolean tracksPremises;
+    private int made;
+
+    /** Searches for a violation of one formula, and notes which of its premises are met. */
+    public WalkSearch(WalkModel model, Formula formula) {
+        this(model, List.of(formula), List.of());
+        tracksPremises = true;
+    }
+
+    /** @param suspects the actions that are most likely to cause a violation */
+    WalkSearch(WalkModel model, List<Formula> formulas, List<String> suspects) {
+        this.model = model;
+        this.formulas = formulas;
+        this.suspects = suspects;
+    }
+
+    /** Continues until there have been so many walks in all. Returns the first violation; null if there is none. */
+    public @Nullable Violation search(int count) {
+        Walk walk = firstFailing(count);
+        Walk.Failure failure = walk == null ? null : walk.failure();
+        return walk == null || failure == null ? null : WalkText.of(shortest(walk, failure), failure.formula());
+    }
+
+    /** The same without shrinking. */
+    @Nullable
+    Walk firstFailing(int count) {
+        while (made < count && !model.starts.isEmpty()) {
+            Walk walk = walk();
+            if (walk.failure() != null) {
+                return walk;
+            }
+        }
+        return null;
+    }
+
+    private Walk shortest(Walk first, Walk.Failure failure) {
+        Walk best = WalkShrinker.shrink(first, failure);
+        int failures = 0;
+        for (int k = 0; k < EXTRA_WALKS && failures < EXTRA_FAILURES && best.cost() > SHORT_ENOUGH; k++) {
+            Walk other = walk();
+            Walk.Failure its = other.failure();
+            if (its != null
+                    && its.formula().equals(failure.formula())
+                    && its.part().isFalse()) {
+                failures++;
+                Walk shrunk = WalkShrinker.shrink(other, its);
+                best = shrunk.cost() < best.cost() ? shrunk : best;
+            }
+        }
+        return best;
+    }
+
+    private Walk walk() {
+        // The first walks play each script once, which gives the most readable counterexamples.
+        List<TlaValue> scripts = WalkModel.elements(model.starts.get(0).state().value("WalkScripts"));
+        int number = made++;
+        boolean isFirst = number < scripts.size();
+        WalkModel.Start start = model.starts.get(isFirst ? 0 : (number - scripts.size()) % model.starts.size());
+        Map<TlaValue, Situation> seen = situations.computeIfAbsent(start, first -> new LinkedHashMap<>());
+        boolean isScripted = isFirst || random.nextInt(start.servers().size() > 3 ? 2 : 8) == 0;
+        Walk walk =
+                isScripted || seen.isEmpty() || random.nextInt(5) == 0 ? Walk.from(start, formulas) : toRarest(seen);
+        int shared = walk.steps.size();
+        if (isScripted) {
+            RandomMoves.playExactly(walk, scripts.get(isFirst ? number : random.nextInt(scripts.size())));
+        }
+        List<String> actions = model.evaluator.actions();
+        RandomMoves moves = new RandomMoves(walk, actions, suspects, random);
+        for (int left = isFirst ? 0 : walk.steps.isEmpty() ? 3 * MOVES : MOVES;
+                left > 0 && walk.failure() == null;
+                left--) {
+            int before = walk.steps.size();
+            left -= moves.playScript();
+            if (walk.steps.size() > before && walk.failure() == null) {
+                visit(walk, seen);
+            }
+        }
+        for (int k = 0; k < LAST_MOVES; k++) {
+            moves.insert(suspects);
+            moves.insert(actions);
+        }
+        walk.checkInvariants();
+        for (int k = shared; k < walk.steps.size(); k++) {
+            actionsTaken.add(walk.steps.get(k).action());
+            tracksPremises =
+                    tracksPremises && !walk.after(k).premises(formulas.get(0).name(), walk.after(k + 1), metPremises);
+        }
+        return walk;
+    }
+
+    private Walk toRarest(Map<TlaValue, Situation> seen) {
+        Map.Entry<TlaValue, Situation> entry =
+                Collections.min(seen.entrySet(), Comparator.comparingInt(one -> one.getValue().visits));
+        Situation rarest = entry.getValue();
+        entry.setValue(new Situation(rarest.walk, rarest.length, rarest.visits + 10));
+        return rarest.walk.prefix(rarest.length, formulas);
+    }
+
+    /** A longer walk sometimes replaces a shorter one, so that the search does not always continue from the same state. */
+    private void visit(Walk walk, Map<TlaValue, Situation> seen) {
+        Situation here = new Situation(walk, walk.steps.size(), 0);
+        for (TlaValue view : WalkModel.elements(walk.last().value("WalkSituations"))) {
+            Situation old = seen.getOrDefault(view, here);
+            Situation kept = here.length < Math.max(old.length, random.nextInt(80)) ? here : old;
+            seen.put(view, new Situation(kept.walk, kept.length, old.visits + 1));
+        }
+    }
+
+    /** The number of walks so far. */
+    public int made() {
+        return made;
+    }
+
+    /** The actions of Next that no walk has taken. */
+    public List<String> actionsNeverTaken() {
+        return model.evaluator.actions().stream()
+                .filter(action -> !actionsTaken.contains(action))
+                .toList();
+    }
+
+    /** The premises of the formula that no walk has met. */
+    public List<Premise> premisesNeverMet() {
+        return made == 0
+                ? List.of()
+                : model.evaluator.premisesBesides(formulas.get(0).name(), metPremises);
+    }
+}

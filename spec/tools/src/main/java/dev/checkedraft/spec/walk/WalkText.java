@@ -1,0 +1,110 @@
+package dev.checkedraft.spec.walk;
+
+import dev.checkedraft.spec.evaluation.FailingPart;
+import dev.checkedraft.spec.evaluation.Step;
+import dev.checkedraft.spec.invariant.Formula;
+import dev.checkedraft.spec.result.TlaValue;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Presents a failing walk: each step with what it changes, then the last state, and the part of the formula that fails. */
+final class WalkText {
+    /** The changes of these variables are shown even if the formula does not read them. */
+    private static final Set<String> ALWAYS =
+            Set.of("currentTerm", "role", "log", "commitIndex", "chosen", "clock", "promisedUntil", "readIndexes");
+
+    /** The sentences already describe the changes of these. */
+    private static final Set<String> NETWORK = Set.of("messages", "confirms", "responses");
+
+    private static final List<String> OF_SERVERS =
+            List.of("role", "currentTerm", "log", "saved", "commitIndex", "applied");
+    private static final Pattern ENTRY = Pattern.compile("\\[term \\|-> (\\d+), value \\|-> (\\w+|\\{[^\\]|]*})]");
+
+    private WalkText() {}
+
+    static Violation of(Walk walk, Formula formula) {
+        int count = walk.steps.size();
+        FailingPart part =
+                walk.after(formula.isOfSteps() ? count - 1 : count).detailedFailure(formula.name(), walk.last());
+        if (part == null) {
+            throw new IllegalStateException(formula.name() + " holds at the end of its counterexample");
+        }
+        List<TlaValue> servers = walk.start.servers();
+        List<String> lines = new ArrayList<>(List.of(
+                "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or timers.",
+                "The initial voters are "
+                        + new TlaValue.Set(new LinkedHashSet<>(servers.subList(0, walk.start.voters())))
+                        + ". An entry is term:value, `saved` is the last fsynced index, and `chosen` is the committed log.",
+                ""));
+        for (int k = 0; k < count; k++) {
+            addStep(walk, k, formula, lines);
+        }
+        lines.addAll(count == 0 ? List.of("The initial state:") : List.of("", "The last state:"));
+        Map<String, TlaValue> last = walk.last().variables();
+        servers.forEach(server -> lines.add("  " + server + ": " + state(server, last, formula)));
+        lines.addAll(List.of("  chosen = " + last.get("chosen"), ""));
+        lines.add(formula.name().substring(formula.name().indexOf('!') + 1)
+                + (part.isFalse() ? " is violated" : " has no value")
+                + (formula.isOfSteps() ? " in step " + count + ":" : " in this state:"));
+        part.lines().forEach(line -> lines.add("  " + line));
+        lines.replaceAll(line -> ENTRY.matcher(line).replaceAll("$1:$2"));
+        return new Violation(formula.name(), part, count, servers.size(), lines);
+    }
+
+    private static void addStep(Walk walk, int k, Formula formula, List<String> lines) {
+        Step step = walk.steps.get(k);
+        lines.add(String.format(Locale.ROOT, "%2d. %s [%s]", k + 1, StepText.sentence(step), step.action()));
+        Map<String, TlaValue> before = walk.after(k).variables();
+        List<String> changes = new ArrayList<>();
+        step.after().variables().forEach((name, value) -> {
+            if (ALWAYS.contains(name) || (formula.reads().contains(name) && !NETWORK.contains(name))) {
+                addChanges(name, before.get(name), value, changes);
+            }
+        });
+        if (!changes.isEmpty()) {
+            lines.add("        " + String.join(", ", changes));
+        }
+        if (walk.skipsFence(k)) {
+            lines.add("        (RaftServer would fsync its no-op or membership entry first)");
+        }
+    }
+
+    private static void addChanges(String name, @Nullable TlaValue before, TlaValue after, List<String> changes) {
+        if (before instanceof TlaValue.Function old && after instanceof TlaValue.Function now) {
+            now.values()
+                    .forEach((key, value) ->
+                            addChanges(name + "[" + key + "]", old.values().get(key), value, changes));
+        } else if (before instanceof TlaValue.Set old
+                && after instanceof TlaValue.Set now
+                && now.elements().containsAll(old.elements())) {
+            now.elements().stream()
+                    .filter(one -> !old.elements().contains(one))
+                    .forEach(one -> changes.add(name + " gains " + one));
+        } else if (!after.equals(before)) {
+            changes.add(name + " = " + after);
+        }
+    }
+
+    private static String state(TlaValue server, Map<String, TlaValue> variables, Formula formula) {
+        StringJoiner text = new StringJoiner(", ");
+        for (String name : Stream.concat(OF_SERVERS.stream(), formula.reads().stream())
+                .distinct()
+                .toList()) {
+            TlaValue value = variables.get(name) instanceof TlaValue.Function each
+                    ? each.values().get(server)
+                    : null;
+            if (value != null && !(value instanceof TlaValue.Function)) {
+                text.add(name + " = " + value);
+            }
+        }
+        return text.toString();
+    }
+}

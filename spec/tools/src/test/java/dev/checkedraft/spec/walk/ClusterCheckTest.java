@@ -1,0 +1,43 @@
+package dev.checkedraft.spec.walk;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import dev.checkedraft.spec.manifest.SpecFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ClusterCheckTest {
+    /** TLC shares no code with the prover, so this is also a second opinion on the theorems and lemmas. */
+    @Test
+    void walksOfTheUneditedSpecTakeEveryActionAndViolateNothing() throws IOException {
+        WalkSearch search = new ClusterCheck(SpecFiles.in(Path.of("")), List.of()).ofAll(List.of());
+        assertNull(search.search(50));
+        assertEquals(List.of(), search.actionsNeverTaken());
+    }
+
+    @Test
+    @Tag("long") // many more walks
+    void longerSearchesViolateNothing() throws IOException {
+        assertNull(new ClusterCheck(SpecFiles.in(Path.of("")), List.of()).search(List.of()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acknowledges unsaved entries", "votes despite a promise"})
+    @Tag("long") // loads and walks an edited spec
+    void anUnsafeEditViolatesATheorem(String name) throws IOException {
+        Weakening weakening = Weakening.all().stream()
+                .filter(one -> one.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+        ClusterCheck check = weakening.load();
+        Violation found = check.search(List.of(weakening.action()));
+        assertTrue(found != null && check.isOfTheorem(found.formula()), () -> String.join("\n", check.report(found)));
+    }
+}

@@ -1,0 +1,169 @@
+package dev.checkedraft.report.invariant;
+
+import dev.checkedraft.report.ExitCode;
+import dev.checkedraft.report.ProgressLine;
+import dev.checkedraft.spec.invariant.FormulaProof;
+import dev.checkedraft.spec.invariant.Formulas;
+import dev.checkedraft.spec.invariant.Literal;
+import dev.checkedraft.spec.proof.Obligation;
+import dev.checkedraft.spec.proof.Prover;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.checkerframework.checker.nullness.qual.Nullable;
+
+/** Collects the answers on a user's formulas, and tries to prove those that have none yet. */
+final class FormulaAnswers {
+    private final Formulas formulas;
+    private final boolean isEdited;
+    private final ProgressLine line;
+    private final Consumer<FormulaAnswer> listener;
+    private final Map<String, FormulaAnswer> answers = new HashMap<>();
+
+    /** For each formula, the last attempt to prove it with all formulas that are not known to be false. */
+    private final Map<String, FormulaProof> attempts = new HashMap<>();
+
+    /** Why nothing can be proved; null if the prover can be used. */
+    private @Nullable String noProof;
+
+    FormulaAnswers(Formulas formulas, boolean isEdited, ProgressLine line, Consumer<FormulaAnswer> listener) {
+        if (!formulas.literals().isEmpty()) {
+            Literal literal = formulas.literals().get(0);
+            throw new IllegalArgumentException(formulas.located(literal.place().toString()) + ": the spec has no \""
+                    + literal.string() + "\": its " + (literal.isServer() ? "servers" : "values")
+                    + " have no names, except on a trace. Quantify over " + (literal.isServer() ? "Server" : "Value")
+                    + ", or write " + (literal.isServer() ? "Nil" : "NoOp") + " without quotation marks");
+        }
+        this.formulas = formulas;
+        this.isEdited = isEdited;
+        this.line = line;
+        this.listener = listener;
+    }
+
+    /** The answers, in the order of the formulas. */
+    List<FormulaAnswer> all() {
+        List<FormulaAnswer> inOrder = new ArrayList<>();
+        for (String name : formulas.names()) {
+            FormulaAnswer answer = answers.get(name);
+            if (answer != null) {
+                inOrder.add(answer);
+            }
+        }
+        return inOrder;
+    }
+
+    void answer(String name, FormulaAnswer answer) {
+        answers.put(name, answer);
+        line.clear();
+        listener.accept(answer);
+    }
+
+    List<String> unanswered() {
+        return formulas.names().stream()
+                .filter(name -> !answers.containsKey(name))
+                .toList();
+    }
+
+    private boolean isWrong(String name) {
+        FormulaAnswer answer = answers.get(name);
+        return answer != null && answer.exit() != ExitCode.OK;
+    }
+
+    /** The first line of an answer, which names the spec. */
+    String verdict(String name, String words) {
+        return name + ": " + words + " (" + formulas.spec() + ".tla)";
+    }
+
+    Map<String, FormulaProof> attempts() {
+        return Map.copyOf(attempts);
+    }
+
+    /** @param notes what to add to the answer on a formula that is proved */
+    void proveEachAlone(Function<String, List<String>> notes) throws IOException, InterruptedException {
+        if (unanswered().isEmpty()) {
+            return;
+        }
+        line.show("proving");
+        noProof = Prover.missing();
+        if (noProof == null && isEdited) {
+            noProof = FormulaProof.gapInBase(formulas);
+        }
+        if (noProof == null) {
+            for (String name : unanswered()) {
+                attempts.put(name, prove(List.of(name), notes));
+            }
+        }
+    }
+
+    /** The search may lean on a formula that has no proof, even if it need not. So it is repeated without those. */
+    void proveTogether(Function<String, List<String>> notes) throws IOException, InterruptedException {
+        List<String> names =
+                formulas.names().stream().filter(name -> !isWrong(name)).toList();
+        Map<String, FormulaProof> first = new HashMap<>();
+        while (noProof == null && formulas.names().size() > 1 && !Collections.disjoint(names, unanswered())) {
+            FormulaProof proof = prove(names, notes);
+            names.forEach(name -> first.putIfAbsent(name, proof));
+            List<String> rest = names.stream()
+                    .filter(name -> answers.containsKey(name) || onlyAwaitsOthers(name, proof))
+                    .toList();
+            names = rest.equals(names) ? List.of() : rest;
+        }
+        attempts.putAll(first);
+    }
+
+    private static boolean onlyAwaitsOthers(String name, FormulaProof proof) {
+        return proof.unsupported(name) == null
+                && proof.failed(name) == null
+                && proof.open(name).isEmpty();
+    }
+
+    private FormulaProof prove(List<String> names, Function<String, List<String>> notes)
+            throws IOException, InterruptedException {
+        line.show("proving %s", names.size() == 1 ? names.get(0) : "the formulas together");
+        FormulaProof proof = FormulaProof.of(formulas, names);
+        for (String name : names) {
+            if (proof.isProved(name) && !answers.containsKey(name)) {
+                List<String> uses = proof.uses(name);
+                String how = (proof.isInductive(name) ? "by induction, from " : "from ")
+                        + (uses.isEmpty() ? "the definitions alone" : String.join(", ", uses));
+                List<String> details = new ArrayList<>(List.of(how));
+                details.addAll(notes.apply(name));
+                String headline = verdict(name, "proved for any number of servers, terms and entries");
+                answer(name, new FormulaAnswer(ExitCode.OK, headline, details));
+            }
+        }
+        return proof;
+    }
+
+    /** The attempt in which some action is not shown to preserve a formula; null if it is unproved for another reason. */
+    @Nullable
+    FormulaProof stuck(String name) {
+        FormulaProof proof = attempts.get(name);
+        return proof != null && proof.failed(name) == null && !proof.open(name).isEmpty() ? proof : null;
+    }
+
+    /** The answer on a formula that is neither proved nor refuted. It adds the reason, unless the proof is {@link #stuck}. */
+    FormulaAnswer undecided(String name, List<String> known) {
+        FormulaProof proof = attempts.get(name);
+        List<String> details = new ArrayList<>(known);
+        String unsupported = proof == null ? null : proof.unsupported(name);
+        if (unsupported != null) {
+            details.add(0, FormulaAdvice.forProver(unsupported));
+            return new FormulaAnswer(ExitCode.USAGE, verdict(name, unsupported), details);
+        }
+        Obligation failed = proof == null ? null : proof.failed(name);
+        if (proof == null) {
+            details.add("No proof was tried: " + noProof);
+        } else if (failed != null) {
+            details.add(FormulaAdvice.forObligation(failed));
+        } else if (proof.open(name).isEmpty()) {
+            details.add("It is proved as soon as " + String.join(" and ", proof.awaits(name)) + " is.");
+        }
+        return new FormulaAnswer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
+    }
+}
