@@ -83,19 +83,24 @@ public final class ServerPort implements AutoCloseable {
         }
     }
 
-    /** The longest line that the port gets. A fixed line buffer is no bug of its server, so a second process tries one. */
+    /** The longest line that the port gets. A fixed line buffer is no bug of its server, so this tries a long line first. */
     public int longestLine() {
         if (longestLine == 0) {
-            try (ServerPort probe = another()) {
-                boolean reads =
-                        probe.ask("packet " + "00".repeat(LONG_LINE / 2)).startsWith(Line.INVALID)
-                                && probe.ask("features").equals(probe.listedFeatures);
-                longestLine = reads ? LONG_LINE : Life.LONGEST_INPUT;
-            } catch (Failed e) {
-                longestLine = Life.LONGEST_INPUT;
+            longestLine = readsLongLine() ? LONG_LINE : Life.LONGEST_INPUT;
+            if (lacksLongLines()) {
+                close(); // The rest of that line may still be in its pipe.
             }
         }
         return longestLine;
+    }
+
+    private boolean readsLongLine() {
+        try {
+            String answer = ask("packet " + "00".repeat(LONG_LINE / 2));
+            return answer.startsWith(Line.INVALID) && ask("features").equals(listedFeatures);
+        } catch (Failed e) {
+            return false;
+        }
     }
 
     /** Whether {@link #longestLine} has found that the port cannot read long lines. */
