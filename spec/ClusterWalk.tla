@@ -92,6 +92,11 @@ LOCAL Depose(i, peers)  == Do(i, i, <<"PassTime promise">>) \o With(peers, LAMBD
                            \o Elect(i, peers) \o Commit(i, peers)
 LOCAL Replace(i, j, peers) == Do(j, i, <<"LoseDisk">>) \o Do(i, j, <<"NoteBarrier">>) \o Write(i, peers)
                               \o Do(i, j, <<"PassTime", "Admit", "SendEntries snapshot">>)
+LOCAL Without(name, moves) == SelectSeq(moves, LAMBDA move : move[1] # name)
+LOCAL Crashes(servers)     == With(servers, LAMBDA j : Do(j, j, <<"Crash">>))
+
+\* Server j tries to take over at once and commits a write, which a read on the old leader i must not miss.
+LOCAL Usurp(i, j, peers) == Elect(j, peers) \o Write(j, peers) \o LeaseRead(i)
 
 \* The moves that some walks mostly omit.
 WalkWaits == <<"Save follower", "Save leader", "PassTime", "PassTime promise">>
@@ -100,7 +105,8 @@ WalkWaits == <<"Save follower", "Save leader", "PassTime", "PassTime promise">>
 WalkScripts == <<"elect", "elect", "campaign", "crash", "wait", "lose disk", "refuse", "replicate", "send last", "write",
                  "append", "read", "follower read", "lease", "lease", "lease read", "transfer", "step down", "snapshot",
                  "change voters", "joint consensus", "leave", "rejoin", "late rejoin", "vote twice", "stale lease",
-                 "stale read", "overwrite", "reorder writes", "reorder reads">>
+                 "stale read", "overwrite", "reorder writes", "reorder reads", "crash unsaved", "lease and crash",
+                 "lease and transfer", "lease and rejoin">>
 
 \* `order` is a permutation of the servers. The first acts, with a majority that omits the last if it can.
 WalkScript(name, order) ==
@@ -147,6 +153,12 @@ WalkScript(name, order) ==
                                         \o Commit(i, peers) \o Do(i, j, <<"AnswerWrite">>)
          [] name = "reorder reads"   -> Do(i, j, <<"InvokeRead">>) \o Round(i, peers) \o Do(i, j, <<"AnswerRead">>) \o Write(i, peers)
                                         \o Do(i, j, <<"ReadByRound previous", "AnswerRead previous">>)
+         [] name = "crash unsaved"   -> Commit(i, <<other>>) \o Without("Save follower", Write(i, peers)) \o Crashes(peers)
+                                        \o Depose(other, rest)
+         [] name = "lease and crash" -> Commit(i, <<other>>) \o Lease(i, peers) \o Crashes(peers) \o Usurp(i, other, rest)
+         [] name = "lease and transfer" -> Commit(i, <<other>>) \o Lease(i, peers) \o Do(i, j, <<"Release">>) \o Usurp(i, other, rest)
+         [] name = "lease and rejoin"   -> Commit(i, <<other>>) \o Lease(i, <<other>>) \o Without("PassTime", Replace(i, other, peers))
+                                           \o Do(other, i, <<"Rejoin">>) \o Usurp(i, other, rest)
 
 \* The coverage that guides the search: an abstract state of each server, and whether any holds a lease.
 WalkSituations ==

@@ -85,11 +85,12 @@ public final class ClusterCheck {
      * @param suspects the actions for which the proof has failed
      */
     public @Nullable Violation search(List<String> suspects) {
-        Violation first = ofAll(suspects).search(WALKS);
+        WalkSearch all = ofAll(suspects);
+        Violation first = all.search(WALKS);
         if (first != null && isOfTheorem(first.formula())) {
             return first;
         }
-        Violation ofTheorem = new WalkSearch(model, theorems, suspects).search(THEOREM_WALKS);
+        Violation ofTheorem = all.followUp(theorems).search(THEOREM_WALKS);
         return ofTheorem != null ? ofTheorem : first;
     }
 
@@ -101,12 +102,10 @@ public final class ClusterCheck {
                             + " a violation, and they skip claims about the proof's history variables.");
         }
         String name = violation.formula().replace(PROOF, "");
-        List<String> lines = new ArrayList<>(
-                List.of(
-                        "counterexample: Cluster.tla violates " + name
-                                + (isOfTheorem(violation.formula())
-                                        ? ", a property of its theorems"
-                                        : ", a lemma. No violation of the theorems was found, so the lemma may be what has to change")));
+        List<String> lines = new ArrayList<>(List.of("counterexample: Cluster.tla violates " + name
+                + (isOfTheorem(violation.formula())
+                        ? ", a property of its theorems"
+                        : ", a lemma. The walks found no violation of the theorems, but they can miss one")));
         tree.lines(name).forEach(line -> lines.add("  " + line));
         lines.add("");
         violation.lines().forEach(line -> lines.add(line.isEmpty() ? "" : "  " + line));

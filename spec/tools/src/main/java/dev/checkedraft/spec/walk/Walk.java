@@ -110,9 +110,9 @@ final class Walk {
                 && witnesses.get("i") instanceof TlaValue.Atom leader
                 && witnesses.get("prev") instanceof TlaValue.Int prev
                 && witnesses.get("count") instanceof TlaValue.Int count
-                && new TlaValue.Bool(true)
-                        .equals(after(k).value(
-                                        "WalkSkipsFence", leader, new TlaValue.Int(prev.value() + count.value())));
+                && after(k).value("WalkSkipsFence", leader, new TlaValue.Int(prev.value() + count.value()))
+                        instanceof TlaValue.Bool skips
+                && skips.value();
     }
 
     /** Lower is better as a counterexample: one that RaftServer could follow, and then a short one with usual moves. */

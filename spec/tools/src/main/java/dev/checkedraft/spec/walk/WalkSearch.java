@@ -43,6 +43,12 @@ public final class WalkSearch {
     private boolean tracksPremises;
     private int made;
 
+    /** The last counterexample of this search. */
+    private @Nullable Walk found;
+
+    /** A walk after which a violation is likely. Every third walk continues it. */
+    private @Nullable Walk lead;
+
     /** Searches for a violation of one formula, and notes which of its premises are met. */
     public WalkSearch(WalkModel model, Formula formula) {
         this(model, List.of(formula), List.of());
@@ -60,7 +66,19 @@ public final class WalkSearch {
     public @Nullable Violation search(int count) {
         Walk walk = firstFailing(count);
         Walk.Failure failure = walk == null ? null : walk.failure();
-        return walk == null || failure == null ? null : WalkText.of(shortest(walk, failure), failure.formula());
+        if (walk == null || failure == null) {
+            return null;
+        }
+        Walk shortest = shortest(walk, failure);
+        found = shortest;
+        return WalkText.of(shortest, failure.formula());
+    }
+
+    /** A new search for other formulas, which often continues from this one's counterexample, if it has one. */
+    WalkSearch followUp(List<Formula> others) {
+        WalkSearch next = new WalkSearch(model, others, suspects);
+        next.lead = found;
+        return next;
     }
 
     /** The same without shrinking. */
@@ -97,11 +115,18 @@ public final class WalkSearch {
         List<TlaValue> scripts = WalkModel.elements(model.starts.get(0).state().value("WalkScripts"));
         int number = made++;
         boolean isFirst = number < scripts.size();
-        WalkModel.Start start = model.starts.get(isFirst ? 0 : (number - scripts.size()) % model.starts.size());
+        Walk continued = isFirst || number % 3 != 0 ? null : lead;
+        WalkModel.Start start = continued != null
+                ? continued.start
+                : model.starts.get(isFirst ? 0 : (number - scripts.size()) % model.starts.size());
         Map<TlaValue, Situation> seen = situations.computeIfAbsent(start, first -> new LinkedHashMap<>());
         boolean isScripted = isFirst || random.nextInt(start.servers().size() > 3 ? 2 : 8) == 0;
-        Walk walk =
-                isScripted || seen.isEmpty() || random.nextInt(5) == 0 ? Walk.from(start, formulas) : toRarest(seen);
+        Walk walk;
+        if (continued != null) {
+            walk = continued.prefix(continued.steps.size(), formulas);
+        } else {
+            walk = isScripted || seen.isEmpty() || random.nextInt(5) == 0 ? Walk.from(start, formulas) : toRarest(seen);
+        }
         int shared = walk.steps.size();
         if (isScripted) {
             RandomMoves.playExactly(walk, scripts.get(isFirst ? number : random.nextInt(scripts.size())));

@@ -29,7 +29,7 @@ class ClusterCheckTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"acknowledges unsaved entries", "votes despite a promise"})
+    @ValueSource(strings = {"acknowledges unsaved entries", "admits while promises run"})
     @Tag("long") // loads and walks an edited spec
     void anUnsafeEditViolatesATheorem(String name) throws IOException {
         Weakening weakening = Weakening.all().stream()
