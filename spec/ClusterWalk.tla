@@ -167,9 +167,6 @@ WalkSituations ==
         ELSE <<holders # {}, Leads(i), i \in holders, start[i] > 0, IsSaved(i), Len(log[i]) < Len(chosen),
                commitIndex[i] > saved[i], \E l \in leaders : l[1] > currentTerm[i]>> : i \in Server}
 
-\* What stands in for Nat in a formula's \A, which TLC cannot enumerate.
-WalkNumbers == 0..6
-
 \* TLC loads no module without a next-state relation that it can enumerate.
 WalkNext == UNCHANGED vars
 =============================================================================

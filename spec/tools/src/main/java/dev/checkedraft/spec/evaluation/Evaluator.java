@@ -25,6 +25,9 @@ public interface Evaluator {
     /** The premises in a formula that are not among these, and not within another that is not; see {@link State#premises}. */
     List<Premise> premisesBesides(String formula, Set<Place> met);
 
+    /** Whether Spec is {@code Init /\ [][Next]_v}, so that any steps of Next from Init are a behavior of it. */
+    boolean isSpecOfInitAndNext();
+
     /** The actions of Next, one for each disjunct. */
     List<String> actions();
 

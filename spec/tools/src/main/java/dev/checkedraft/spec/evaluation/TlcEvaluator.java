@@ -120,6 +120,23 @@ public final class TlcEvaluator implements Evaluator {
         }
     }
 
+    @Override
+    public boolean isSpecOfInitAndNext() {
+        return Nodes.conjuncts(body("Spec")).stream().allMatch(part -> isUseOf("Init", part) || isAlwaysNext(part));
+    }
+
+    private boolean isAlwaysNext(SemanticNode node) {
+        if (!Nodes.operator(node).equals("[]")) {
+            return false;
+        }
+        SemanticNode step = Nodes.arguments(node)[0];
+        return Nodes.operator(step).equals("$SquareAct") && isUseOf("Next", Nodes.arguments(step)[0]);
+    }
+
+    private boolean isUseOf(String operator, SemanticNode node) {
+        return definition(operator).equals(Nodes.definition(node));
+    }
+
     private TlcNext next() {
         TlcNext known = next;
         if (known == null) {

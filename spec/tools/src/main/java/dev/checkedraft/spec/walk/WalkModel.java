@@ -18,6 +18,9 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 
 /** Cluster.tla, ClusterWalk.tla and some formulas, loaded into TLC, with the clusters in which walks begin. */
 public final class WalkModel {
+    /** What stands in for Nat in a formula's {@code \A}, which TLC cannot enumerate. */
+    public static final String NUMBERS = "0..6";
+
     private static final String MODULE = "UserWalk";
     private static final String GUIDE = "ClusterWalk.tla";
 
@@ -56,7 +59,10 @@ public final class WalkModel {
             Files.copy(SpecFiles.extract().root().resolve(GUIDE), folder.resolve(GUIDE));
         }
         Path file = folder.resolve(MODULE + ".tla");
-        Files.writeString(file, "---- MODULE " + MODULE + " ----\nEXTENDS ClusterWalk, " + module + "\n====\n");
+        Files.writeString(
+                file,
+                "---- MODULE " + MODULE + " ----\nEXTENDS ClusterWalk, " + module + "\nWalkNumbers == " + NUMBERS
+                        + "\n====\n");
         Evaluator evaluator;
         try {
             evaluator = Evaluator.of(folder, MODULE, "Init", "WalkNext", constants);
@@ -64,6 +70,10 @@ public final class WalkModel {
             // Unlike TLC, this reports the file and line of a syntax error.
             SpecTree.read(folder, file);
             throw e;
+        }
+        if (!evaluator.isSpecOfInitAndNext()) {
+            throw new IllegalArgumentException(
+                    "Cluster.tla: expected Spec == Init /\\ [][Next]_vars: edit Init or Next instead of Spec");
         }
         evaluator.boundQuantifiers(formulas, "WalkNumbers");
         List<Start> starts = new ArrayList<>();

@@ -28,6 +28,19 @@ final class WalkText {
             List.of("role", "currentTerm", "log", "saved", "commitIndex", "applied");
     private static final Pattern ENTRY = Pattern.compile("\\[term \\|-> (\\d+), value \\|-> (\\w+|\\{[^\\]|]*})]");
 
+    /** The variables whose names do not explain them. */
+    private static final Map<String, String> MEANINGS = Map.of(
+            "start", "how many disks a server has lost",
+            "isOpened", "whether a server writes its log asynchronously",
+            "longest", "the length of a server's lease promises",
+            "earlier", "the time that passed on a server's clock before its last restart",
+            "promisedUntil", "when a server's promise not to vote ends, by its own clock",
+            "heardUntil", "when a leader thinks that a follower's promise ends, by the leader's clock",
+            "heardTerm", "the term in which a leader last heard from a follower",
+            "releasedTerm", "the last term in which a leader gave up its lease",
+            "held", "the AppendEntries responses that may be waiting for an fsync",
+            "commits", "the <<term, index>> of each apply");
+
     private WalkText() {}
 
     static Violation of(Walk walk, Formula formula) {
@@ -38,12 +51,16 @@ final class WalkText {
             throw new IllegalStateException(formula.name() + " holds at the end of its counterexample");
         }
         List<TlaValue> servers = walk.start.servers();
-        List<String> lines = new ArrayList<>(List.of(
-                "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or timers.",
-                "The initial voters are "
-                        + new TlaValue.Set(new LinkedHashSet<>(servers.subList(0, walk.start.voters())))
-                        + ". An entry is term:value, `saved` is the last fsynced index, and `chosen` is the committed log.",
-                ""));
+        List<String> lines = new ArrayList<>(
+                List.of(
+                        "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or timers.",
+                        "The initial voters are "
+                                + new TlaValue.Set(new LinkedHashSet<>(servers.subList(0, walk.start.voters())))
+                                + ". An entry is term:value, `saved` is the last fsynced index, and `chosen` is the committed log."));
+        formula.reads().stream()
+                .filter(MEANINGS::containsKey)
+                .forEach(name -> lines.add("`" + name + "` is " + MEANINGS.get(name) + "."));
+        lines.add("");
         for (int k = 0; k < count; k++) {
             addStep(walk, k, formula, lines);
         }

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.walk;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecFiles;
@@ -39,5 +40,14 @@ class ClusterCheckTest {
         ClusterCheck check = weakening.load();
         Violation found = check.search(List.of(weakening.action()));
         assertTrue(found != null && check.isOfTheorem(found.formula()), () -> String.join("\n", check.report(found)));
+    }
+
+    @Test
+    @Tag("long") // loads an edited spec
+    void aSpecThatRestrictsNextIsNotWalked() {
+        Weakening edit = new Weakening("no lost disks", "Cluster", "[Next]", "[Next /\\ start' = start]", "", "");
+        String message =
+                assertThrows(IllegalArgumentException.class, edit::load).getMessage();
+        assertTrue(message.contains("edit Init or Next"), message);
     }
 }

@@ -113,8 +113,9 @@ public final class ClusterSearch {
                     "Use a finite set or a single number, such as HasLease(i, 0).");
         }
         WalkSearch search = search(name);
-        List<String> lines = new ArrayList<>(List.of(
-                "No violation was found in " + Plurals.of(search.made(), "random walks") + " with up to 5 servers."));
+        List<String> lines =
+                new ArrayList<>(List.of("No violation was found in " + Plurals.of(search.made(), "random walks")
+                        + " with up to 5 servers, and " + WalkModel.NUMBERS + " for a \\A over Nat."));
         lines.addAll(premisesNeverMet(name));
         if (search.made() > 0 && !search.actionsNeverTaken().isEmpty()) {
             lines.add("No walk took " + String.join(", ", search.actionsNeverTaken()) + ".");
