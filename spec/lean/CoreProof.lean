@@ -1,5 +1,6 @@
 import CoreProof.Safety.Runs
 import CoreProof.Overflow.Calls
+import CoreProof.Proposals
 import CoreProof.Witness
 /-!
 # The Java core is safe
@@ -11,7 +12,7 @@ This proves `Trusted/Core/Claim.lean`. Read the folders in this order:
 * `Safety`: each method takes such moves, from `Log` up to whole runs.
 * `Overflow`: no method overflows. This needs nothing from `Protocol` or `Safety`.
 
-`Witness` is a run in which the core commits entries.
+`Proposals` shows what a proposal appends, and `Witness` is a run in which the core commits entries.
 -/
 open Java
 
@@ -20,4 +21,4 @@ theorem maySkipWrite : MaySkipWrite := by
   rfl
 
 theorem proof : Java.Claim :=
-  ⟨agreement, inOrderDelivery, maySkipWrite, neverStuck, noOverflow, notVacuous⟩
+  ⟨agreement, inOrderDelivery, appendsOnce, maySkipWrite, neverStuck, noOverflow, notVacuous⟩

@@ -7,9 +7,11 @@ def a : Str := [97]
 def b : Str := [98]
 def c : Str := [99]
 
-def start (id : Str) : Schedule := [(id, .restart {
+def config (id : Str) : Config := {
   id, servers := [a, b, c], voters := ⟨[[a, b, c]]⟩, seed := 0, maxEntries := 16
-  minElectionTimeout := 10, maxElectionTimeout := 20, heartbeatInterval := 3 })]
+  minElectionTimeout := 10, maxElectionTimeout := 20, heartbeatInterval := 3 }
+
+def start (id : Str) : Schedule := [(id, .restart (config id))]
 
 def call (id : Str) (input : Call) : Schedule := [(id, .call input), (id, .flush)]
 
@@ -49,6 +51,16 @@ def schedule : Schedule := List.flatten [
   call b (.propose [121]),
   replicate b c ⟨2, [121], none⟩ (prev := 3) (prevTerm := 2) (commit := 3),
   call b .sendHeartbeats,
-  receive c (.ofAppendEntries ⟨2, b, c, 4, 2, [], 4⟩)]
+  receive c (.ofAppendEntries ⟨2, b, c, 4, 2, [], 4⟩),
+  -- The remaining kinds of call.
+  call b .tick,
+  call b (.append [122]),
+  call b (.sendEntries c 4 5 4),
+  call b (.sendSnapshot c 4),
+  call b (.addServer { config b with servers := [a, b, c, [100]] }),
+  call b .stepDown]
 
-theorem _root_.Java.notVacuous : NotVacuous := ⟨schedule, by decide +kernel⟩
+theorem _root_.Java.notVacuous : NotVacuous := by
+  refine ⟨schedule, by decide +kernel, by decide +kernel, fun call => ?_, by decide +kernel⟩
+  have all : ∀ kind < 13, kind ∈ schedule.filterMap (·.2.callKind) := by decide +kernel
+  exact all _ (by cases call <;> exact Nat.le_of_ble_eq_true rfl)

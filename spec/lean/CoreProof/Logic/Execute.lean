@@ -12,8 +12,8 @@ namespace Jdk.Execute
 open Lean Meta Elab Tactic
 
 structure Tools where
-  /-- The last part of the names of this pass's lemmas. -/
-  suffix : Name
+  /-- The last parts of the names of the lemmas to use. -/
+  suffixes : List Name
   /-- Reduces projections of updated heaps, to keep terms small. -/
   normalize : Expr → MetaM Expr
   /-- Simplifies a branch condition. -/
@@ -84,8 +84,9 @@ def step (tools : Tools) (goal : MVarId) (target : Expr) : MetaM (Option (List M
   let m ← whnfCore m
   let args := m.getAppArgs
   let some name := m.getAppFn.constName? | return none
-  if (← getEnv).contains (name ++ tools.suffix) then
-    return some (← useLemma tools goal (name ++ tools.suffix) m E Q h)
+  for suffix in tools.suffixes do
+    if (← getEnv).contains (name ++ suffix) then
+      return some (← useLemma tools goal (name ++ suffix) m E Q h)
   let rule (name : Name) (more) := mkAppN (mkConst name) (#[pass, σ, E, h, α, Q] ++ more)
   let applyRule (rule : Expr) := do
     return some [← reduceTo goal rule (← inferType rule).bindingDomain!]
@@ -121,21 +122,21 @@ partial def paths (tools : Tools) (goal : MVarId) : MetaM (List MVarId) := goal.
   | some goals => goals.flatMapM (paths tools)
   | none => return [← goal.replaceTargetDefEq (← tools.normalize target)]
 
-def run (suffix : Name) (unfold : List Name) : TacticM Unit := do
+def run (suffixes unfold : List Name) : TacticM Unit := do
   let unfolding (base : SimpTheorems) : MetaM _ := unfold.foldlM (·.addDeclToUnfold ·) base
   let plain ← Simp.mkContext {} #[← unfolding {}]
   let full ← Simp.mkContext {} #[← unfolding (← getSimpTheorems)] (← getSimpCongrTheorems)
   let simprocs ← Simp.getSimprocs
   liftMetaTactic <| paths {
-    suffix
+    suffixes
     normalize := fun e => return (← dsimp e plain).1
     simplify := fun e => return (← simp e full #[simprocs]).1 }
 
 /-- Executes a `Safe` goal. -/
-elab "execute" : tactic => run `safe []
+elab "execute" : tactic => run [`safe] []
 
 /-- Executes a `Bounded` goal. Sizes become natural numbers, so `omega` knows their sign. -/
-elab "execute_bounded" : tactic => run `bounded [``size]
+elab "execute_bounded" : tactic => run [`bounded] [``size]
 
 /-- Enters a loop that writes no field, without an invariant. -/
 macro "skip_loop" : tactic => `(tactic| first

@@ -38,9 +38,13 @@ def Call.inRange : Call → Bool
 def DurableState.inRange (disk : DurableState) : Bool :=
   0 ≤ disk.base ∧ Small disk.base ∧ Short disk.log
 
-def Cluster.staysInRange (initial : Voters) (c : Cluster) : Schedule → Bool
+/-- Every call is allowed and returns, and all arguments and resulting states are in range. -/
+def Cluster.runsInRange (initial : Voters) (c : Cluster) : Schedule → Bool
   | [] => true
   | (id, event) :: rest =>
-    (c.servers id).node.all Heap.inRange && (c.servers id).disk.inRange &&
-    (if let .call call := event then call.inRange else true) &&
-    (c.step initial id event).staysInRange initial rest
+    let next := c.step initial id event
+    (if let .call call := event then
+      call.inRange && call.allowed c.network id && ((c.servers id).node.bind call.run.run').isSome
+    else true) &&
+    (next.servers id).node.all Heap.inRange && (next.servers id).disk.inRange &&
+    next.runsInRange initial rest

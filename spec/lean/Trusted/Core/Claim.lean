@@ -33,6 +33,13 @@ def InOrderDelivery : Prop :=
     (c.servers id).node = some node → call.allowed c.network id → call.run node = .ok output node' →
     output.InOrder (c.servers id).delivered call.dataIndex
 
+/-- A proposal appends exactly one entry with its value. A rejected proposal changes nothing. -/
+def AppendsOnce : Prop :=
+  ∀ value, ∀ call ∈ [Call.propose value, Call.append value], ∀ h h',
+    (∀ output, call.run h = .ok output h' →
+      h'.Log.entries = h.Log.entries ++ [{ term := h.Raft.currentTerm, value, voters := none }]) ∧
+    (call.run h = .error .invalidInput h' → h' = h)
+
 /-- A caller may skip the write if `mustPersist` is false. -/
 def MaySkipWrite : Prop :=
   ∀ r h h' disk, Ready_mustPersist r h = .ok false h' → (Output.ready r).persist disk = disk
@@ -45,21 +52,26 @@ def NoOverflow : Prop :=
   (∀ (call : Call) h h', h.inRange → call.inRange → call.run h ≠ .error .overflow h') ∧
   ∀ config (disk : DurableState) h', disk.inRange → restart config disk {} ≠ .error .overflow h'
 
+def Event.callKind : Event → Option Nat
+  | .call input => input.ctorIdx
+  | _ => none
+
 /--
 A core that always throws would satisfy all of the above. So in some run within the bounds, three
 voters commit in two terms, remove a voter and commit a value. Two servers apply each of these
-entries, and one of them continues from a snapshot.
+entries, and one of them continues from a snapshot. The run makes every kind of call.
 -/
-def NotVacuous : Prop := ∃ schedule,
+def NotVacuous : Prop := ∃ schedule : Schedule,
   let (a, b, c) : Str × Str × Str := ([97], [98], [99])
   let initial : Voters := ⟨[[a, b, c]]⟩
   let last := Cluster.after initial schedule
   (Voters_new initial.sets).run' {} = initial ∧
-  Cluster.staysInRange initial {} schedule ∧
+  Cluster.runsInRange initial {} schedule ∧
+  (∀ call : Call, call.ctorIdx ∈ schedule.filterMap (·.2.callKind)) ∧
   last.applied.count (1, { term := 1, value := [], voters := none }) = 2 ∧
   last.applied.count (3, { term := 2, value := [], voters := some ⟨[[b, c]]⟩ }) = 2 ∧
   last.applied.count (4, { term := 2, value := [121], voters := none }) = 2 ∧
   (last.servers c).disk.base = 2 ∧ (last.servers c).delivered = 4
 
 def Claim : Prop :=
-  Agreement ∧ InOrderDelivery ∧ MaySkipWrite ∧ NeverStuck ∧ NoOverflow ∧ NotVacuous
+  Agreement ∧ InOrderDelivery ∧ AppendsOnce ∧ MaySkipWrite ∧ NeverStuck ∧ NoOverflow ∧ NotVacuous

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.lean.LeanProject;
 import dev.checkedraft.spec.proof.lean.core.CoreClaim;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Differential test of the trusted parts of the core's Lean proof: the translator, the JDK model and the cluster model. */
 @Tag("lean") // needs Lean
@@ -49,7 +49,8 @@ class AgainstJvmTest {
             "applied entry");
 
     @Test
-    void randomRunsHaveTheSameOutputsStatesAndDisks(@TempDir Path folder) throws IOException, InterruptedException {
+    void randomRunsHaveTheSameOutputsStatesAndDisks() throws IOException, InterruptedException {
+        Path folder = Cleanup.temporaryDirectory("lean");
         LeanProject project = new LeanProject(folder);
         assertNull(project.missing());
         project.print(new CoreClaim(), SpecFiles.extract().root());

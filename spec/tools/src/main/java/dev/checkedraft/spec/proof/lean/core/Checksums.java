@@ -3,6 +3,7 @@ package dev.checkedraft.spec.proof.lean.core;
 import static dev.checkedraft.spec.proof.lean.core.Symbols.present;
 
 import com.sun.source.tree.CompilationUnitTree;
+import com.sun.source.tree.ImportTree;
 import com.sun.source.tree.MemberReferenceTree;
 import com.sun.source.tree.MethodInvocationTree;
 import com.sun.source.tree.MethodTree;
@@ -28,6 +29,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.lang.model.element.Element;
+import javax.lang.model.element.ElementKind;
 import javax.lang.model.element.ExecutableElement;
 import javax.lang.model.element.Modifier;
 
@@ -36,8 +38,9 @@ import javax.lang.model.element.Modifier;
  *
  * <p>The JVM runs some of it during a translated call: static initializers and {@code toString}. Callers may run the
  * rest, such as a new public method that the model of the cluster never calls. A file's checksum covers its tokens
- * outside imports and translated methods. It also covers the signatures of translated methods that are public or that
- * untranslated code calls, and whether they write.
+ * outside translated methods and type imports, which change with the Javadoc. It also covers record constructors, whose
+ * defensive copies mean nothing in Lean. Of translated methods that are public or that untranslated code calls, it
+ * covers the signature, and whether they write.
  */
 final class Checksums {
     /** In the packaged {@code lean} folder. */
@@ -84,15 +87,19 @@ final class Checksums {
         List<String> lines = new ArrayList<>();
         for (CompilationUnitTree file : sources.files()) {
             List<Tree> omitted = new ArrayList<>(file.getImports());
+            omitted.removeIf(tree -> ((ImportTree) tree).isStatic());
             Set<String> exposed = new TreeSet<>();
             translated.forEach((method, definition) -> {
                 Tree tree = present(sources.declaration(method));
                 if (sources.file(tree).equals(file)) {
-                    omitted.add(tree);
+                    if (method.getKind() != ElementKind.CONSTRUCTOR || !Symbols.isRecord(Symbols.owner(method))) {
+                        omitted.add(tree);
+                    }
                     boolean isPublic = method.getModifiers().contains(Modifier.PUBLIC);
                     if (isPublic || calledFromOutside.contains(method)) {
                         exposed.add((isPublic ? "public " : "")
                                 + Symbols.signature((ExecutableElement) method)
+                                + Symbols.erasure(((ExecutableElement) method).getReturnType())
                                 + (definition.writes() ? " writes" : " reads"));
                     }
                 }

@@ -69,6 +69,7 @@ public final class CoreClaim implements LeanClaim {
                                 + " translated methods of the built-in Java core",
                         "  no two entries that are applied at one index differ",
                         "  between restarts, a node delivers entries in order, once each, and skips only what a snapshot covers",
+                        "  a proposal appends its value once, or is rejected and changes nothing",
                         "  no call overflows",
                         "  assumes: callers follow the contract of Ready, and each call begins within Trusted/Core/Bounds.lean",
                         "  not covered: snapshot data, reads, liveness, Guard, Journal and RaftServer"));

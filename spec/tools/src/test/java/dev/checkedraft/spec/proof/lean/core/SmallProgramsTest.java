@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.code.Javac;
 import dev.checkedraft.spec.proof.lean.LeanProject;
@@ -138,7 +139,7 @@ class SmallProgramsTest {
                 guards.append("#guard (Cases_new >>= Cases_case%s).run' {} == some (%s)\n".formatted(k, result));
             }
         }
-        LeanProject project = new LeanProject(folder.resolve("lean"));
+        LeanProject project = new LeanProject(Cleanup.temporaryDirectory("lean"));
         assertNull(project.missing());
         project.print(new CoreClaim(), SpecFiles.extract().root());
         project.write(CoreClaim.PRINTED, translation.text() + guards);

@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.Cleanup;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.lean.LeanProject;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,8 +20,8 @@ class UnsafeCoresTest {
     private static LeanProject project;
 
     @BeforeAll
-    static void createProject(@TempDir Path folder) throws IOException, InterruptedException {
-        project = new LeanProject(folder);
+    static void createProject() throws IOException, InterruptedException {
+        project = new LeanProject(Cleanup.temporaryDirectory("lean"));
         assertNull(project.missing());
         project.print(new CoreClaim(), SpecFiles.extract().root());
         project.write("Refute.lean", UnsafeCore.resource("Refute.lean"));
