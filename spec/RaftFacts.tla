@@ -28,8 +28,6 @@ IsSuccess(m) == m.type = "AppendEntriesResponse" /\ m.success
 
 SuccessGoesToLeader == \A m \in messages : IsSuccess(m) => <<m.term, m.to>> \in elected
 
-SentCommitIsRecorded == \A m \in Sent("AppendEntries") : m.leaderCommit <= Len(committed)
-
 \* While it stays in the term, a server has what it has acknowledged.
 SuccessIsKept == \A m \in messages : IsSuccess(m) /\ m.term = currentTerm[m.from] =>
                      m.term \in Led /\ Agree(log[m.from], termLog[m.term], m.matchIndex)

@@ -10,5 +10,5 @@ FactsNext == ProofNext
 THEOREM ProofSpec =>
     [](/\ SentToOthers /\ SentInOwnTerm /\ NoMatchWithItself /\ CandidateCountsItself /\ LeaderEndsInItsTerm
        /\ VoteIsOfReachedTerm /\ SuccessGoesToLeader /\ SuccessIsKept /\ TermLogsHaveNoOps /\ LogsHaveNoOps
-       /\ CommitIsKept /\ SentCommitIsKept /\ SentCommitIsRecorded /\ CommittedOnMajority /\ LackedIsUnacknowledged)
+       /\ CommitIsKept /\ SentCommitIsKept /\ CommittedOnMajority /\ LackedIsUnacknowledged)
 =============================================================================

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -134,7 +135,7 @@ public final class TlcEvaluator implements Evaluator {
     }
 
     private boolean isUseOf(String operator, SemanticNode node) {
-        return definition(operator).equals(Nodes.definition(node));
+        return Objects.equals(definition(operator), Nodes.definition(node));
     }
 
     private TlcNext next() {

@@ -4,6 +4,7 @@ import dev.checkedraft.spec.proof.syntax.Nodes;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import tla2sany.semantic.LevelConstants;
 import tla2sany.semantic.LevelNode;
 import tla2sany.semantic.OpDefNode;
@@ -32,7 +33,7 @@ public final class StatedFormulas {
     }
 
     private static boolean isSpec(SemanticNode node, SpecTree tree) {
-        return tree.definition("Spec").equals(Nodes.definition(node));
+        return Objects.equals(tree.definition("Spec"), Nodes.definition(node));
     }
 
     private static void collect(SemanticNode conclusion, boolean isAlways, SpecTree tree, List<OpDefNode> stated) {

@@ -23,7 +23,7 @@ final class StepText {
             AppendVoters     {i} appends a membership change to {config}
             StepDown         {i} steps down
             SendEntries      {i} sends {j} {isSnapshot?a snapshot:AppendEntries} (previous index {prev}, length {count}, commit index {commit})
-            Follow           {m.to} {installs?installs:receives} {m.from}'s {installs?snapshot:AppendEntries} of term {m.term}, with {m.entries} after index {m.prevLogIndex}
+            Follow           {m.to} {installs?installs:receives} {m.from}'s {installs?snapshot:AppendEntries} of term {m.term}, with {m.entries} after index {m.prevLogIndex}, and commit index {m.leaderCommit}
             Respond          {r.from} {r.success?acknowledges:rejects} index {index} to {r.to}
             CountEntries     {m.to} receives {m.from}'s {m.success?acknowledgement:rejection} of index {m.matchIndex} in term {m.term}
             Save             {i} fsyncs its log up to index {index}
