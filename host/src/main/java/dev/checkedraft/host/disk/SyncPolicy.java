@@ -11,12 +11,12 @@ import java.util.function.IntSupplier;
  * @param checkpointFrames gives the WAL length, in frames, of each next WAL checkpoint
  */
 public record SyncPolicy(boolean syncsDatabase, SqliteStore.Fsync fsync, IntSupplier checkpointFrames) {
-    private static final int MIN_FRAMES = 1_000;
-    private static final int MAX_FRAMES = 1_900;
+    private static final int MIN_FRAMES = 1_700;
+    private static final int MAX_FRAMES = 2_000;
 
     /**
-     * A WAL checkpoint stalls a node's writes for four fsyncs. All nodes write the same entries, so with a fixed length they
-     * would stall together. With lengths that differ by node, the others usually still form a quorum.
+     * A WAL checkpoint stalls a node's writes for four fsyncs, so the WAL grows almost to its size limit first. Followers
+     * write the same transactions, and with equal lengths they would all stall at once, which delays commits too.
      */
     static IntSupplier staggered(NodeIdentity owner) {
         SplittableRandom random = new SplittableRandom(owner.node().hashCode());

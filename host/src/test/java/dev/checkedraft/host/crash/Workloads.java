@@ -36,7 +36,7 @@ final class Workloads {
 
     /** Fills and reuses a WAL of the default length. */
     static final Workload DEFAULTS = of(
-            "defaults", Workloads::beginEmpty, recording -> run(recording, SingleNode.Settings.DEFAULT, 120, 60_000));
+            "defaults", Workloads::beginEmpty, recording -> run(recording, SingleNode.Settings.DEFAULT, 130, 60_000));
 
     private Workloads() {}
 

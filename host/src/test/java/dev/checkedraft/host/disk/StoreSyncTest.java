@@ -51,7 +51,7 @@ class StoreSyncTest extends StoreFixture {
                     }
                 }
             }
-            assertTrue(own.size() >= 2 && own.size() <= 4, own::toString);
+            assertEquals(2, own.size(), own::toString);
             own.forEach(transaction -> assertTrue(checkpointedAt.add(transaction), "two nodes at " + transaction));
         }
     }
