@@ -131,9 +131,15 @@ final class LockstepCommand implements Callable<Integer> {
         }
         System.out.println("The port agrees with the Java server on " + Plurals.of(agreed, "inputs") + ".");
         printUnchecked(features);
-        if (port.lacksLongLines()) {
-            System.out.println("Not checked: commands of 64 KiB, since the port cannot read a line of 1 MiB.");
+        if (inputs != null && !Lockstep.reachesAllBoundaries(inputs)) {
+            System.out.println(
+                    "Not checked: some size boundaries, which need --inputs " + Lockstep.DEFAULT_INPUTS + ".");
         }
+        String failure = port.longLineFailure();
+        if (failure != null) {
+            print(List.of("Not checked: commands of 64 KiB. Given a packet line of 1 MiB, the port " + failure));
+        }
+        System.out.println("Buffer ownership is checked only if your driver checks it: see docs/PORT-THE-SERVER.md.");
         return ExitCode.OK;
     }
 

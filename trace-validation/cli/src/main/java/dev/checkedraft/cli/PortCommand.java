@@ -50,7 +50,7 @@ final class PortCommand implements Callable<Integer> {
         long number = 1;
         try {
             for (String input = in.readLine(); input != null; input = in.readLine(), number++) {
-                out.print(java.answer(input) + "\n");
+                out.writeBytes((java.answer(input) + "\n").getBytes(StandardCharsets.UTF_8));
                 if (!in.ready()) {
                     out.flush();
                 }

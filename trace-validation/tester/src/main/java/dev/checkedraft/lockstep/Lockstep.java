@@ -38,7 +38,7 @@ public final class Lockstep {
         Result result = compare(port, DirectedLives.of(feature, features), 0);
         long directed = result.inputs;
         BoundaryLives boundaries = new BoundaryLives(feature, feature.withEarlier(features), seed);
-        for (long round = 0; result.difference == null && round < allInputs / INPUTS_PER_ROUND; round++) {
+        for (long round = 0; result.difference == null && round < boundaryRounds(allInputs); round++) {
             List<Life> lives = boundaries.next().stream()
                     .map(life -> life.withLinesUpTo(port.longestLine()))
                     .toList();
@@ -47,7 +47,22 @@ public final class Lockstep {
         while (result.difference == null && (result.inputs - directed) * 100 < allInputs * Scenarios.share(feature)) {
             result = compare(port, scenarios.next(), result.inputs);
         }
+        if (result.difference == null
+                && feature == Feature.CODEC
+                && boundaryRounds(allInputs) > 0
+                && port.longestLine() == ServerPort.LONG_LINE) {
+            result = compare(port, List.of(ServerPort.LONG_LINES), result.inputs);
+        }
         return result;
+    }
+
+    /** Whether a run of this size has a round for each boundary. */
+    public static boolean reachesAllBoundaries(long allInputs) {
+        return boundaryRounds(allInputs) >= BoundaryLives.ROUNDS;
+    }
+
+    private static long boundaryRounds(long allInputs) {
+        return allInputs / INPUTS_PER_ROUND;
     }
 
     private static Result compare(ServerPort port, List<Life> lives, long inputsBefore) {

@@ -4,6 +4,7 @@ import dev.checkedraft.lockstep.protocol.BadLineException;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.scenario.LongLines;
 import dev.checkedraft.port.Failure;
 import dev.checkedraft.port.JsonFields;
 import dev.checkedraft.port.Pipe;
@@ -23,6 +24,8 @@ public final class ServerPort implements AutoCloseable {
 
     /** The length of the longest lines, for a port that can read them. */
     public static final int LONG_LINE = 1_000_000;
+
+    static final Life LONG_LINES = LongLines.of(LONG_LINE);
 
     /** Thrown if the process hangs, ends or writes what is no answer. The message completes "the port ...". */
     public static final class Failed extends RuntimeException {
@@ -59,6 +62,8 @@ public final class ServerPort implements AutoCloseable {
     /** 0 until it is known. */
     private int longestLine = 0;
 
+    private @Nullable String longLineFailure = null;
+
     /** @param deadline how long it may take for an answer */
     public ServerPort(Pipe.Launcher launcher, Duration deadline) {
         this.launcher = launcher;
@@ -86,26 +91,36 @@ public final class ServerPort implements AutoCloseable {
     /** The longest line that the port gets. A fixed line buffer is no bug of its server, so this tries a long line first. */
     public int longestLine() {
         if (longestLine == 0) {
-            longestLine = readsLongLine() ? LONG_LINE : Life.LONGEST_INPUT;
-            if (lacksLongLines()) {
+            longLineFailure = tryLongLines();
+            longestLine = longLineFailure == null ? LONG_LINE : Life.LONGEST_INPUT;
+            if (longLineFailure != null) {
                 close(); // The rest of that line may still be in its pipe.
             }
         }
         return longestLine;
     }
 
-    private boolean readsLongLine() {
+    /** Looks only for what a fixed buffer can cause. {@link Lockstep} reports any other wrong answer as a difference. */
+    private @Nullable String tryLongLines() {
         try {
-            String answer = ask("packet " + "00".repeat(LONG_LINE / 2));
-            return answer.startsWith(Line.INVALID) && ask("features").equals(listedFeatures);
+            for (int k = 0; k < LONG_LINES.size(); k++) {
+                String answer = Line.withoutComment(ask(LONG_LINES.inputs().get(k)));
+                String expected = LONG_LINES.answers().get(k);
+                if (!ask("features").equals(listedFeatures)) {
+                    return "answered more than once";
+                } else if (expected.startsWith(Line.OK) && answer.length() < expected.length()) {
+                    return "answered only \"" + JsonFields.shorten(answer) + "\"";
+                }
+            }
+            return null;
         } catch (Failed e) {
-            return false;
+            return String.valueOf(e.getMessage());
         }
     }
 
-    /** Whether {@link #longestLine} has found that the port cannot read long lines. */
-    public boolean lacksLongLines() {
-        return longestLine == Life.LONGEST_INPUT;
+    /** Why {@link #longestLine} is short, in words that complete "the port ..."; null if it is not. */
+    public @Nullable String longLineFailure() {
+        return longLineFailure;
     }
 
     String ask(String input) {

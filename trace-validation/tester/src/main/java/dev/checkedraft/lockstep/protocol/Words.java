@@ -1,8 +1,8 @@
 package dev.checkedraft.lockstep.protocol;
 
 import dev.checkedraft.text.TextInput;
-import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.StringJoiner;
@@ -97,20 +97,22 @@ public final class Words {
     }
 
     private static byte[] unescaped(String word) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        byte[] bytes = new byte[word.length()];
+        int length = 0;
         int next = word.equals(EMPTY) ? 1 : 0;
         while (next < word.length()) {
-            if (isPlain(word.charAt(next))) {
-                bytes.write(word.charAt(next));
+            char character = word.charAt(next);
+            if (isPlain(character)) {
+                bytes[length++] = (byte) character;
                 next++;
-            } else if (word.charAt(next) == '%' && next + 3 <= word.length()) {
-                bytes.writeBytes(bytes(word.substring(next + 1, next + 3)));
+            } else if (character == '%' && next + 3 <= word.length()) {
+                bytes[length++] = bytes(word.substring(next + 1, next + 3))[0];
                 next += 3;
             } else {
                 throw new BadLineException("a name whose special bytes are escaped", word);
             }
         }
-        return bytes.toByteArray();
+        return Arrays.copyOf(bytes, length);
     }
 
     public static String list(Collection<String> words) {

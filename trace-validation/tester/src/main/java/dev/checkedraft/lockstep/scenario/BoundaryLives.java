@@ -13,11 +13,16 @@ import java.util.stream.Stream;
  * names. Random clusters have such values too, but seldom in the rare states that those lives reach.
  */
 public final class BoundaryLives {
-    /** Rounds take these in turn. */
-    private static final List<Integer> BOUNDARY_BITS = List.of(31, 32, 53, 32);
+    /** Where a round puts terms, indexes and counters. */
+    private enum Boundary {
+        INT32,
+        UINT32,
+        DOUBLE,
+        /** Numbers jump by about 2^32, which overflows a narrow difference. */
+        GAP
+    }
 
-    /** In the last of these rounds, numbers jump by about 2^32, which overflows a narrow difference. */
-    public static final int ROUNDS = BOUNDARY_BITS.size();
+    public static final int ROUNDS = Boundary.values().length;
 
     private static final long MAX_LEASE_NANOS = 3_600_000_000_000L;
     private static final int MAX_INPUTS = 400;
@@ -31,6 +36,7 @@ public final class BoundaryLives {
     private final Set<Feature> features;
     private final Dice dice;
     private final List<LifeProfile> directed = new ArrayList<>();
+    private final List<Life> sweeps = new ArrayList<>();
     private int round = 0;
 
     /** The arguments are as for {@link Scenarios}. */
@@ -43,6 +49,7 @@ public final class BoundaryLives {
     /** The lives of the next round. */
     public List<Life> next() {
         if (round == 0) {
+            sweeps.addAll(Sweeps.of(focus));
             // A large index needs a snapshot, so the lives of the earlier features run again with that feature.
             for (Feature feature : focus == Feature.SNAPSHOTS ? features : Set.of(focus)) {
                 DirectedLives.of(feature, features).stream()
@@ -55,6 +62,14 @@ public final class BoundaryLives {
         for (LifeProfile profile : directed) {
             if (!isGapRound() || dice.oneIn(2)) { // A gap cuts many lives short.
                 lives.add(rewritten(profile));
+            }
+        }
+        for (Life life : sweeps) {
+            if (round == 0) {
+                lives.add(NeededFeatures.prefixWithin(life, features));
+            }
+            if (life.size() <= MAX_INPUTS && dice.oneIn(12)) {
+                lives.add(rewritten(new LifeProfile(life)));
             }
         }
         for (Life life : generated()) {
@@ -86,7 +101,11 @@ public final class BoundaryLives {
     }
 
     private boolean isGapRound() {
-        return round % ROUNDS == ROUNDS - 1;
+        return boundary() == Boundary.GAP;
+    }
+
+    private Boundary boundary() {
+        return Boundary.values()[round % ROUNDS];
     }
 
     private List<Life> scripts(int count) {
@@ -150,6 +169,15 @@ public final class BoundaryLives {
             long duration = dice.oneOf(1L, 3L << 30, 5L << 30, MAX_LEASE_NANOS);
             mapping.timeScale = Math.max(1, duration / profile.leaseDuration);
             mapping.uptime = dice.oneOf(0L, 0L, (1L << dice.oneOf(31, 32, 53, 57)) - 1);
+            // The clock itself crosses a boundary within the first lease.
+            mapping.clockOffset = dice.oneOf(1L << 32, 1L << 53, Long.MIN_VALUE, 0L) - duration / 2 - 1;
+        }
+        mapping.firstSeed = dice.oneOf(0L, dice.any());
+        if (!dice.oneIn(4)) {
+            mapping.defaults.putAll(WideSettings.draw(dice, features));
+        }
+        if (profile.hasDefaultTiming && dice.oneIn(16)) {
+            mapping.defaults.putAll(WideSettings.timing(dice));
         }
         if (dice.oneIn(isShort ? 4 : 12)) {
             boolean isLong = isShort && dice.oneIn(focus == Feature.REPLICATION ? 3 : 24);
@@ -160,16 +188,16 @@ public final class BoundaryLives {
 
     /** Puts this round's boundary among the numbers up to a maximum, mostly among the last ones. */
     private ValueMapping.Shift shift(long max) {
-        long boundary = 1L << BOUNDARY_BITS.get(round % ROUNDS);
         long first = max - dice.mostlyLow((int) max);
-        if (boundary == 1L << 53 && !dice.oneIn(4)) {
+        return switch (boundary()) {
+            case INT32 -> new ValueMapping.Shift(0, (1L << 31) - first);
+            case UINT32 -> new ValueMapping.Shift(0, (1L << 32) - first);
             // Right at 2^53, a double still tells most neighbors apart.
-            return new ValueMapping.Shift(0, (boundary << 5) - first);
-        } else if (!isGapRound()) {
-            return new ValueMapping.Shift(0, boundary - first);
-        }
-        return dice.oneIn(3)
-                ? ValueMapping.Shift.NONE
-                : new ValueMapping.Shift(first, dice.oneOf(boundary / 2, boundary - 1));
+            case DOUBLE -> new ValueMapping.Shift(0, (1L << dice.oneOf(53, 58, 58, 58)) - first);
+            case GAP ->
+                dice.oneIn(3)
+                        ? ValueMapping.Shift.NONE
+                        : new ValueMapping.Shift(first, dice.oneOf(1L << 31, (1L << 32) - 1));
+        };
     }
 }

@@ -1,9 +1,8 @@
 package dev.checkedraft.lockstep.scenario;
 
 import dev.checkedraft.lockstep.protocol.Feature;
-import dev.checkedraft.lockstep.protocol.JavaServer;
-import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.lockstep.scenario.ScriptedPeers.Response;
 import dev.checkedraft.server.Status;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +32,7 @@ final class LeaderScript {
         this.features = features;
         boolean changes = features.contains(Feature.VOTERS);
         // Large clusters overflow bit sets and fixed arrays, and leave the range in which most sorts are stable.
-        int size = dice.oneIn(changes ? 100 : features.contains(Feature.REPLICATION) ? 16 : 4)
+        int size = dice.oneIn(scriptsPerLargeCluster(features))
                 ? dice.oneOf(9, 14, 17, 34, 66)
                 : dice.oneOf(2, 3, 3, 3, 4, 5);
         IntStream.range(1, size + (changes ? 3 : 0)).forEach(k -> servers.add("p" + k));
@@ -41,6 +40,13 @@ final class LeaderScript {
         newVoters = changes ? dice.shuffled(servers).subList(0, 2 + dice.below(3)) : oldVoters;
         hasLeases = features.contains(Feature.LEASES) && !dice.oneIn(4);
         peers = new ScriptedPeers(dice, oldVoters, features.contains(Feature.REPLICATION) ? "status" : "role");
+    }
+
+    private static int scriptsPerLargeCluster(Set<Feature> features) {
+        if (features.contains(Feature.VOTERS)) {
+            return 100;
+        }
+        return features.contains(Feature.REPLICATION) ? 16 : 4;
     }
 
     static Life play(Dice dice, Set<Feature> features) {
@@ -57,18 +63,10 @@ final class LeaderScript {
     }
 
     private void open() {
-        String server = ScriptedPeers.ID + " " + Words.list(oldVoters);
-        String state =
-                Line.of(JavaServer.reference().answer("create " + server)).field("bytes");
-        String settings = " electionTimeout=4:" + MAX_TIMEOUT + " heartbeatInterval=2";
+        String settings = "electionTimeout=4:" + MAX_TIMEOUT + " heartbeatInterval=2";
         long limit = 1L << dice.oneOf(31, 32);
-        settings += features.contains(Feature.REPLICATION)
-                ? " maxBytesInFlight=" + limit + " requestTimeout=" + Integer.MAX_VALUE
-                : "";
-        settings += features.contains(Feature.SNAPSHOTS)
-                ? " maxKeptBytes=" + limit + " tailBytes=" + dice.oneOf(0L, 0L, limit)
-                : "";
-        peers.give("open " + server + " " + state + " 0" + settings + (hasLeases ? " leases=" + LEASE + ":100" : ""));
+        settings += features.contains(Feature.SNAPSHOTS) ? " tailBytes=" + dice.oneOf(0L, 0L, limit) : "";
+        peers.open(settings + (hasLeases ? " leases=" + LEASE + ":100" : ""));
     }
 
     private void lead() {
@@ -78,7 +76,7 @@ final class LeaderScript {
         List<String> running =
                 oldVoters.size() > 2 && dice.oneIn(2) ? oldVoters.subList(0, oldVoters.size() - 1) : oldVoters;
         for (int round = 0; round < 4; round++) {
-            peers.respond(running, true, false);
+            peers.respond(running, Response.ACCEPT);
         }
         if (features.contains(Feature.VOTERS)) {
             if (dice.oneIn(3)) { // The others fall silent, so the change may have to wait for them.
@@ -87,7 +85,8 @@ final class LeaderScript {
             peers.give("changeVoters " + Words.list(newVoters));
             peers.flush();
             for (int round = 0; round < 4 && !peers.hasEnteredJointConsensus(); round++) {
-                peers.respond(round < 2 ? servers.subList(oldVoters.size(), servers.size()) : servers, true, true);
+                peers.respond(
+                        round < 2 ? servers.subList(oldVoters.size(), servers.size()) : servers, Response.STAY_JOINT);
             }
         }
     }
@@ -98,18 +97,28 @@ final class LeaderScript {
     }
 
     private void episode() {
-        switch (peers.leads() ? dice.below(9) : 6 + dice.below(2)) {
-            case 0, 1 -> read();
-            case 2 -> commit();
-            case 3 -> tick(someServers(), MAX_TIMEOUT + 2);
-            case 4, 8 -> transfer();
-            case 5 -> compactUnderPendingSave();
-            case 6 -> {
-                peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), 0);
-                campaign();
-            }
-            default -> truncateUnderPendingSave();
-        }
+        List<Runnable> episodes = peers.leads()
+                ? List.of(
+                        this::read,
+                        this::read,
+                        this::commit,
+                        this::checkQuorum,
+                        this::transfer,
+                        this::compactUnderPendingSave,
+                        this::followAndCampaign,
+                        this::truncateUnderPendingSave,
+                        this::transfer)
+                : List.of(this::followAndCampaign, this::truncateUnderPendingSave);
+        dice.among(episodes).run();
+    }
+
+    private void checkQuorum() {
+        tick(someServers(), MAX_TIMEOUT + 2);
+    }
+
+    private void followAndCampaign() {
+        peers.appendInNextTerm(servers.get(1), peers.status(Status::lastIndex), 0);
+        campaign();
     }
 
     private void expireLeases() {
@@ -128,7 +137,7 @@ final class LeaderScript {
         for (int reads = 0; reads < 2; reads++) { // The second may use the lease.
             peers.give("readIndex");
             peers.flush();
-            peers.respond(someServers(), true, true);
+            peers.respond(someServers(), Response.STAY_JOINT);
         }
     }
 
@@ -141,14 +150,14 @@ final class LeaderScript {
 
     private void commit() {
         propose();
-        peers.respond(someServers(), true, false);
-        peers.respond(someServers(), true, false);
+        peers.respond(someServers(), Response.ACCEPT);
+        peers.respond(someServers(), Response.ACCEPT);
     }
 
     private void tick(List<String> responding, int ticks) {
         for (int k = 0; k < ticks; k++) {
             peers.give("tick");
-            peers.respond(responding, true, true);
+            peers.respond(responding, Response.STAY_JOINT);
         }
         peers.loseRequests();
     }
@@ -163,9 +172,9 @@ final class LeaderScript {
         expireLeases();
         peers.give("transferLeadership " + successor);
         peers.flush();
-        peers.respond(List.of(successor), true, false);
-        peers.respond(someServers(), true, true);
-        peers.respond(servers, false, true);
+        peers.respond(List.of(successor), Response.ACCEPT);
+        peers.respond(someServers(), Response.STAY_JOINT);
+        peers.respond(servers, Response.REJECT);
         propose();
     }
 
@@ -175,11 +184,11 @@ final class LeaderScript {
         peers.give("campaign");
         peers.flush();
         long term = peers.status(Status::term);
-        peers.respond(someServers(), !dice.oneIn(4), true);
+        peers.respond(someServers(), dice.oneIn(4) ? Response.REJECT : Response.STAY_JOINT);
         if (peers.status(Status::term) == term) {
-            peers.respond(servers, true, true);
+            peers.respond(servers, Response.STAY_JOINT);
         }
-        peers.respond(someServers(), dice.oneIn(2), true);
+        peers.respond(someServers(), dice.oneOf(Response.STAY_JOINT, Response.REJECT));
         tick(List.of(), dice.oneOf(0, MAX_TIMEOUT));
     }
 
@@ -202,7 +211,7 @@ final class LeaderScript {
 
     private void compactUnderPendingSave() {
         propose();
-        peers.respond(servers, true, false);
+        peers.respond(servers, Response.ACCEPT);
         peers.isDiskStalled = true;
         propose();
         if (features.contains(Feature.SNAPSHOTS)) {

@@ -79,7 +79,8 @@ public record Life(List<String> inputs, List<String> answers) {
     /** Returns the answer. */
     String add(String input, String answer) {
         inputs.add(input);
-        answers.add(Line.withoutComment(answer));
+        // The Java server comments only on exceptions.
+        answers.add(answer.startsWith(Line.OK) ? answer : Line.withoutComment(answer));
         return answer;
     }
 

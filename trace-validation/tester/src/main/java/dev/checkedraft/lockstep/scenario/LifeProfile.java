@@ -22,6 +22,7 @@ final class LifeProfile {
     long maxIndex = 1;
     long maxTerm = 1;
     long leaseDuration = 0;
+    boolean hasDefaultTiming = false;
 
     /** A server from {@code start} needs a name for each snapshot, so its log cannot simply begin later. */
     boolean isSynchronous = false;
@@ -47,6 +48,7 @@ final class LifeProfile {
         maxIndex = Math.max(maxIndex, status.lastIndex());
         if (input.beginsLife()) {
             isSynchronous = input.head().equals("start");
+            hasDefaultTiming = !input.fields().containsKey("electionTimeout");
             leaseDuration = Words.number(
                     Words.parts(input.fields().getOrDefault("leases", "0:0"), 2).get(0));
         } else if (input.head().equals("tick") && status.role() != Status.Role.LEADER) {

@@ -41,23 +41,10 @@ final class LifeRewrite {
             rewrite.change(input);
             rewritten.add(input.toString());
             if (input.beginsLife() && mapping.uptime > 0) {
-                rewritten.add("clock " + Long.toUnsignedString(rewrite.clockOrigin + mapping.uptime));
+                rewritten.add("clock " + rewrite.clockAfter(mapping.uptime));
             }
         }
         return rewritten;
-    }
-
-    /** The types of a call's arguments: names, encoded bytes, an index, a command, a time, or a value that stays. */
-    private static String signature(String call) {
-        return switch (call) {
-            case "open", "start" -> "nnbi";
-            case "create", "rejoin", "changeVoters", "setLearners", "transferLeadership" -> "nn-n";
-            case "packet", "record", "sum", "toTable", "receive", "receiveSnapshot", "reportSnapshot" -> "bn";
-            case "compact", "offerSnapshot" -> "in";
-            case "propose" -> "c";
-            case "clock" -> "t";
-            default -> "--";
-        };
     }
 
     private void change(Line input) {
@@ -65,7 +52,7 @@ final class LifeRewrite {
             changeSettings(input);
         }
         for (int k = 0; k < input.words().size(); k++) {
-            input.words().set(k, mapped(signature(input.head()).charAt(k), input.argument(k)));
+            input.words().set(k, mapped(input.head(), k, input.argument(k)));
         }
         if (input.beginsLife()) {
             cluster = BytesRewrite.cluster(
@@ -73,15 +60,39 @@ final class LifeRewrite {
         }
     }
 
-    private String mapped(char type, String word) {
-        return switch (type) {
-            case 'n' -> Words.list(Words.items(word), mapping::name);
-            case 'b' -> Words.list(Words.items(word), bytes -> BytesRewrite.of(bytes, mapping, cluster));
-            case 'i' -> Long.toUnsignedString(mapping.indexes.of(Words.number(word)));
-            case 'c' -> mapping.command(word);
-            case 't' -> Long.toUnsignedString(clockOrigin + mapping.time(Words.number(word) - clockOrigin));
+    private String mapped(String call, int position, String word) {
+        return switch (call) {
+            case "open", "start" ->
+                switch (position) {
+                    case 0, 1 -> names(word);
+                    case 2 -> encoded(word);
+                    default -> index(word);
+                };
+            case "create", "rejoin", "changeVoters", "setLearners", "transferLeadership" ->
+                position == 2 ? word : names(word);
+            case "packet", "record", "sum", "toTable", "receive", "receiveSnapshot", "reportSnapshot" ->
+                position == 0 ? encoded(word) : names(word);
+            case "compact", "offerSnapshot" -> position == 0 ? index(word) : names(word);
+            case "propose" -> mapping.command(word);
+            case "clock" -> clockAfter(mapping.time(Words.number(word) - clockOrigin));
             default -> word;
         };
+    }
+
+    private String names(String list) {
+        return Words.list(Words.items(list), mapping::name);
+    }
+
+    private String encoded(String list) {
+        return Words.list(Words.items(list), bytes -> BytesRewrite.of(bytes, mapping, cluster));
+    }
+
+    private String index(String word) {
+        return Long.toUnsignedString(mapping.indexes.of(Words.number(word)));
+    }
+
+    private String clockAfter(long nanos) {
+        return Long.toUnsignedString(clockOrigin + mapping.clockOffset + nanos);
     }
 
     private void changeSettings(Line start) {
@@ -96,8 +107,12 @@ final class LifeRewrite {
             settings.computeIfPresent(limit, (key, word) -> "" + withPadding(Words.number(word)));
         }
         if (!timedTerms.isEmpty()) {
-            settings.put("seed", "" + seedWithSameTimeouts(start));
+            settings.put("seed", Long.toUnsignedString(seedWithSameTimeouts(start)));
         }
+        if (mapping.clockOffset != 0) {
+            settings.put("clock", clockAfter(0));
+        }
+        mapping.defaults.forEach(settings::putIfAbsent);
     }
 
     /** A small limit still holds as many commands. */
@@ -115,7 +130,9 @@ final class LifeRewrite {
         String id = Words.name(mapping.name(start.argument(0)));
         long best = 0;
         long mostPreserved = 0;
-        for (int seed = 0; seed < MAX_SEEDS && mostPreserved < timedTerms.size(); seed++) {
+        for (long seed = mapping.firstSeed;
+                seed - mapping.firstSeed < MAX_SEEDS && mostPreserved < timedTerms.size();
+                seed++) {
             Config after = config(id, range, seed);
             long preserved = timedTerms.stream()
                     .takeWhile(term -> before.electionTimeout(term) == after.electionTimeout(mapping.terms.of(term)))

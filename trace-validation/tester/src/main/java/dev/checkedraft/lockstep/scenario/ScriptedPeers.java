@@ -17,6 +17,15 @@ import org.checkerframework.checker.nullness.qual.Nullable;
 final class ScriptedPeers {
     static final String ID = "a";
 
+    enum Response {
+        ACCEPT,
+        /** Accepts all but the Appends that would commit the joint configuration. */
+        STAY_JOINT,
+        REJECT
+    }
+
+    static final long COMMAND_KIND = 1;
+
     final Life life = Life.empty();
 
     /** Whether the pending Save stays pending. */
@@ -29,6 +38,7 @@ final class ScriptedPeers {
     /** The terms of the entries in the Saves so far, by index. */
     private final Map<Long, Long> entryTerms = new HashMap<>();
 
+    private final List<String> voters;
     private final String statusCall;
     private final long cluster;
     private boolean isSaving = false;
@@ -36,8 +46,16 @@ final class ScriptedPeers {
 
     ScriptedPeers(Dice dice, List<String> voters, String statusCall) {
         this.dice = dice;
+        this.voters = voters;
         this.statusCall = statusCall;
         cluster = BytesRewrite.cluster(Words.EMPTY, voters);
+    }
+
+    /** Starts the server with an empty log. */
+    void open(String settings) {
+        String identity = ID + " " + Words.list(voters);
+        String state = Line.of(server.answer("create " + identity)).field("bytes");
+        give(("open " + identity + " " + state + " 0 " + settings).strip());
     }
 
     /** A script can contradict a commit that the status does not show yet. The server then stops, and gets no more inputs. */
@@ -90,15 +108,11 @@ final class ScriptedPeers {
         requests.clear();
     }
 
-    /**
-     * Some peers respond to their open requests, in any order.
-     *
-     * @param staysJoint whether they reject Appends that would commit the joint configuration
-     */
-    void respond(List<String> peers, boolean accepts, boolean staysJoint) {
+    /** Some peers respond to their open requests, in any order. */
+    void respond(List<String> peers, Response kind) {
         for (String peer : dice.shuffled(peers)) {
             for (Field request : requests) {
-                String response = request.wordOf("to").equals(peer) ? response(request, accepts, staysJoint) : null;
+                String response = request.wordOf("to").equals(peer) ? response(request, kind) : null;
                 if (response != null) {
                     give("receive " + response);
                 }
@@ -109,27 +123,43 @@ final class ScriptedPeers {
         flush();
     }
 
-    private @Nullable String response(Field request, boolean accepts, boolean staysJoint) {
-        if (staysJoint && request.name().equals("Append")) {
+    private @Nullable String response(Field request, Response kind) {
+        if (kind != Response.ACCEPT && request.name().equals("Append")) {
             long last = request.number("prevLogIndex")
                     + request.part("entries").parts().size();
             if (last >= jointIndex) {
                 return ForgedPackets.response(request, "AppendResponse", 0, jointIndex - 1, request.number("attempt"));
             }
         }
-        return ForgedPackets.responseTo(request, accepts);
+        return ForgedPackets.responseTo(request, kind != Response.REJECT);
     }
 
     /** A leader of the next term sends commands after an index, which a Save must already have had. */
     void appendInNextTerm(String leader, long after, int count) {
-        long term = status(Status::term) + 1;
-        List<Long> fields = new ArrayList<>(List.of(after, entryTerms.getOrDefault(after, 0L), (long) count));
-        for (long k = 1; k <= count; k++) {
-            fields.addAll(List.of(term, 1L, 1L, (term + k) % 128)); // a command of one byte
-            entryTerms.put(after + k, term);
+        append(leader, status(Status::term) + 1, after, entryTerms.getOrDefault(after, 0L), count);
+    }
+
+    /** A leader sends commands of one byte, which depend only on their index and term. */
+    void append(String leader, long term, long prevLogIndex, long prevLogTerm, int count) {
+        List<Long> fields = new ArrayList<>(List.of(prevLogIndex, prevLogIndex == 0 ? 0 : prevLogTerm, (long) count));
+        for (long index = prevLogIndex + 1; index <= prevLogIndex + count; index++) {
+            fields.addAll(List.of(term, COMMAND_KIND, /* length */ 1L, (term + index) % 128));
+            entryTerms.put(index, term);
         }
-        fields.addAll(List.of(status(Status::commitIndex), 1L, 0L));
-        long[] numbers = fields.stream().mapToLong(Long::longValue).toArray();
-        give("receive " + ForgedPackets.packet(cluster, term, leader, ID, "Append", numbers));
+        fields.addAll(List.of(status(Status::commitIndex), /* attempt */ 1L, /* acknowledged */ 0L));
+        send(leader, term, "Append", fields.stream().mapToLong(Long::longValue).toArray());
+    }
+
+    void reject(String peer, long index, long attempt) {
+        send(peer, status(Status::term), "AppendResponse", /* success */ 0, index, attempt);
+    }
+
+    void askToRejoin(String peer, long barrier) {
+        send(peer, status(Status::term), "Rejoin", /* a name of one byte */ 1, 'r', barrier);
+    }
+
+    /** @param fields those of the packet's layout in {@link Formats} */
+    void send(String peer, long term, String kind, long... fields) {
+        give("receive " + ForgedPackets.packet(cluster, term, peer, ID, kind, fields));
     }
 }

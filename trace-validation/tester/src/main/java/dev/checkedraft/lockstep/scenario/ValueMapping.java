@@ -4,6 +4,7 @@ import dev.checkedraft.lockstep.protocol.Words;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** Maps the small values of one life to values at a boundary. Names and commands are words of the protocol. */
 final class ValueMapping {
@@ -13,6 +14,7 @@ final class ValueMapping {
             List.of("\uFF5E", "\uD83D\uDE00", "\uE000", "\uD800\uDC00", "\uFFFD", "\uD83D\uDE01"),
             // A JavaScript object puts integer keys first, and has some keys of its own.
             List.of("10", "9", "2", "__proto__", "constructor", "02"),
+            List.of("10", "9", "2", "100", "0", "11"),
             // Prefixes of each other, whose sets sort differently as strings and as lists.
             List.of("n", "n1", "n 1", "n,1", "n\u00001", "n^"),
             // Case folding, collation, normalization, signed bytes, and decoders that drop a byte order mark.
@@ -47,6 +49,15 @@ final class ValueMapping {
     /** The nanoseconds that pass right after the start. */
     long uptime = 0;
 
+    /** Moves all clock readings, including the first. */
+    long clockOffset = 0;
+
+    /** Where the search for an election seed begins. */
+    long firstSeed = 0;
+
+    /** Values for the settings that the life does not give. */
+    final Map<String, String> defaults = new TreeMap<>();
+
     /** The bytes to add to each command. */
     int padding = 0;
 
@@ -54,7 +65,7 @@ final class ValueMapping {
     private final Map<String, String> names = new HashMap<>();
 
     void rename(Dice dice) {
-        pool = dice.shuffled(dice.oneIn(3) ? NAME_POOLS.get(0) : dice.among(NAME_POOLS));
+        pool = dice.shuffled(dice.oneIn(4) ? NAME_POOLS.get(0) : dice.among(NAME_POOLS));
     }
 
     void lengthenNames(Dice dice) {

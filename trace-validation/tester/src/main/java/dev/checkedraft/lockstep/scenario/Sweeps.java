@@ -1,0 +1,350 @@
+package dev.checkedraft.lockstep.scenario;
+
+import static dev.checkedraft.lockstep.scenario.ScriptedPeers.Response.ACCEPT;
+import static dev.checkedraft.lockstep.scenario.ScriptedPeers.Response.REJECT;
+
+import dev.checkedraft.lockstep.protocol.Feature;
+import dev.checkedraft.lockstep.protocol.Words;
+import dev.checkedraft.server.Status;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+
+/**
+ * Scripts that run once for each value of a parameter: a byte limit, the length of a silence, or the end of a candidate's log.
+ * So a comparison sees values below, at and above its threshold, whatever the seed.
+ */
+final class Sweeps {
+    private static final List<String> VOTERS = List.of(ScriptedPeers.ID, "b", "c");
+    private static final List<String> B = List.of("b");
+    private static final List<String> C = List.of("c");
+
+    /** Insertion order, string order and numeric order all differ. */
+    private static final List<String> NUMERIC_NAMES = List.of("9", "x", "10", "2");
+
+    /** Around the size of two, three and four entries. A no-op or read counts as 16 bytes, and a command here as 17. */
+    private static final List<Integer> BYTE_LIMITS = List.of(32, 33, 34, 35, 47, 48, 50, 51, 52, 67, 68, 69);
+
+    private static final List<Long> WIDE_LIMITS = List.of((1L << 31) - 1, (1L << 32) - 1, 1L << 33, 1L << 59);
+
+    /** All durations differ, so that none can stand in for another. */
+    private static final String TIMING = "heartbeatInterval=2 electionTimeout=5:7 requestTimeout=9";
+
+    private static final int BEYOND_TIMEOUTS = 10;
+    private static final int BEYOND_A_BYTE = 260;
+
+    /** What follower c does instead of keeping up. */
+    private enum Lag {
+        SILENT,
+        REJECTS,
+        REJOINS
+    }
+
+    private final ScriptedPeers peers = new ScriptedPeers(new Dice(0), VOTERS, "status");
+
+    private Sweeps() {}
+
+    /** The lives that need this feature and earlier ones. */
+    static List<Life> of(Feature feature) {
+        List<Life> lives = new ArrayList<>();
+        switch (feature) {
+            case REPLICATION -> {
+                sweepLimit(lives, "maxBytesInFlight", Sweeps::reorderAppends);
+                for (String limit : List.of("maxBytesInFlight", "maxPacketBytes", "maxWaitingBytes")) {
+                    sweepLimit(lives, limit, Sweeps::loseAppends);
+                }
+                lives.add(play("", Sweeps::countAttempts));
+            }
+            case READS -> {
+                sweepLimit(lives, "maxWaitingBytes", Sweeps::queueRequests);
+                for (int timeout : List.of(1, 2, 1 << 16, Integer.MAX_VALUE)) {
+                    lives.add(play("requestTimeout=" + timeout, Sweeps::queueRequests));
+                }
+                lives.add(play("", Sweeps::countReadRounds));
+            }
+            case SNAPSHOTS -> {
+                sweepLimit(lives, "tailBytes", script -> script.growTail(BEYOND_TIMEOUTS));
+                sweepLimit(lives, "tailBytes=0 maxKeptBytes", script -> script.growTail(0));
+                sweepLag(lives, TIMING + " tailBytes=0", List.of(Lag.SILENT), Sweeps::sendSnapshot);
+                for (int timeout : List.of(8, 9, Integer.MAX_VALUE)) {
+                    lives.add(play("electionTimeout=5:7 tailBytes=0 requestTimeout=" + timeout, Sweeps::awaitRestore));
+                }
+                lives.add(play(TIMING + " tailBytes=0", Sweeps::useCopy));
+                lives.add(play("", Sweeps::releaseSnapshots));
+            }
+            case TRANSFER -> {
+                sweepLag(lives, TIMING, List.of(Lag.SILENT, Lag.REJECTS), Sweeps::transfer);
+                sweepCandidates(lives);
+            }
+            case VOTERS -> {
+                sweepLimit(lives, "maxBytesInFlight", Sweeps::throttle);
+                sweepLag(lives, TIMING, List.of(Lag.SILENT, Lag.REJECTS), Sweeps::changeVoters);
+                lives.add(play(TIMING, Sweeps::replaceAllVoters));
+            }
+            case REJOIN -> {
+                lives.add(play(TIMING + " tailBytes=0", Sweeps::rejoinWithoutQuorum));
+                sweepLag(lives, TIMING + " tailBytes=0", List.of(Lag.REJOINS), Sweeps::sendSnapshot);
+                sweepLag(lives, TIMING, List.of(Lag.REJOINS), Sweeps::transfer);
+            }
+            default -> {}
+        }
+        return lives;
+    }
+
+    private static Life play(String settings, Consumer<Sweeps> steps) {
+        Sweeps script = new Sweeps();
+        script.peers.open(settings);
+        steps.accept(script);
+        return script.peers.life;
+    }
+
+    private static void sweepLimit(List<Life> lives, String setting, Consumer<Sweeps> steps) {
+        List<Number> limits = new ArrayList<>(BYTE_LIMITS);
+        limits.addAll(WideSettings.INT_LIMITS.contains(setting) ? List.of(1L << 30) : WIDE_LIMITS);
+        limits.forEach(limit -> lives.add(play(TIMING + " " + setting + "=" + limit, steps)));
+    }
+
+    private static void sweepLag(List<Life> lives, String settings, List<Lag> lags, Consumer<Sweeps> then) {
+        for (Lag lag : lags) {
+            IntStream.range(2, BEYOND_TIMEOUTS)
+                    .forEach(ticks -> lives.add(play(settings, script -> {
+                        script.lead();
+                        script.commit(lag == Lag.SILENT ? 0 : 1);
+                        script.lag(lag, ticks);
+                        then.accept(script);
+                    })));
+        }
+    }
+
+    private static void sweepCandidates(List<Life> lives) {
+        for (int lastTerm : List.of(1, 2)) {
+            for (int lastIndex : List.of(1, 2, 3)) {
+                lives.add(play("", script -> script.meetSuccessor(lastIndex, lastTerm, List.of("b", "c"))));
+                lives.add(play("", script -> script.meetSuccessor(lastIndex, lastTerm, List.of("c", "b"))));
+            }
+        }
+    }
+
+    private void call(String input) {
+        peers.give(input);
+        peers.flush();
+    }
+
+    private void lead() {
+        call("campaign");
+        respond(VOTERS, 3); // PreVote, Vote and the no-op
+    }
+
+    private void respond(List<String> servers, int rounds) {
+        for (int round = 0; round < rounds; round++) {
+            peers.respond(servers, ACCEPT);
+        }
+    }
+
+    private void propose(int count) {
+        for (int k = 0; k < count; k++) {
+            peers.give("propose " + Words.hex(new byte[] {(byte) peers.life.size()}));
+        }
+        peers.flush();
+    }
+
+    private void commit(int count) {
+        propose(count);
+        respond(B, 1);
+    }
+
+    private void lag(Lag lag, int ticks) {
+        for (int k = 0; k < ticks; k++) {
+            peers.give("tick");
+            if (lag == Lag.REJECTS) {
+                peers.respond(C, REJECT);
+            } else if (lag == Lag.REJOINS) {
+                peers.askToRejoin("c", peers.status(Status::commitIndex));
+            }
+            respond(B, 1);
+        }
+    }
+
+    private void snapshot(String call, String name) {
+        peers.give(call + " " + peers.status(Status::appliedIndex) + " " + name);
+    }
+
+    /** Each group overtakes its first Append. The first group crosses index 10, where string order differs. */
+    private void reorderAppends() {
+        peers.append("b", 1, 0, 1, 7);
+        for (List<Integer> group : List.of(List.of(9, 8, 8, 10, 11, 12, 7), List.of(14, 15, 16, 17, 18, 13))) {
+            group.forEach(after -> peers.append("b", 1, after, 1, 1));
+            call("status");
+            call("tick");
+            peers.append("b", 1, 7, 1, 6);
+        }
+    }
+
+    private void loseAppends() {
+        lead();
+        commit(6);
+        peers.reject("c", 2, 1);
+        propose(3);
+        respond(VOTERS, 2);
+        for (int length : List.of(19, 18, 17)) { // One command alone meets the smaller limits.
+            peers.give("propose " + "2a".repeat(length));
+        }
+        respond(VOTERS, 2);
+    }
+
+    private void countAttempts() {
+        lead();
+        propose(1);
+        for (int k = 0; k < BEYOND_A_BYTE; k++) {
+            peers.reject("c", 2, k + 1);
+            peers.flush();
+        }
+    }
+
+    private void countReadRounds() {
+        lead();
+        for (int k = 0; k < BEYOND_A_BYTE; k++) {
+            peers.loseRequests();
+            call("readIndex");
+        }
+        respond(B, 1);
+    }
+
+    /** More than ten requests wait in several batches, until they expire or the leader is deposed. */
+    private void queueRequests() {
+        lead();
+        for (int batch = 0; batch < 3; batch++) {
+            peers.give("tick");
+            peers.give("readIndex");
+            peers.give("readIndex");
+            propose(2);
+        }
+        peers.give("readIndex");
+        peers.give("tick");
+        peers.appendInNextTerm("b", 1, 0);
+        peers.flush();
+    }
+
+    private void growTail(int silentTicks) {
+        lead();
+        lag(Lag.SILENT, silentTicks);
+        for (int count : List.of(3, 2, 1, 1, 1)) {
+            commit(count);
+            snapshot("compact", "" + peers.life.size());
+            call("tick");
+        }
+    }
+
+    private void sendSnapshot() {
+        commit(2);
+        call("compact " + peers.status(Status::appliedIndex));
+        snapshot("offerSnapshot", "9");
+        lag(Lag.REJECTS, 2);
+        snapshot("offerSnapshot", "10");
+        commit(1);
+    }
+
+    private void leaveBehind() {
+        lead();
+        lag(Lag.SILENT, BEYOND_TIMEOUTS);
+        commit(2);
+        snapshot("compact", "first");
+        lag(Lag.SILENT, 2);
+    }
+
+    /** The leader keeps its log for a follower that is silent while it restores a snapshot. */
+    private void awaitRestore() {
+        leaveBehind();
+        peers.reject("c", 3, 1);
+        for (int k = 0; k < BEYOND_TIMEOUTS; k++) {
+            commit(1);
+            snapshot("compact", "" + k);
+            peers.give("tick");
+        }
+        commit(1);
+    }
+
+    /** The follower has a copy of the snapshot, but rejects Appends until the leader sends its own. */
+    private void useCopy() {
+        leaveBehind();
+        peers.send("c", 1, "HasSnapshot", 3);
+        for (int attempt = 1; attempt < BEYOND_TIMEOUTS; attempt++) {
+            lag(Lag.SILENT, 1);
+            peers.reject("c", 3, attempt);
+            lag(Lag.SILENT, 1);
+        }
+    }
+
+    /** A server that asks to rejoin keeps the log from being trimmed, but does not count toward a quorum. */
+    private void rejoinWithoutQuorum() {
+        lead();
+        commit(1);
+        snapshot("compact", "first");
+        for (int k = 0; k < 2 * BEYOND_TIMEOUTS; k++) {
+            peers.askToRejoin("c", 0);
+            call("tick");
+            respond(k < BEYOND_TIMEOUTS ? B : List.of(), 1);
+        }
+    }
+
+    private void releaseSnapshots() {
+        lead();
+        NUMERIC_NAMES.forEach(name -> snapshot("offerSnapshot", name));
+        commit(NUMERIC_NAMES.size());
+        NUMERIC_NAMES.forEach(name -> peers.give("compact " + (peers.status(Status::snapshotIndex) + 1) + " " + name));
+        peers.flush();
+    }
+
+    private void transfer() {
+        call("transferLeadership c");
+        commit(1);
+        lag(Lag.SILENT, 1);
+        respond(VOTERS, 2);
+    }
+
+    /** The log ends at index 2 in term 2. After a TimeoutNow to b, these candidates ask for a vote. */
+    private void meetSuccessor(int lastIndex, int lastTerm, List<String> candidates) {
+        peers.appendInNextTerm("b", 0, 1);
+        IntStream.range(0, BEYOND_TIMEOUTS).forEach(tick -> peers.give("tick"));
+        lead();
+        call("transferLeadership b");
+        respond(VOTERS, 1);
+        for (String candidate : candidates) {
+            if (candidate.equals("b")) {
+                peers.send("b", 3, "Vote", lastIndex, lastTerm, /* released */ 1);
+            } else {
+                peers.send("c", 3, "Vote", 2, 2, /* released */ 0);
+            }
+            peers.send(candidate, 4, "PreVote", lastIndex, lastTerm);
+            call("status");
+        }
+    }
+
+    /** A new voter that catches up halves the windows of the others. */
+    private void throttle() {
+        lead();
+        peers.give("changeVoters a,b,c,d");
+        peers.give("tick");
+        commit(5);
+    }
+
+    private void changeVoters() {
+        call("changeVoters a,c");
+        lag(Lag.SILENT, 1);
+        respond(VOTERS, 2);
+    }
+
+    /** Followers come and go together, and the leader chooses among equally good successors. */
+    private void replaceAllVoters() {
+        lead();
+        call("setLearners " + Words.list(NUMERIC_NAMES));
+        call("setLearners x"); // It stays the oldest follower, although its name sorts last.
+        lag(Lag.SILENT, BEYOND_TIMEOUTS);
+        call("changeVoters " + Words.list(NUMERIC_NAMES));
+        for (int round = 0; round < 4; round++) {
+            respond(NUMERIC_NAMES, 1);
+            respond(VOTERS, 1);
+        }
+    }
+}
