@@ -29,8 +29,8 @@ theorem close_of_overlap (h : RaftMembership!Overlap a b) : Close a b := by
   exact h x (by simp [RaftMembership!Sides]) ⟨qx, OfMembership.quorum_mono qy (by grind)⟩
 
 def IsLastConfig (l : Log) (k : Int) : Prop :=
-  (k = 0 ∨ 1 ≤ k ∧ k ≤ Len l ∧ IsConfig (l k).value) ∧ ∀ j, 1 ≤ j → j ≤ Len l →
-    IsConfig (l j).value → j ≤ k
+  (k = 0 ∨ 1 ≤ k ∧ k ≤ Len l ∧ IsConfig (l k).value) ∧
+  ∀ j, 1 ≤ j → j ≤ Len l → IsConfig (l j).value → j ≤ k
 
 theorem core_lastConfig (l : Log) : IsLastConfig l (RaftMembership!LastConfig l) :=
   OfMembership.lastConfig_spec l
@@ -81,9 +81,10 @@ theorem Inv.guardQuorum [Assumed] (I : Inv w) {S} (h : Guard!IsQuorumFor w.toSta
 /-- `LeaderCommit` keeps the commit index, or raises it to a backed entry of this term. -/
 theorem Inv.leaderCommit (I : Inv w) {t M c} (is : RaftMembership!LeaderCommit σ i t l M = c)
     (same : σ.commitIndex i = w.commitIndex i ∧ t = w.currentTerm i ∧ l = w.log i)
-    (acked : ∀ j, 0 < M j → Acked w.tree w.acks j (w.currentTerm i) (M j)) : c = w.commitIndex i ∨
-    (w.commitIndex i < c ∧ c ≤ (w.last i).index ∧ (w.log i c).term = w.currentTerm i) ∧
-    w.Backed i c := by
+    (acked : ∀ j, 0 < M j → Acked w.tree w.acks j (w.currentTerm i) (M j)) :
+    c = w.commitIndex i ∨
+      (w.commitIndex i < c ∧ c ≤ (w.last i).index ∧ (w.log i c).term = w.currentTerm i) ∧
+      w.Backed i c := by
   obtain ⟨same, rfl, rfl⟩ := same
   unfold RaftMembership!LeaderCommit at is
   dsimp only at is
@@ -103,8 +104,8 @@ theorem Inv.leaderCommit (I : Inv w) {t M c} (is : RaftMembership!LeaderCommit �
 /-- The leader takes the commit index that its core computes. -/
 theorem Simulates.advanceCommit {f t M}
     (_ : σ'.commitIndex = EXCEPT f i (RaftMembership!LeaderCommit σ i t l M))
-    (may : w.role i = "Leader" ∧ σ.commitIndex i = w.commitIndex i ∧ t = w.currentTerm i ∧
-    l = w.log i)
+    (may : w.role i = "Leader" ∧
+      σ.commitIndex i = w.commitIndex i ∧ t = w.currentTerm i ∧ l = w.log i)
     (acked : ∀ j, M j = w.matchIndex i j ∨ Acked w.tree w.acks j (w.currentTerm i) (M j))
     (rest : Simulates σ σ' { w with
       matchIndex := EXCEPT w.matchIndex i M

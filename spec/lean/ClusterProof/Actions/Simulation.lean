@@ -28,7 +28,7 @@ theorem Reach.refl (I : Inv w) : Reach w w := ⟨I, .refl, Int.le_refl _, fun _ 
 theorem Reach.trans {w''} (a : Reach w w') (b : Reach w' w'') : Reach w w'' :=
   ⟨b.inv, a.later.trans b.later, Int.le_trans a.longer b.longer,
     fun k pos le => (a.chosen k pos le).trans (b.chosen k pos (Int.le_trans le a.longer)),
-      b.path ∘ a.path⟩
+    b.path ∘ a.path⟩
 
 theorem Move.reach (h : Move w w') (I : Inv w) : Reach w w' :=
   ⟨h.inv I, h.later, h.longer, Logs.chosenStays I.toLogInv h,
@@ -49,8 +49,9 @@ theorem Simulates.step (h : Move w w') (rest : Simulates σ σ' w') : Simulates 
 theorem Simulates.done (facts : StepFacts σ σ')
     (same : σ' = { w.toState with
       votesRefused := σ'.votesRefused, compacted := σ'.compacted, isOpened := σ'.isOpened }) :
-    Simulates σ σ' w := .step (.other σ'.votesRefused σ'.compacted σ'.isOpened)
-      ⟨fun I => ⟨facts, _, .refl I, same.symm⟩⟩
+    Simulates σ σ' w :=
+  .step (.other σ'.votesRefused σ'.compacted σ'.isOpened)
+    ⟨fun I => ⟨facts, _, .refl I, same.symm⟩⟩
 
 attribute [ext (iff := false)] State
 
@@ -58,8 +59,8 @@ attribute [ext (iff := false)] State
 theorem Simulates.commit (i k) (I : Inv w) (backed : w.Backed i k)
     (may : w.role i = "Leader" ∧ 1 ≤ k ∧ k ≤ w.saved i ∧ (w.log i k).term = w.currentTerm i)
     (rest : ∀ A C, Commits { w.toPositions with acks := A } i k C →
-    Knows w.tree C (w.currentTerm i) (w.last i) k →
-      Simulates σ σ' { w with acks := A }) : Simulates σ σ' w := by
+      Knows w.tree C (w.currentTerm i) (w.last i) k → Simulates σ σ' { w with acks := A }) :
+    Simulates σ σ' w := by
   obtain ⟨leads, pos, saved, term⟩ := may
   have has := ((I.path i).entry k pos (by have := I.bounds i; omega)).1
   rw [term] at has

@@ -19,10 +19,11 @@ theorem Inv.zeroKnown (I : Inv w) (i) : Knows w.tree w.committed (w.currentTerm 
   I.pos.knowsZero (I.pos.last i).1 (I.pos.last i).2
 
 /-- The order of a server's indexes. -/
-theorem Inv.bounds (I : Inv w) (i) : Len (w.log i) = (w.last i).index ∧ 0 ≤ w.applied i ∧
-    w.applied i ≤ w.saved i ∧
-    w.saved i ≤ (w.last i).index ∧ w.applied i ≤ Len w.chosen ∧ 0 ≤ w.commitIndex i ∧
-    w.commitIndex i ≤ (w.last i).index :=
+theorem Inv.bounds (I : Inv w) (i) :
+    Len (w.log i) = (w.last i).index ∧
+    0 ≤ w.applied i ∧ w.applied i ≤ w.saved i ∧ w.saved i ≤ (w.last i).index ∧
+    w.applied i ≤ Len w.chosen ∧
+    0 ≤ w.commitIndex i ∧ w.commitIndex i ≤ (w.last i).index :=
   ⟨(I.path i).len, (I.applied i).1, I.ordered i⟩
 
 /-- From an entry of the server's own term on, each applied entry is of that term. -/

@@ -14,8 +14,7 @@ structure LogInv (w : World) : Prop where
   /-- Each log is the path to its server's last position. -/
   path : ∀ j, Path w.tree (w.last j) (w.log j)
   ordered : ∀ j, w.applied j ≤ w.saved j ∧ w.saved j ≤ (w.last j).index ∧
-    w.applied j ≤ Len w.chosen ∧
-    0 ≤ w.commitIndex j ∧ w.commitIndex j ≤ (w.last j).index
+    w.applied j ≤ Len w.chosen ∧ 0 ≤ w.commitIndex j ∧ w.commitIndex j ≤ (w.last j).index
   /-- A candidate has applied all that it knows to be committed. -/
   settled : ∀ j, w.role j = "Candidate" → w.commitIndex j ≤ w.applied j
   /-- A rejoining server has an empty log. -/
@@ -69,26 +68,25 @@ structure ReadInv (w : World) : Prop where
     ∃ m ∈ w.responses, m.to = x ∧ m.from = y ∧ m.term = w.heardTerm x y ∧
       m.stamp + m.promise = w.heardUntil x y
   /-- A round with a stale index has deposers, none of which responds to it. -/
-  rounds : ∀ r ∈ w.rounds, r.index < r.chosen → 0 < r.number ∧ ∃ S,
-    Deposers w.toPositions r.term S ∧
-    ∀ m ∈ w.responses, m.to = r.leader → m.term = r.term → r.number ≤ m.round → ¬ S m.from
+  rounds : ∀ r ∈ w.rounds, r.index < r.chosen →
+    0 < r.number ∧ ∃ S, Deposers w.toPositions r.term S ∧
+      ∀ m ∈ w.responses, m.to = r.leader → m.term = r.term → r.number ≤ m.round → ¬ S m.from
   /-- No promise is longer than a leader asked for. -/
   asked : ∀ m ∈ w.responses, ∃ c ∈ w.confirms, c.term = m.term ∧
     m.stamp + m.promise ≤ c.stamp + c.promise
   /-- A barrier outlasts the lost disk's promises, or is dropped if they went to a later leader. -/
-  covers : ∀ x m, x ∈ w.barriers → m ∈ w.responses → w.isRejoining x.for = true →
-    x.start = w.start x.for → m.from = x.for →
-    (m.term = x.at.term → m.stamp + m.promise ≤ x.until) ∧
+  covers : ∀ x m, x ∈ w.barriers → m ∈ w.responses →
+    w.isRejoining x.for = true → x.start = w.start x.for → m.from = x.for →
+      (m.term = x.at.term → m.stamp + m.promise ≤ x.until) ∧
       (x.at.term < m.term → Dropped w.elected x.at)
   /-- A server remembers its live promise to the latest leader, even after a crash. -/
-  promiseKept : ∀ m ∈ w.responses, w.Live m → ¬ Deposed w.elected m.term →
-    w.isRejoining m.from = false →
-    m.began + m.promise ≤ w.earlier m.from + w.promisedUntil m.from ∧
+  promiseKept : ∀ m ∈ w.responses,
+    w.Live m → ¬ Deposed w.elected m.term → w.isRejoining m.from = false →
+      m.began + m.promise ≤ w.earlier m.from + w.promisedUntil m.from ∧
       (w.promisedTerm m.from = 0 ∨ w.promisedTerm m.from = m.term)
   /-- So it has cast no vote that can elect a later leader. -/
   noLaterVote : ∀ m ∈ w.responses, w.Live m → ¬ Deposed w.elected m.term →
-    ∀ r, ⟨m.from, r⟩ ∈ w.votes →
-    r.term ≤ m.term ∨ Stale w.committed r
+    ∀ r, ⟨m.from, r⟩ ∈ w.votes → r.term ≤ m.term ∨ Stale w.committed r
   /-- No deposer has a live promise to the deposed leader. -/
   noDeposer : ∀ t, 1 ≤ t → Deposed w.elected t →
     ∃ S, Deposers w.toPositions t S ∧ ∀ m ∈ w.responses, m.term = t → w.Live m → ¬ S m.from

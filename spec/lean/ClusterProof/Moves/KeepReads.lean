@@ -238,8 +238,7 @@ theorem noDeposer : clause% ReadInv.noDeposer w' := by
     all_goals exact (before deposed).elim
   rw [responses] at sent
   exact (I.noLaterVote m sent (wasLive I h sent live) before r (votes ▸ voted _ member)).elim
-    (by omega)
-    (J.electedFresh e ∘ (grows I h).stale)
+    (by omega) (J.electedFresh e ∘ (grows I h).stale)
 
 /-- All clauses together. -/
 theorem inv : ReadInv w' where

@@ -74,8 +74,7 @@ theorem Inv.follow (I : Inv w) (i p l n a c) (sent : InTerm w.tree u e) (path : 
   have := sent.le t
   have := (I.pos.last i).2
   refine .store i p l n a c ⟨active, follows, path.written, by grind⟩ ⟨path, ka, kc, by grind⟩
-    (fun x ack => ?_)
-    fun _ _ _ x inTerm old => keeps old (sent.total inTerm t)
+    (fun x ack => ?_) fun _ _ _ x inTerm old => keeps old (sent.total inTerm t)
   -- An acknowledged position that is not dropped lies on that path.
   refine Classical.or_iff_not_imp_right.2 fun kept => ?_
   have old := (I.pos.ackHeld ack active).resolve_right kept

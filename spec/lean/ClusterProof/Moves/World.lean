@@ -40,9 +40,9 @@ abbrev Stores (u : Int) (p : Pos) (l : Log) (saved applied commit : Int) : Prop 
 
 /-- A held acknowledgement is for a position that its sender keeps until its term ends. -/
 abbrev MayHold (r : Message) : Prop :=
-  w.isRejoining r.from = false ∧ r.term ≤ w.currentTerm r.from ∧ (r.success = true → ∃ e,
-    InTerm w.tree r.term e ∧ e.index = r.matchIndex ∧
-      (r.term = w.currentTerm r.from → w.tree.has (w.last r.from) e))
+  w.isRejoining r.from = false ∧ r.term ≤ w.currentTerm r.from ∧
+  (r.success = true → ∃ e, InTerm w.tree r.term e ∧ e.index = r.matchIndex ∧
+    (r.term = w.currentTerm r.from → w.tree.has (w.last r.from) e))
 
 /-- The index `o.2` is in `chosen`, and was committed by term `o.1`. -/
 abbrev InChosen (o : Int × Int) : Prop := 1 ≤ o.2 ∧ o.2 ≤ Len w.chosen ∧ Reaches w.committed o.1 o.2

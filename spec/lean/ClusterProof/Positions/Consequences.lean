@@ -32,8 +32,7 @@ theorem active (I : s.Inv) (h : s.role i = "Leader" ∨ s.role i = "Candidate") 
   grind
 
 theorem leaderHas (I : s.Inv) (h : s.role i = "Leader") (w : s.tree.written p)
-    (term : p.term = s.currentTerm i) :
-    s.tree.has (s.last i) p :=
+    (term : p.term = s.currentTerm i) : s.tree.has (s.last i) p :=
   I.tree.sameTerm (I.last i).1 w (term.trans (I.leaderTerm i h).symm) (I.leaderTip i p h w term)
 
 /-- The first leader after term `u` on the way to `q`. -/
@@ -136,22 +135,20 @@ theorem winFits (I : s.Inv) (h : s.MayWin i) : s.tree.Fits (s.last i) (s.after i
     (h.noOp · |>.elim)⟩
 
 theorem writeFits (I : s.Inv) (h : s.MayWrite i v g) : s.tree.Fits (s.last i) (s.after i) v g :=
-  ⟨(I.last i).1, ⟨rfl, (I.last i).2, I.led_pos (I.led i h.role)⟩, fun _ => I.leaderHas h.role,
-      fun is =>
-    have c := h.config is
-    ⟨I.leaderHas h.role (I.committed g c.1) c.2.1, c.2⟩⟩
+  ⟨(I.last i).1, ⟨rfl, (I.last i).2, I.led_pos (I.led i h.role)⟩,
+    fun _ => I.leaderHas h.role, fun is =>
+      have c := h.config is
+      ⟨I.leaderHas h.role (I.committed g c.1) c.2.1, c.2⟩⟩
 
 theorem leaderLatest (I : s.Inv) (h : s.role i = "Leader") (w : s.tree.written p)
-    (le : p.term ≤ s.currentTerm i) :
-    p ≼ s.last i := by
+    (le : p.term ≤ s.currentTerm i) : p ≼ s.last i := by
   have := I.leaderTerm i h
   have := I.leaderTip i p h w
   order
 
 /-- A later leader has dropped what a leader appends next. -/
 theorem nextDropped (I : s.Inv) (h : s.role i = "Leader") (e : s.elected r)
-    (lt : s.currentTerm i < r.term) :
-    Dropped s.elected (s.after i) := by
+    (lt : s.currentTerm i < r.term) : Dropped s.elected (s.after i) := by
   obtain ⟨r, e, lt, le⟩ := I.follows e (by have := I.led_pos (I.led i h); omega) lt
   exact ⟨r, e, lt, by have := I.leaderTip i _ h (I.elected e).1; order⟩
 
@@ -185,14 +182,12 @@ theorem quorumKept (I : s.Inv) (h : s.MayCommit i k) : ¬ Dropped s.elected ⟨s
 
 /-- A voter of a leader has left all earlier terms, even if it has lost its disk since. -/
 theorem left (I : s.Inv) (e : s.elected r) (voted : ⟨j, r⟩ ∈ s.votes)
-    (active : s.isRejoining j = false) :
-    r.term ≤ s.currentTerm j :=
+    (active : s.isRejoining j = false) : r.term ≤ s.currentTerm j :=
   ((I.voteTerm _ voted).resolve_left (by simp [active])).resolve_left (I.electedFresh e)
 
 /-- The votes of a lost disk are stale, or of terms up to the barrier. -/
 theorem oldVote (I : s.Inv) {b} (h : s.MayRejoin i b u p) (v) (voted : v ∈ s.votes)
-    (own : v.from = i) :
-    Stale s.committed v.for ∨ v.for.term ≤ b.at.term := by
+    (own : v.from = i) : Stale s.committed v.for ∨ v.for.term ≤ b.at.term := by
   obtain ⟨member, rfl, rejoins, start, c, -⟩ := h
   have := (I.barrierVotes b member rejoins start v voted own).resolve_left (I.kept _ c)
   exact (Int.lt_or_le b.at.term v.for.term).imp_left fun lt => ⟨_, c, lt, this⟩

@@ -45,8 +45,8 @@ structure Truthful (s : Positions) (m : Message) : Prop where
   vote : m.type = "RequestVoteResponse" → m.voteGranted = true →
     ∃ q, ⟨m.from, m.term, m.to, q⟩ ∈ s.votes
   append : m.type = "AppendEntries" →
-    1 ≤ m.term ∧ 0 ≤ m.leaderCommit ∧ Reaches s.committed m.term m.leaderCommit ∧ ∃ e l,
-      Carries s.tree m e l
+    1 ≤ m.term ∧ 0 ≤ m.leaderCommit ∧ Reaches s.committed m.term m.leaderCommit ∧
+    ∃ e l, Carries s.tree m e l
   ack : m.type = "AppendEntriesResponse" → m.success = true →
     Acked s.tree s.acks m.from m.term m.matchIndex
 

@@ -12,8 +12,8 @@ variable [Constants]
 /-- The servers with property `S` include a majority of each set of voters. -/
 def Quorum (config : Configuration) (S : ServerId → Prop) : Prop :=
   ∃ servers : Set ServerId,
-    (∀ voters ∈ config, 2 * Cardinality (servers ∩ voters) > Cardinality voters) ∧ ∀ j ∈ servers,
-      S j
+    (∀ voters ∈ config, 2 * Cardinality (servers ∩ voters) > Cardinality voters) ∧
+    ∀ j ∈ servers, S j
 
 theorem Quorum.mono {config} {S S' : ServerId → Prop} (h : Quorum config S)
     (more : ∀ j, S j → S' j) :

@@ -97,14 +97,12 @@ theorem Tree.OK.total (t : T.OK) (hp : T.has q p) (hr : T.has q r) : T.has p r �
   (Int.le_total r.index p.index).imp (t.linear hp hr) (t.linear hr hp)
 
 theorem Tree.OK.totalTerm (t : T.OK) (hp : T.written p) (hr : T.written r)
-    (same : r.term = p.term) :
-    T.has p r ∨ T.has r p :=
+    (same : r.term = p.term) : T.has p r ∨ T.has r p :=
   (Int.le_total r.index p.index).imp (t.sameTerm hp hr same) (t.sameTerm hr hp same.symm)
 
 /-- Prefixes of two logs on one path are on one path. -/
 theorem Tree.OK.across (t : T.OK) {a b} (h : T.has a b ∨ T.has b a) (hp : T.has a p)
-    (hq : T.has b q) :
-    T.has p q ∨ T.has q p :=
+    (hq : T.has b q) : T.has p q ∨ T.has q p :=
   h.elim (fun h => t.total hp (t.trans h hq)) (fun h => t.total (t.trans h hp) hq)
 
 /-- Of two positions on one path, the longer log has the other. -/
