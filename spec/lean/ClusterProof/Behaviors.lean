@@ -101,3 +101,15 @@ theorem always (spec : Cluster!Spec β) {P : State → Prop} (h : ∀ {w : World
     (τ) : P (β τ) :=
   let ⟨_, I, is⟩ := reachable spec τ
   is ▸ h I
+
+/-- No move depends on `compacted`, so it has its own induction. -/
+theorem compactsApplied (spec : Cluster!Spec β) (τ) : CompactsApplied (β τ) := by
+  induction τ with
+  | zero =>
+    have start := spec.1
+    open_action start
+    intro j
+    auto
+  | succ τ before =>
+    obtain ⟨_, I, now⟩ := reachable spec τ
+    exact fun j => (succ spec I now).1.compaction.keeps j (before j)

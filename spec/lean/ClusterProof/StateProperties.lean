@@ -10,9 +10,10 @@ variable [Constants] {w : World}
 variable (I : Inv w)
 include I
 
-theorem stateMachineSafety : ClusterProperties!StateMachineSafety w.toState := by
+theorem stateMachineSafety (compacts : CompactsApplied w.toState) :
+    ClusterProperties!StateMachineSafety w.toState := by
   unfold_spec
-  exact fun i => ⟨I.hasChosen (I.applied i) (I.ordered i).2.2.1, (I.ordered i).1⟩
+  exact fun i => ⟨⟨I.hasChosen (I.applied i) (I.ordered i).2.2.1, (I.ordered i).1⟩, compacts i⟩
 
 theorem stampsArePast : ClusterProperties!StampsArePast w.toState :=
   fun a member => ⟨Set.mem_range.2 (I.stamps a member), (I.answers a member).1.1⟩

@@ -45,7 +45,7 @@ theorem Simulates.inv (h : Inv w → Simulates σ σ' w) : Simulates σ σ' w :=
 theorem Simulates.step (h : Move w w') (rest : Simulates σ σ' w') : Simulates σ σ' w :=
   ⟨fun I => (rest.run (h.inv I)).imp_right (.imp fun _ => .imp_left (h.reach I).trans)⟩
 
-/-- The moves have reached the next state, up to variables that safety does not depend on. -/
+/-- The moves have reached the next state, up to variables that the invariant does not read. -/
 theorem Simulates.done (facts : StepFacts σ σ')
     (same : σ' = { w.toState with
       votesRefused := σ'.votesRefused, compacted := σ'.compacted, isOpened := σ'.isOpened }) :

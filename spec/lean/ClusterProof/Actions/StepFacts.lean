@@ -35,10 +35,22 @@ theorem RecordStep.unchanged (leaders : σ'.leaders = σ.leaders) (commits : σ'
     (chosen : σ'.chosen = σ.chosen) : RecordStep σ σ' := by
   constructor <;> simp [leaders, commits, chosen]
 
+/-- No server has compacted an entry that it has not applied. -/
+def CompactsApplied (σ : State) : Prop := ∀ j, σ.compacted j ≤ σ.applied j
+
+/-- The step preserves `CompactsApplied`. -/
+structure CompactStep (σ σ' : State) : Prop where
+  keeps : ∀ j, σ.compacted j ≤ σ.applied j → σ'.compacted j ≤ σ'.applied j
+
+theorem CompactStep.unchanged (compacted : σ'.compacted = σ.compacted)
+    (applied : σ'.applied = σ.applied) : CompactStep σ σ' :=
+  ⟨by simp [compacted, applied]⟩
+
 structure StepFacts (σ σ' : State) : Prop where
   sameTerms : SameTerms σ σ'
   clients : ClientStep σ σ'
   records : RecordStep σ σ'
+  compaction : CompactStep σ σ'
 
 theorem StepFacts.stutter : StepFacts σ σ :=
-  ⟨fun _ _ _ => rfl, .unchanged rfl rfl rfl, .unchanged rfl rfl rfl⟩
+  ⟨fun _ _ _ => rfl, .unchanged rfl rfl rfl, .unchanged rfl rfl rfl, .unchanged rfl rfl⟩

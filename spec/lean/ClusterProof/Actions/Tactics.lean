@@ -106,14 +106,15 @@ macro "via " rule:ident args:(colGt term:max)* : tactic =>
 /-- Takes one move. -/
 macro "move " step:term : tactic => `(tactic| via Simulates.step ($step))
 
-/-- Proves `ClientStep` or `RecordStep`. Most actions leave their variables unchanged. -/
+/-- Proves a field of `StepFacts`. Most actions leave its variables unchanged. -/
 macro "step_fact" : tactic => `(tactic| first
   | (refine .unchanged ?_ ?_ ?_ <;> with_reducible assumption)
+  | (refine .unchanged ?_ ?_ <;> with_reducible assumption)
   | (constructor <;> auto))
 
 /-- Shows, variable by variable, that the moves have led to the next state. -/
 macro "arrive" : tactic => `(tactic| (
-  refine Simulates.done ⟨fun _ => by auto, by step_fact, by step_fact⟩ ?_
+  refine Simulates.done ⟨fun _ => by auto, by step_fact, by step_fact, by step_fact⟩ ?_
   apply State.ext <;> dsimp only <;> try with_reducible assumption
   all_goals
     first | funext _ | refine Set.ext fun _ => ?_ | skip

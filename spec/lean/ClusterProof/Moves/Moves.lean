@@ -14,7 +14,7 @@ set_option genInjectivity false
 variable [Constants]
 
 inductive Move (w : World) : World → Prop
-  /-- Safety does not depend on these variables. -/
+  /-- The invariant does not read these variables. -/
   | other refused compacted opened :
     Move w { w with
       votesRefused := refused
