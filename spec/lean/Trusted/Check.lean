@@ -38,7 +38,8 @@ def check (folder : System.FilePath) (statement claim proofModule : Name) : IO (
   -- This fails if the proof declares a name of the statement a second time.
   let loaded ← importModules #[{module := statement}, {module := proofModule}] {}
   -- Otherwise the proof could define the claim.
-  unless (← importModules #[{module := statement}] {}).contains claim do
+  let stated := loaded.header.moduleData[(loaded.getModuleIdx? statement).get!]!
+  unless stated.constNames.contains claim do
     throw (.userError s!"{statement} does not define {claim}")
   let mut declared : Std.HashMap Name ConstantInfo := {}
   let mut ofLean : Array Import := #[]

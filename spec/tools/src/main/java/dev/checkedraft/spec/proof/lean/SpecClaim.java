@@ -17,66 +17,10 @@ import tla2sany.semantic.ModuleNode;
 /** The claims that are printed from TLA+. */
 public abstract class SpecClaim implements LeanClaim {
     /** The THEOREMs of Raft.tla, RaftMembership.tla and their property modules. */
-    public static final SpecClaim RAFT =
-            new SpecClaim(
-                    "Raft",
-                    "Raft.tla and RaftMembership.tla are safe",
-                    "RaftMembershipProperties",
-                    "Proof",
-                    "types.txt") {
-                @Override
-                List<String> demand(Printer printer, List<ModuleNode> modules, Types types) throws IOException {
-                    modules.forEach(printer::demand);
-                    for (String module : List.of("Raft", "RaftProperties", "RaftMembership", root)) {
-                        if (printer.theorems().stream()
-                                .noneMatch(theorem -> theorem.place().module().equals(module))) {
-                            throw new IOException(module + ".tla: expected a THEOREM that says what is to be proved");
-                        }
-                    }
-                    return List.of();
-                }
-            };
+    public static final SpecClaim RAFT = new RaftClaim();
 
     /** The THEOREMs of ClusterProperties.tla, and linearizability as {@code Trusted/Linearizable.lean} defines it. */
-    public static final SpecClaim CLUSTER =
-            new SpecClaim(
-                    "Cluster",
-                    "Cluster.tla is linearizable",
-                    "ClusterProperties",
-                    "ClusterProof",
-                    "ClusterProof/types.txt") {
-                @Override
-                List<String> demand(Printer printer, List<ModuleNode> modules, Types types) throws IOException {
-                    modules.stream()
-                            .filter(module ->
-                                    !OTHER_SPECS.contains(module.getName().toString()))
-                            .forEach(printer::demand);
-                    printer.demandLinearizable(root + "!Linearizability");
-                    // A variable that the spec lacks could change freely, so that any step would count as a change of
-                    // the state.
-                    Set<String> spare = new TreeSet<>(types.of("variable").keySet());
-                    Stream.of(modules.get(modules.size() - 1).getVariableDecls())
-                            .forEach(variable -> spare.remove(variable.getName().toString()));
-                    if (!spare.isEmpty()) {
-                        throw new IOException(
-                                "ClusterProof/types.txt: remove " + spare + ", which the spec does not declare");
-                    }
-                    return List.of(
-                            "Herlihy and Wing's definition, in lean/Trusted/Linearizable.lean",
-                            "  claims: it follows from Spec, and also from the properties in THEOREM Linearizability alone",
-                            "not part of this claim: the THEOREMs in " + String.join(", ", OTHER_SPECS));
-                }
-
-                @Override
-                public @Nullable String whyUnchecked(Path spec) throws IOException {
-                    if (Files.exists(spec.resolve("lean/ClusterProof.lean"))) {
-                        return null;
-                    } else if (!Files.exists(spec.resolve(root + ".tla"))) {
-                        return "the spec folder has no " + root + ".tla";
-                    }
-                    return OldClusterTheorem.isIn(spec) ? OldClusterTheorem.WEAKNESS : null;
-                }
-            };
+    public static final SpecClaim CLUSTER = new ClusterClaim();
 
     /** The cluster uses operators of these modules, but their THEOREMs are about other specs. */
     private static final List<String> OTHER_SPECS =
@@ -135,6 +79,69 @@ public abstract class SpecClaim implements LeanClaim {
     }
 
     Types types(Path proofs) throws IOException {
-        return new Types(Files.readAllLines(proofs.resolve(typesFile)));
+        try {
+            return new Types(Files.readAllLines(proofs.resolve(typesFile)));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(String.valueOf(e.getMessage()).replace("types.txt", typesFile), e);
+        }
+    }
+
+    private static final class RaftClaim extends SpecClaim {
+        RaftClaim() {
+            super("Raft", "Raft.tla and RaftMembership.tla are safe", "RaftMembershipProperties", "Proof", "types.txt");
+        }
+
+        @Override
+        List<String> demand(Printer printer, List<ModuleNode> modules, Types types) throws IOException {
+            modules.forEach(printer::demand);
+            for (String module : List.of("Raft", "RaftProperties", "RaftMembership", root)) {
+                if (printer.theorems().stream()
+                        .noneMatch(theorem -> theorem.place().module().equals(module))) {
+                    throw new IOException(module + ".tla: expected a THEOREM that says what is to be proved");
+                }
+            }
+            return List.of();
+        }
+    }
+
+    private static final class ClusterClaim extends SpecClaim {
+        ClusterClaim() {
+            super(
+                    "Cluster",
+                    "Cluster.tla is linearizable",
+                    "ClusterProperties",
+                    "ClusterProof",
+                    "ClusterProof/types.txt");
+        }
+
+        @Override
+        List<String> demand(Printer printer, List<ModuleNode> modules, Types types) throws IOException {
+            modules.stream()
+                    .filter(module -> !OTHER_SPECS.contains(module.getName().toString()))
+                    .forEach(printer::demand);
+            printer.demandLinearizable(root + "!Linearizability");
+            // A variable that the spec lacks could change freely, so that any step would count as a change of
+            // the state.
+            Set<String> spare = new TreeSet<>(types.of("variable").keySet());
+            Stream.of(modules.get(modules.size() - 1).getVariableDecls())
+                    .forEach(variable -> spare.remove(variable.getName().toString()));
+            if (!spare.isEmpty()) {
+                throw new IOException("ClusterProof/types.txt: remove " + spare + ", which the spec does not declare");
+            }
+            return List.of(
+                    "Herlihy and Wing's definition, in lean/Trusted/Linearizable.lean",
+                    "  claims: it follows from Spec, and also from the properties in THEOREM Linearizability alone",
+                    "not part of this claim: the THEOREMs in " + String.join(", ", OTHER_SPECS));
+        }
+
+        @Override
+        public @Nullable String whyUnchecked(Path spec) throws IOException {
+            if (Files.exists(spec.resolve("lean/ClusterProof.lean"))) {
+                return null;
+            } else if (!Files.exists(spec.resolve(root + ".tla"))) {
+                return "the spec folder has no " + root + ".tla";
+            }
+            return OldClusterTheorem.isIn(spec) ? OldClusterTheorem.WEAKNESS : null;
+        }
     }
 }
