@@ -53,7 +53,7 @@ final class WalkText {
         List<TlaValue> servers = walk.start.servers();
         List<String> lines = new ArrayList<>(
                 List.of(
-                        "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or timers.",
+                        "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or election timers.",
                         "The initial voters are "
                                 + new TlaValue.Set(new LinkedHashSet<>(servers.subList(0, walk.start.voters())))
                                 + ". An entry is term:value, `saved` is the last fsynced index, and `chosen` is the committed log."));

@@ -15,10 +15,11 @@ public final class SpecCopy {
     /** Copies the spec's files into a directory, over files of the same names. */
     public static SpecFiles of(SpecFiles spec, Path directory) throws IOException {
         List<Path> folders = new ArrayList<>(spec.folders());
-        Stream.of("lean", "lean/Proof", "lean/Trusted")
-                .map(spec.root()::resolve)
-                .filter(Files::isDirectory)
-                .forEach(folders::add);
+        if (Files.isDirectory(spec.root().resolve("lean"))) {
+            try (Stream<Path> lean = Files.walk(spec.root().resolve("lean"))) {
+                lean.filter(Files::isDirectory).forEach(folders::add);
+            }
+        }
         for (Path folder : folders) {
             Path target = directory.resolve(spec.root().relativize(folder).toString());
             Files.createDirectories(target);
