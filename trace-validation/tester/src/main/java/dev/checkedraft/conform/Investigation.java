@@ -236,7 +236,9 @@ final class Investigation {
         if (worst.failure().isAtLeast(Grade.LOSES_DATA)) {
             return worst;
         }
-        String missing = worst.failure().isAtLeast(Grade.UNSAFE) ? "lost no data" : "broke no rule and lost no data";
+        boolean isKnownBug =
+                worst.failure().isAtLeast(Grade.UNSAFE) || worst.failure().kind() == Failure.Kind.DIED;
+        String missing = isKnownBug ? "lost no data" : "broke no rule and lost no data";
         return worst.withNote("A search of " + Plurals.of(runs, "runs") + " " + missing
                 + ". It does not find all harm, so this may still be a serious bug.");
     }

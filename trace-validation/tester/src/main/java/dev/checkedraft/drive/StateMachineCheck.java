@@ -249,7 +249,8 @@ public final class StateMachineCheck {
         if (first != null && !(first.isNoOp() ? own.isNoOp() : Objects.equals(value, first.value))) {
             String other = first.value == null ? "nothing" : text(first.value);
             String loss = first.value == null || value == null ? SKIPPED_VALUE : DIFFERENT_VALUES;
-            fault = fault(index, value, "where " + NodeIds.name(first.node) + " applied " + other, loss);
+            String when = first.node == node ? " earlier" : "";
+            fault = fault(index, value, "where " + NodeIds.name(first.node) + " applied " + other + when, loss);
         } else if (index <= before) {
             fault = fault(index, value, "but had already applied index " + before, null);
         }

@@ -19,7 +19,7 @@ public final class StepRecord {
     private final @Nullable NetworkMessage message;
     private final List<Supplier<List<String>>> effects = new ArrayList<>();
     private Function<Decision.Input, List<CrashPoint>> crashPoints = input -> List.of();
-    private boolean hasEffects = false;
+    private boolean hasCrashPoints = false;
     private boolean startsElection = false;
     private boolean sends = false;
     private boolean hasInput = false;
@@ -38,8 +38,8 @@ public final class StepRecord {
 
     /** Records how to find a node's write boundaries. A crash can hit only the first input of a step that has effects. */
     public void offerCrashPoints(int node, Function<Decision.Input, List<CrashPoint>> points) {
-        if (!hasEffects && decision.node() == node) {
-            hasEffects = true;
+        if (!hasCrashPoints && decision.node() == node) {
+            hasCrashPoints = true;
             crashPoints = points;
         }
     }
