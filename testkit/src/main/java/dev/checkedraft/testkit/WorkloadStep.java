@@ -19,6 +19,7 @@ record WorkloadStep(String name, List<Long> arguments) {
             Map.entry("truncate", List.of(MAX_COUNT, MAX_BYTES)),
             Map.entry("overwrite", List.of(MAX_COUNT, MAX_BYTES)),
             Map.entry("install", List.of(MAX_COUNT, MAX_COUNT)),
+            Map.entry("replace", List.of(MAX_COUNT)),
             Map.entry("compact", List.of(MAX_COUNT)),
             Map.entry("elect", List.of()),
             Map.entry("vote", List.of()),

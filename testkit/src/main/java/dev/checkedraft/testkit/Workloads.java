@@ -19,6 +19,10 @@ final class Workloads {
     static Arbitrary<String> any() {
         Arbitrary<Integer> count = sizes(4, 7, 12);
         Arbitrary<Integer> bytes = sizes(40, 13, 20);
+        Arbitrary<String> replace = count.map(lost -> "replace " + lost);
+        // Only before all other steps can the log's very first entry be overwritten.
+        Arbitrary<String> opening = Arbitraries.frequencyOf(
+                Tuple.of(2, Arbitraries.just("")), Tuple.of(1, replace.map(text -> "; " + text)));
         Arbitrary<String> step = Arbitraries.frequencyOf(
                 Tuple.of(12, Arbitraries.of("elect", "vote", "voters")),
                 Tuple.of(18, step("restart", Arbitraries.of(0, 0, 0, 1, 2, 3, 4, 5, 6), Arbitraries.of(1, 1, 1, 2, 8))),
@@ -27,16 +31,19 @@ final class Workloads {
                 Tuple.of(8, step("trickle", sizes(4, 6, 8), bytes)),
                 Tuple.of(15, step("truncate", count, bytes)),
                 Tuple.of(9, step("overwrite", count, bytes)),
+                Tuple.of(4, replace),
                 Tuple.of(7, step("install", count, count)));
         // These are slow, so they come last, where the store loads them only once.
         Arbitrary<String> huge = Arbitraries.frequency(
                 Tuple.of(10, ""), Tuple.of(1, "; append 65537 0"), Tuple.of(1, "; append 1 16777217"));
         return Combinators.combine(
                         step("start", belowBoundary(7, 12, 40, 100), belowBoundary(3, 5, 9)),
+                        opening,
                         step.list().ofMaxSize(MAX_STEPS).withSizeDistribution(RandomDistribution.uniform()),
                         huge)
-                .as((start, steps, last) ->
-                        Stream.concat(Stream.of(start), steps.stream()).collect(Collectors.joining("; ")) + last)
+                .as((start, first, steps, last) ->
+                        Stream.concat(Stream.of(start + first), steps.stream()).collect(Collectors.joining("; "))
+                                + last)
                 .withoutEdgeCases();
     }
 

@@ -52,6 +52,9 @@ class StorageContractTest {
             reach(installs && save.from() <= before.lastIndex(), "snapshot within the log");
             reach(installs && save.from() > before.lastIndex(), "snapshot beyond the log");
             reach(installs && !save.entries().isEmpty(), "snapshot with entries");
+            reach(
+                    !installs && save.from() == before.firstIndex() && save.from() <= before.lastIndex(),
+                    save.from() == 1 ? "overwrites 1" : "overwrites the first");
             reach(save.firstIndex() > save.lastIndex(), "empty log");
             for (int bits : List.of(8, 16, 31, 32, 53)) {
                 reach(before.lastIndex() < 1L << bits && save.lastIndex() >= 1L << bits, "index 2^" + bits);
@@ -86,7 +89,7 @@ class StorageContractTest {
     @Tag("long") // some commands have 16 MiB
     void workloadsReachTheDocumentedRanges() {
         hundredWorkloads().forEach(this::measure);
-        assertEquals(17, cases.size(), cases::toString);
+        assertEquals(19, cases.size(), cases::toString);
         Map.of("command", 1 << 24, "batch", 1 << 16, "header", 4096, "truncated", 2048, "Saves", 256)
                 .forEach((name, least) -> assertTrue(maximums.get(name) > least, maximums::toString));
     }
@@ -101,6 +104,40 @@ class StorageContractTest {
                 .getMessage();
         assertTrue(message.startsWith("expected entry 5 in term 1: 257 bytes; loaded 5 in term 1: 1 bytes"), message);
         assertTrue(message.contains(workload), message);
+    }
+
+    @Test
+    void firstStoredEntryIsOverwritten() {
+        for (String prefix : List.of("start 0 0", "start 9 5", "start 0 0; elect")) {
+            cases.clear();
+            measure(prefix + "; replace 3; vote");
+            assertTrue(cases.contains(prefix.equals("start 0 0") ? "overwrites 1" : "overwrites the first"), prefix);
+        }
+    }
+
+    @Test
+    void lastStepTakesEffect() {
+        assertEquals(
+                5,
+                SaveWorkload.run(WorkloadStep.parseAll("start 0 5"))
+                        .saves()
+                        .get(1)
+                        .term());
+        assertEquals(
+                11,
+                SaveWorkload.run(WorkloadStep.parseAll("start 0 0; restart 3 8"))
+                        .saves()
+                        .size());
+    }
+
+    @Test
+    void assertionOfAStoreIsReportedWithTheWorkload() {
+        StorageContract.Writer fails = save -> {
+            throw new AssertionError("mine");
+        };
+        String message = assertThrows(AssertionError.class, () -> StorageContract.check("start 0 0", fails, () -> null))
+                .getMessage();
+        assertTrue(message.contains("mine") && message.contains("start 0 0"), message);
     }
 
     @Test
