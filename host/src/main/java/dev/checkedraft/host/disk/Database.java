@@ -157,6 +157,9 @@ final class Database implements AutoCloseable {
 
     private void prepare(Transaction migration, boolean isMarked, long saves)
             throws SQLException, IOException, StoreException {
+        syncWal(); // The count must not get ahead of what a killed process has left unsynced.
+        saveCount.write(saves);
+        syncSaveCount();
         emptyWal();
         db.setAutoCommit(false);
         migration.run(db);
@@ -172,8 +175,6 @@ final class Database implements AutoCloseable {
         // The WAL of a running node is never empty, which tells a complete copy of its files from an incomplete one.
         Sqlite.execute(db, "PRAGMA user_version = " + Sqlite.text(db, "PRAGMA user_version"));
         policy.fsync().sync(wal);
-        saveCount.write(saves);
-        syncSaveCount();
         db.setAutoCommit(false);
     }
 
@@ -250,10 +251,14 @@ final class Database implements AutoCloseable {
      */
     private boolean emptyWal() throws SQLException, IOException {
         boolean isEmpty = checkpoint("TRUNCATE");
-        if (policy.syncsDatabase()) {
-            wal.force(true); // Otherwise, a power failure could leave the next header in front of the old frames.
-        }
+        syncWal(); // Otherwise, a power failure could leave the next header in front of the old frames.
         return isEmpty;
+    }
+
+    private void syncWal() throws IOException {
+        if (policy.syncsDatabase()) {
+            wal.force(true);
+        }
     }
 
     /** Copies the WAL into the database file. Returns false if a reader has kept it from finishing. */

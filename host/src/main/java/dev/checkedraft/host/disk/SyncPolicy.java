@@ -6,7 +6,7 @@ import java.util.function.IntSupplier;
 /**
  * How a database makes its transactions durable, and how often it checkpoints its WAL.
  *
- * @param syncsDatabase whether the files other than the WAL are fsynced. Only tests turn that off
+ * @param syncsDatabase whether anything other than the commits is fsynced. Only tests turn that off
  * @param fsync makes the commits in the WAL durable
  * @param checkpointFrames gives the WAL length, in frames, of each next WAL checkpoint
  */
