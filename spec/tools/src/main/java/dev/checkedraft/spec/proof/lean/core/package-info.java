@@ -10,5 +10,7 @@
  *   <li>Sets and maps are heap cells, with real references.
  *   <li>A mutable list or array belongs to one variable ({@code Mutability}).
  * </ul>
+ *
+ * <p>Internal: see API.md.
  */
 package dev.checkedraft.spec.proof.lean.core;
