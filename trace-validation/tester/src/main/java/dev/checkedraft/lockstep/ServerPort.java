@@ -108,7 +108,7 @@ public final class ServerPort implements AutoCloseable {
                 String expected = LONG_LINES.answers().get(k);
                 if (!ask("features").equals(listedFeatures)) {
                     return "answered more than once";
-                } else if (expected.startsWith(Line.OK) && answer.length() < expected.length()) {
+                } else if (expected.startsWith(Line.OK) && isCutShort(answer, expected)) {
                     return "answered only \"" + JsonFields.shorten(answer) + "\"";
                 }
             }
@@ -116,6 +116,11 @@ public final class ServerPort implements AutoCloseable {
         } catch (Failed e) {
             return String.valueOf(e.getMessage());
         }
+    }
+
+    /** A port rejects an input that it has cut short, and a cut answer is a prefix of the right one. */
+    private static boolean isCutShort(String answer, String expected) {
+        return !answer.startsWith(Line.OK) || (expected.startsWith(answer) && !expected.equals(answer));
     }
 
     /** Why {@link #longestLine} is short, in words that complete "the port ..."; null if it is not. */
