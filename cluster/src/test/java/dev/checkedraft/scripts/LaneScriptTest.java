@@ -32,8 +32,13 @@ class LaneScriptTest {
         write("spec/models/models.json", "[]");
         write(PROVER + "Prover.java", "class Prover {}");
         write("bin/mvn", "#!/bin/sh\necho \"maven: seed=$RAFT_SEED $*\"");
+        write("raft", "#!/bin/sh\necho \"raft: $*\"");
+        // The script looks for a report that is newer than its call of Maven.
+        String report = "spec/target/surefire-reports/TEST-any.xml";
+        write(report, "");
+        shell("touch -t 209901010000 " + report);
         // So that the script finds nothing to install.
-        for (String tool : List.of("bin/node", "bin/python3", "raft")) {
+        for (String tool : List.of("bin/node", "bin/python3")) {
             write(tool, "#!/bin/sh");
         }
         shell("chmod +x bin/* raft && git init -q && " + COMMIT);
@@ -44,7 +49,7 @@ class LaneScriptTest {
         Files.writeString(checkout.resolve(file), text + "\n");
     }
 
-    /** Runs a command that has to succeed, and returns the calls of Maven. */
+    /** Runs a command that has to succeed, and returns the calls of Maven and of raft. */
     private List<String> shell(String command) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder("sh", "-c", command)
                 .directory(checkout.toFile())
@@ -55,14 +60,14 @@ class LaneScriptTest {
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), UTF_8);
         assertEquals(0, process.waitFor(), output);
-        return output.lines().filter(line -> line.startsWith("maven: ")).toList();
+        return output.lines().filter(line -> line.matches("(maven|raft): .*")).toList();
     }
 
     private String parts(String command) throws IOException, InterruptedException {
         return String.join(
                 " ",
                 shell(command).stream()
-                        .map(call -> call.replaceAll(".*-Dpart=(\\S+).*", "$1"))
+                        .map(call -> call.replaceAll(".*(?:-Dpart=|--module )(\\S+).*", "$1"))
                         .toList());
     }
 
@@ -77,12 +82,14 @@ class LaneScriptTest {
                 PROVER + "code/SymbolicMachine.java | code",
                 "spec/tools/src/test/resources/" + PROOF + "code/edited-cores.json | code",
                 "spec/proof/RaftCode.json | code",
-                "spec/AnyRaft.tla | models,reductions,mutants",
-                "spec/Raft.tla | models,reductions,mutants lean",
-                "spec/RaftMembershipProperties.tla | models,reductions,mutants lean",
-                "spec/lean/Proof/Moves.lean | lean",
-                PROVER + "lean/Printer.java | lean",
-                PROVER + "syntax/Nodes.java | prover lean",
+                "spec/Forwarding.tla | models,reductions,mutants",
+                "spec/Guard.tla | models,reductions,mutants lean Cluster",
+                "spec/Raft.tla | models,reductions,mutants lean Raft lean Cluster",
+                "spec/RaftMembershipProperties.tla | models,reductions,mutants lean Raft",
+                "spec/lean/Proof/Moves.lean | lean Raft lean Cluster lean RaftCode",
+                "impl/core/src/main/java/dev/checkedraft/core/Raft.java | lean RaftCode",
+                PROVER + "lean/Printer.java | lean Raft lean Cluster lean RaftCode",
+                PROVER + "syntax/Nodes.java | prover lean Raft lean Cluster lean RaftCode",
                 "docs/PROOF.md | ''"
             })
     void changeStartsItsParts(String file, String parts) throws IOException, InterruptedException {
