@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -127,10 +126,9 @@ class RaftHostTest {
         assertThrows(IOException.class, () -> RaftHost.backup(data.resolve("a"), data.resolve("a/raft.db")));
     }
 
-    /** An idle leader admits most of this burst at once. With the default timeout, the test would measure the machine. */
     @Test
     void savingManyRowsCausesNoElection() throws Exception {
-        long done = doneWithoutElection(300, Duration.ofMinutes(10), new Tally() {
+        assertNoElection(300, new Tally() {
             @Override
             void also(String command, Table table) {
                 for (int k = 0; k < 1000; k++) {
@@ -138,38 +136,34 @@ class RaftHostTest {
                 }
             }
         });
-        assertEquals(300, done);
     }
 
     @Test
     void slowApplyUnderABurstCausesNoElection() throws Exception {
-        long done = doneWithoutElection(1500, Duration.ofSeconds(5), new Tally() {
+        assertNoElection(1500, new Tally() {
             @Override
             void also(String command, Table table) {
                 LockSupport.parkNanos(5_000_000);
             }
         });
-        assertTrue(done > 1500 / 3, "done: " + done); // The rest would not be applied within the timeout.
     }
 
-    /** Each write of the burst is done or refused, and all nodes apply those that are done. */
-    private long doneWithoutElection(int burst, Duration timeout, StateMachine machine) throws IOException {
+    /** All nodes apply the whole burst. With the default request timeout, the test would measure the machine's speed. */
+    private void assertNoElection(int burst, StateMachine machine) throws IOException {
         try (Hosts hosts = new Hosts(data, "abc")) {
             for (String id : hosts.members.keySet()) {
-                hosts.start(hosts.builder(id).requestTimeout(timeout), machine);
+                hosts.start(hosts.builder(id).requestTimeout(Duration.ofMinutes(10)), machine);
             }
             RaftHost leader = hosts.leader();
             long term = leader.status().server().term();
             List<Reason> reasons = Stream.generate(() -> leader.write("x")).limit(burst).toList().stream()
                     .map(Hosts::reason)
                     .toList();
-            long done = reasons.stream().filter(Objects::isNull).count();
-            assertEquals(burst - done, Collections.frequency(reasons, Reason.BUSY));
+            assertEquals(burst, Collections.frequency(reasons, null));
             for (String id : hosts.members.keySet()) {
-                await(() -> hosts.host(id).status().details().applied() > done);
+                await(() -> hosts.host(id).status().details().applied() > burst);
                 assertEquals(term, hosts.host(id).status().server().term());
             }
-            return done;
         }
     }
 }
