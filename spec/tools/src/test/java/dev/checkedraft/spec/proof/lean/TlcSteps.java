@@ -34,11 +34,14 @@ import util.ToolIO;
 import util.UniqueString;
 
 /**
- * Writes pairs of states as JSON, with TLC's values of some formulas: steps of a random run, steps that are damaged, and steps
+ * Writes pairs of states as JSON, with TLC's values of some formulas: steps of a random or scripted run, steps that are damaged, and steps
  * from damaged states. It runs in a JVM of its own, since TLC keeps global state.
  */
 final class TlcSteps {
     private static final int STEPS = 30;
+
+    /** A scripted run tries every damage once in this many steps. */
+    private static final int ALL_DAMAGES = 12;
 
     private final FastTool tool;
     private final Random random;
@@ -63,10 +66,15 @@ final class TlcSteps {
     private void run() {
         List<TLCState> seen = new ArrayList<>();
         TLCState now = tool.getInitStates().elementAt(0);
-        for (int step = 0; step < STEPS; step++) {
+        OpDefNode script = tool.getRootModule().getOpDef("Script");
+        for (int step = 0;
+                script == null ? step < STEPS : !scripted(script, step, now).isEmpty();
+                step++) {
             seen.add(now);
             List<TLCState> all = successors(now);
-            TLCState next = progress(now, all);
+            TLCState next = script == null
+                    ? progress(now, all)
+                    : scripted(script, step, now).get(0);
             write(now, next);
             write(now, any(all));
             write(now, mix(next, random.nextBoolean() ? now : any(all)));
@@ -76,6 +84,12 @@ final class TlcSteps {
             TLCState damaged = damaged(now);
             write(now, damaged);
             write(damaged, damaged(damaged));
+            if (script != null && step % ALL_DAMAGES == 0) {
+                for (TLCState each : damages(now)) {
+                    write(now, each);
+                    write(each, now);
+                }
+            }
             now = next;
         }
     }
@@ -122,9 +136,20 @@ final class TlcSteps {
     }
 
     private TLCState damaged(TLCState state) {
-        OpDefNode damage = tool.getRootModule().getOpDef("Damage");
-        StateVec states = tool.getNextStates(new Action(damage.getBody(), Context.Empty, damage), state);
-        return states.elementAt(random.nextInt(states.size()));
+        return any(damages(state));
+    }
+
+    private List<TLCState> damages(TLCState state) {
+        return after(tool.getRootModule().getOpDef("Damage"), Context.Empty, state);
+    }
+
+    private List<TLCState> scripted(OpDefNode script, int step, TLCState state) {
+        return after(script, Context.Empty.cons(script.getParams()[0], IntValue.gen(step)), state);
+    }
+
+    private List<TLCState> after(OpDefNode action, Context arguments, TLCState state) {
+        StateVec states = tool.getNextStates(new Action(action.getBody(), arguments, action), state);
+        return IntStream.range(0, states.size()).mapToObj(states::elementAt).toList();
     }
 
     /** The first state, with one variable of the second. */
