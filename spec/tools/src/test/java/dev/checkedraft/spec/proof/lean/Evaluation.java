@@ -114,8 +114,8 @@ final class Evaluation {
 
     private String reader(String structure, String kind) {
         return types.of(kind).keySet().stream()
-                .map(field -> "field j \"" + field.replace("?", "") + "\"")
-                .collect(Collectors.joining(", ", "instance : Decode " + structure + " := ⟨fun j => ⟨", "⟩⟩\n"));
+                .map(field -> "← field j \"" + field.replace("?", "") + "\"")
+                .collect(Collectors.joining(", ", "instance : Decode " + structure + " := ⟨fun j => return ⟨", "⟩⟩\n"));
     }
 
     boolean isConstant(int formula) {

@@ -113,7 +113,7 @@ class ForgeryTest {
     }
 
     private static void assertRejected(LeanProject project, String reason) throws IOException, InterruptedException {
-        Verdict verdict = project.check();
+        Verdict verdict = project.check(step -> {});
         assertEquals(Result.REJECTED, verdict.result(), verdict.output());
         assertTrue(verdict.output().contains(reason), verdict.output());
     }

@@ -51,7 +51,7 @@ class LeanProofTest {
                 .append(
                         "Raft.tla",
                         "THEOREM Spec => \\A value \\in Value : \\A voters \\in value : voters \\subseteq Server");
-        assertEquals(Result.UNTYPED, spec.project(project).check().result());
+        assertEquals(Result.UNTYPED, spec.project(project).check(step -> {}).result());
     }
 
     @Test
@@ -80,7 +80,7 @@ class LeanProofTest {
                 .replace("Raft.tla", "    IN /\\ role[i] = Leader\n", "    IN /\\ Leads(i)\n")
                 // A leader sends less.
                 .replace("Raft.tla", "    /\\ j # i\n", "    /\\ j # i\n    /\\ count <= 64\n");
-        Verdict verdict = spec.project(project).check();
+        Verdict verdict = spec.project(project).check(step -> {});
         assertEquals(Result.PROVED, verdict.result(), verdict.output());
     }
 
@@ -99,7 +99,7 @@ class LeanProofTest {
         String guard = "    /\\ Overlap(Config(log[i]), config)\n";
         EditedSpec spec = EditedSpec.in(directory)
                 .replace("RaftMembership.tla", guard, guard + "    /\\ commitIndex[i] > Len(log[i])\n");
-        assertEquals(Result.UNPROVED, spec.project(project).check().result());
+        assertEquals(Result.UNPROVED, spec.project(project).check(step -> {}).result());
     }
 
     /** A step back to the initial state keeps every invariant that needs no history. No repair of the proof may let it pass. */
@@ -143,7 +143,7 @@ class LeanProofTest {
     private void assertRejected(String proof, String reason) throws Exception {
         EditedSpec spec = EditedSpec.in(directory);
         Files.writeString(directory.resolve("lean/Proof.lean"), proof);
-        Verdict verdict = spec.project(project).check();
+        Verdict verdict = spec.project(project).check(step -> {});
         assertEquals(Result.REJECTED, verdict.result(), verdict.output());
         assertTrue(verdict.output().contains(reason), verdict.output());
     }

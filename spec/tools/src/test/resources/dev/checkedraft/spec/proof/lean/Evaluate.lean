@@ -15,31 +15,33 @@ open Lean (Json)
     Initial := .of [.of all]
     Configurations := .of (sets.flatMap fun voters => [.of [voters], .of [.of all, voters]]) }
 
-def int (j : Json) : Int := j.getInt?.toOption.getD 0
 def items (j : Json) : List Json := (j.getArr?.toOption.getD #[]).toList
 
 class Decode (α : Type) where
-  decode : Json → α
+  decode : Json → Except String α
 open Decode
 
 section
 variable {α β : Type} [Decode α] [Decode β]
 
-def field (j : Json) (name : String) : α := decode (j.getObjValD name)
+def field (j : Json) (name : String) : Except String α := decode (j.getObjValD name)
 
-instance : Decode Int := ⟨int⟩
-instance : Decode Bool := ⟨(· == true)⟩
-instance : Decode String := ⟨(·.getStr?.toOption.getD "")⟩
-instance : Decode (Option α) := ⟨fun j => if j.isNull then none else some (decode j)⟩
-instance : Decode (Set α) := ⟨fun j => .of ((items j).map decode)⟩
-instance : Decode (Seq α) := ⟨fun j => ⟨(items j).map decode⟩⟩
-instance : Decode (α × β) := ⟨fun j => (decode (items j)[0]!, decode (items j)[1]!)⟩
+instance : Decode Int := ⟨Json.getInt?⟩
+instance : Decode Bool := ⟨Json.getBool?⟩
+instance : Decode String := ⟨Json.getStr?⟩
+instance : Decode (Option α) := ⟨fun j => if j.isNull then pure none else some <$> decode j⟩
+instance : Decode (List α) := ⟨fun j => do (← j.getArr?).toList.mapM decode⟩
+instance : Decode (Set α) := ⟨fun j => .of <$> decode j⟩
+instance : Decode (Seq α) := ⟨fun j => .mk <$> decode j⟩
+instance : Decode (α × β) := ⟨fun j => return (← decode (items j)[0]!, ← decode (items j)[1]!)⟩
 
 variable [Constants] [Decode Constants.Other]
 
-instance : Decode ServerId := ⟨fun j => Finite.list[(int j).toNat]!⟩
-instance : Decode (ServerId → α) := ⟨fun j i => decode (items j)[Finite.list.idxOf i]!⟩
-instance : Decode ValueId := ⟨fun j => if (items j).isEmpty then .inr (decode j) else .inl (decode j)⟩
+instance : Decode ServerId := ⟨fun j => return Finite.list[← j.getNat?]!⟩
+instance [Inhabited α] : Decode (ServerId → α) := ⟨fun j => do
+  let values : List α ← decode j
+  return fun i => values[Finite.list.idxOf i]!⟩
+instance : Decode ValueId := ⟨fun j => if (items j).isEmpty then .inr <$> decode j else .inl <$> decode j⟩
 /- readers -/
 
 /-- A formula `[][A]_v` on the first step. -/
@@ -47,12 +49,13 @@ def first (formula : Prop) {p : Nat → Prop} (_ : formula = ∀ τ, p τ) [Deci
 
 def formulas (σ σ' : State) : List Bool := [/- formulas -/]
 
-def evaluate (pair : List Json) : List Bool := formulas (decode pair[0]!) (decode pair[1]!)
+def evaluate (pair : List Json) : Except String (List Bool) :=
+  return formulas (← decode pair[0]!) (← decode pair[1]!)
 end
 
 def _root_.main : IO Unit := do
   for line in ← IO.FS.lines "pairs.txt" do
     let pair := items (← IO.ofExcept (Json.parse (line.splitOn " ")[1]!))
     let n := (items (pair[0]!.getObjValD "role")).length - 1
-    let values := @evaluate (cluster n) ⟨fun j => (int j).toNat⟩ pair
+    let values ← IO.ofExcept (@evaluate (cluster n) ⟨Json.getNat?⟩ pair)
     IO.println (String.join (values.map fun value => if value then "1" else "0"))
