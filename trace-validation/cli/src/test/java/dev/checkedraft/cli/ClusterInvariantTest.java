@@ -37,6 +37,13 @@ class ClusterInvariantTest {
     }
 
     @Test
+    void aCounterexampleQuotesItsFormula() {
+        String formula = "\\A i \\in Server : commitIndex[i] <= saved[i]";
+        assertAnswer(1, "(Cluster.tla)\n  " + formula + "\n", raft("invariant", formula));
+        assertAnswer(1, "(Cluster.tla)\n  Durable == " + formula + "\n", raft("invariant", "Durable == " + formula));
+    }
+
+    @Test
     void boundingNatRefutesNoTrueFormula() {
         CommandRun run = raft("invariant", "--runs=1", """
                 Small == \\A n \\in Nat : n # invoked + 100

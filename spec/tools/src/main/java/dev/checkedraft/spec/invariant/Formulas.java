@@ -37,6 +37,7 @@ public final class Formulas {
     private final List<String> constants;
     private final List<String> history;
     private final Map<String, Formula> formulas = new LinkedHashMap<>();
+    private final Map<String, List<String>> definitions = new LinkedHashMap<>();
     private final List<String> helpers = new ArrayList<>();
     private final List<Literal> literals;
 
@@ -66,6 +67,10 @@ public final class Formulas {
         for (OpDefNode formula : checked) {
             collectUsed(formula.getBody(), used);
             formulas.put(formula.getName().toString(), Formula.of(formula, variables));
+            // An inline formula's name is on the generated first line.
+            boolean isInline = formula.getLocation().beginLine() == 1;
+            definitions.put(
+                    formula.getName().toString(), tree.lines((isInline ? formula.getBody() : formula).getLocation()));
         }
         for (OpDefNode definition : own) {
             boolean isHelper = !formulas.containsKey(definition.getName().toString());
@@ -147,6 +152,11 @@ public final class Formulas {
     /** The names of the formulas, in the order of the text. */
     public List<String> names() {
         return List.copyOf(formulas.keySet());
+    }
+
+    /** The source lines of a formula. */
+    public List<String> definition(String name) {
+        return definitions.getOrDefault(name, List.of());
     }
 
     public Formula formula(String name) {

@@ -88,7 +88,10 @@ public final class ClusterSearch {
     private FormulaAnswer answer(String name, Violation found) {
         String size = Plurals.of(found.steps(), "steps") + " with " + Plurals.of(found.servers(), "servers");
         if (found.part().isFalse()) {
-            return new FormulaAnswer(ExitCode.FAILED, answers.verdict(name, "refuted in " + size), found.lines());
+            List<String> lines = new ArrayList<>(formulas.definition(name));
+            lines.add("");
+            lines.addAll(found.lines());
+            return new FormulaAnswer(ExitCode.FAILED, answers.verdict(name, "refuted in " + size), lines);
         }
         return new FormulaAnswer(
                 ExitCode.USAGE,

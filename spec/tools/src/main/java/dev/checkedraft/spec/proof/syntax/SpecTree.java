@@ -414,7 +414,11 @@ public final class SpecTree {
 
     /** The lines of an operator's definition, as written. */
     public List<String> lines(String operator) {
-        Location at = definition(operator).getSource().getLocation();
+        return lines(definition(operator).getSource().getLocation());
+    }
+
+    /** The whole lines that a location touches. */
+    public List<String> lines(Location at) {
         List<String> file = file(at);
         return at.beginLine() < 1 || at.endLine() > file.size()
                 ? List.of()
