@@ -8,11 +8,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.embedded.ServerBug;
 import dev.checkedraft.lockstep.protocol.Feature;
 import dev.checkedraft.lockstep.protocol.Formats;
+import dev.checkedraft.lockstep.protocol.JavaServer;
 import dev.checkedraft.lockstep.protocol.Line;
 import dev.checkedraft.lockstep.protocol.Words;
 import dev.checkedraft.lockstep.scenario.BoundaryLives;
+import dev.checkedraft.lockstep.scenario.Dice;
 import dev.checkedraft.lockstep.scenario.DirectedLives;
 import dev.checkedraft.lockstep.scenario.Life;
+import dev.checkedraft.lockstep.scenario.ScenarioCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -200,12 +203,33 @@ class LockstepBoundariesTest {
         }
     }
 
-    /** For each field that the server sends or saves, the bit widths of its values or sizes. */
+    @Test
+    void mixedClustersReachTheDocumentedRanges() {
+        List<String> answers = new ArrayList<>();
+        for (int seed = 1; seed <= 50; seed++) {
+            ScenarioCluster.runToRecovery(new Dice(seed), ALL, id -> {
+                JavaServer server = new JavaServer();
+                return input -> {
+                    answers.add(server.answer(input));
+                    return answers.get(answers.size() - 1);
+                };
+            });
+        }
+        Map<String, BitSet> widths = widths(answers.stream());
+        Map.of("command", 8, "leaderCommit", 9, "term", 54, "entries", 7, "firstVoters", 3)
+                .forEach((field, bits) -> assertTrue(widths.get(field).length() > bits, field + ": " + widths));
+    }
+
     private static Map<String, BitSet> widths(List<Feature> features) {
-        Map<String, BitSet> widths = new TreeMap<>();
-        features.stream()
+        return widths(features.stream()
                 .flatMap(feature -> lives(feature, 1).stream())
-                .flatMap(life -> life.answers().stream().map(Line::of))
+                .flatMap(life -> life.answers().stream()));
+    }
+
+    /** For each field that the server sends or saves, the bit widths of its values or sizes. */
+    private static Map<String, BitSet> widths(Stream<String> answers) {
+        Map<String, BitSet> widths = new TreeMap<>();
+        answers.map(Line::of)
                 .flatMap(answer -> Stream.concat(answer.items("packets").stream(), answer.items("save").stream()))
                 .forEach(word -> Formats.read(Words.bytes(word)).visit("", (path, field) -> {
                     long size = field.word().isEmpty() ? field.parts().size() : field.to() - field.from();
