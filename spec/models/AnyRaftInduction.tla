@@ -1,1 +1,1 @@
-../AnyRaftInduction.tla
+../proof/AnyRaftInduction.tla

@@ -1,1 +1,1 @@
-../AnyRaftMessages.tla
+../proof/AnyRaftMessages.tla

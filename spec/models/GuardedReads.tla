@@ -1,1 +1,1 @@
-../GuardedReads.tla
+../proof/GuardedReads.tla

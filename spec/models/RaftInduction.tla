@@ -1,1 +1,1 @@
-../RaftInduction.tla
+../proof/RaftInduction.tla

@@ -1,1 +1,1 @@
-../RaftMembershipInduction.tla
+../proof/RaftMembershipInduction.tla

@@ -1,1 +1,1 @@
-../RaftPace.tla
+../proof/RaftPace.tla

@@ -1,1 +1,1 @@
-../RaftProgressInduction.tla
+../proof/RaftProgressInduction.tla

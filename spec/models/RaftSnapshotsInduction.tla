@@ -1,1 +1,1 @@
-../RaftSnapshotsInduction.tla
+../proof/RaftSnapshotsInduction.tla

@@ -1,1 +1,1 @@
-../SendingEarly.tla
+../proof/SendingEarly.tla

@@ -145,7 +145,7 @@ public final class Main {
             return e instanceof LimitReached ? ExitCode.UNDECIDED : ExitCode.FAULT;
         }
         if (e instanceof IOException || e instanceof UncheckedIOException || e instanceof IllegalArgumentException) {
-            System.err.println("raft: " + oneLine(ErrorText.message(e)));
+            System.err.println("raft: " + oneLine(SpecFolder.withOriginalPaths(ErrorText.message(e))));
             return ExitCode.USAGE;
         }
         for (Throwable cause = e; cause != null; cause = cause.getCause()) {

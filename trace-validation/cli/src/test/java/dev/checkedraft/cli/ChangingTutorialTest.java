@@ -38,7 +38,9 @@ class ChangingTutorialTest {
     @BeforeEach
     void applyPatch() throws IOException, InterruptedException {
         spec = checkout.resolve("spec");
-        SpecFiles.extractTo(spec);
+        for (String folder : List.of("spec", "spec/models", "spec/mutants", "spec/proof")) {
+            copyFiles(DOCS.resolveSibling(folder), Files.createDirectories(checkout.resolve(folder)));
+        }
         core = Files.createDirectories(checkout.resolve("impl/core/src/main/java/dev/checkedraft/core"));
         copyFiles(SpecFiles.extractCore(), core);
         copyFiles(DOCS.resolveSibling(SERVER), Files.createDirectories(checkout.resolve(SERVER)));

@@ -12,8 +12,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The folder of {@code --spec}, as editors and the archive leave it. */
 @Tag("long") // each test starts TLC or the prover
@@ -70,5 +72,45 @@ class SpecFolderTest {
             Cleanup.delete(spec.resolve(folder));
         }
         assertExit(0, "built-in models and plans", proveSome(spec));
+    }
+
+    @Test
+    void specificationsAloneGetTheBuiltInProofs(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "");
+        assertExit(0, "of the proof modules, so the built-in ones are used", proveSome(spec));
+        EditedSpecs.edit(spec.resolve("Raft.tla"), "voted \\in {Nil, m.from}", "TRUE");
+        assertExit(1, "not proved", raft("prove", "--spec=" + spec, "--module=Raft", "--conjunct=OneBallot"));
+    }
+
+    @Test
+    void anEditedProofModuleIsUsedInEitherPlaceButNotInBoth(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        assertExit(0, "obligations proved", proveSome(spec));
+        Path nested = spec.resolve("proof/RaftInduction.tla");
+        Path top = spec.resolve("RaftInduction.tla");
+        EditedSpecs.edit(nested, "OneBallot ==", "OneBallot == ==");
+        assertExit(2, "RaftInduction.tla:", proveSome(spec));
+        Files.move(nested, top);
+        assertExit(2, "RaftInduction.tla:", proveSome(spec));
+        Files.copy(Path.of("../spec/proof/RaftInduction.tla"), nested);
+        assertExit(2, "RaftInduction.tla and proof/RaftInduction.tla differ", proveSome(spec));
+    }
+
+    @Test
+    void anErrorInAPlanNamesTheUsersFile(@TempDir Path spec) throws IOException {
+        copyFromCheckout(spec, "", "models", "proof");
+        Path plan = Files.writeString(spec.resolve("proof/RaftInduction.json"), "{");
+        assertExit(2, plan + ":1:", proveSome(spec));
+    }
+
+    private static void copyFromCheckout(Path spec, String... folders) throws IOException {
+        for (String folder : folders) {
+            Path target = Files.createDirectories(spec.resolve(folder));
+            try (Stream<Path> files = Files.list(Path.of("../spec", folder))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    Files.copy(file, target.resolve(file.getFileName()));
+                }
+            }
+        }
     }
 }

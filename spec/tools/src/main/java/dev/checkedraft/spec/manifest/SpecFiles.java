@@ -16,8 +16,10 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The spec's files in a directory: modules at the top, models under {@code models} and mutants under {@code mutants}.
- * They are also packaged with this class, so that the jar is sufficient.
+ * The spec's files in a directory: specifications at the top, and the subdirectories {@code models}, {@code mutants} and
+ * {@code proof}. They are also packaged with this class, so that the jar is sufficient.
+ *
+ * <p>The prover reads all modules from one directory, so extracting or copying the files moves the proof modules to the top.
  */
 public final class SpecFiles {
     private static final String RESOURCES = "dev/checkedraft/spec/tla";
@@ -53,6 +55,14 @@ public final class SpecFiles {
      */
     public static void extractTo(Path directory) throws IOException {
         extract(RESOURCES, directory);
+        in(directory).flatten();
+    }
+
+    /** Extracts the packaged proof modules to a temporary directory, and returns their files. */
+    public static List<Path> extractProofModules() throws IOException {
+        Path directory = Cleanup.temporaryDirectory("spec");
+        extract(RESOURCES + "/proof", directory.resolve("proof"));
+        return in(directory).proofModules();
     }
 
     /** Extracts the packaged sources of the Java core to a temporary directory, and returns that. */
@@ -84,7 +94,33 @@ public final class SpecFiles {
                 }
             }
         }
-        return in(directory);
+        SpecFiles copy = in(directory);
+        copy.flatten();
+        return copy;
+    }
+
+    private void flatten() throws IOException {
+        for (Path module : proofModules()) {
+            Files.move(module, atTop(module), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
+
+    /** The modules in {@code proof}; none if the directory is flat. */
+    public List<Path> proofModules() throws IOException {
+        if (!Files.isDirectory(root.resolve("proof"))) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(root.resolve("proof"))) {
+            return files.filter(file -> String.valueOf(file.getFileName()).matches("\\w+\\.tla"))
+                    .filter(Files::isRegularFile)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** The path in the top directory with this file's name. */
+    public Path atTop(Path file) {
+        return root.resolve(String.valueOf(file.getFileName()));
     }
 
     /** The top directory. */

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.InductionFailure;
 import dev.checkedraft.spec.proof.Obligation;
@@ -13,7 +14,6 @@ import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("prover") // each test searches for proofs
 class FormulaProofTest {
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     private static FormulaProof prove(String text) throws IOException, InterruptedException {
         Formulas formulas = Formulas.parse(SPEC, text, "mine.tla", false);

@@ -7,10 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import dev.checkedraft.spec.evaluation.Evaluator;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.State;
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.result.TlaValue;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -135,7 +134,7 @@ class GeneratedInvariantsTest {
         for (int k = 0; k < all.size(); k++) {
             text.append(name(k) + " == " + all.get(k) + "\n");
         }
-        return Formulas.parse(SpecFiles.in(Path.of("")), text.toString(), "mutants", false);
+        return Formulas.parse(SpecCopy.ORIGINAL, text.toString(), "mutants", false);
     }
 
     /** Those that are false in some state of a random run of 1 to 3 servers, in the order of finding. */

@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** No model checks a property of messages on a network that hides them. */
 class ReducedNetworksTest {
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     private static final String ADDED = """
             Direct == \\A m \\in messages : m.type = "AppendEntries" => m.leaderCommit = 0

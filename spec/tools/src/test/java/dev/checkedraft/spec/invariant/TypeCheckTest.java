@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class TypeCheckTest {
     private static Formulas parse(String text) throws IOException {
-        return Formulas.parse(SpecFiles.in(Path.of("")), text, "mine.tla", false);
+        return Formulas.parse(SpecCopy.ORIGINAL, text, "mine.tla", false);
     }
 
     @ParameterizedTest

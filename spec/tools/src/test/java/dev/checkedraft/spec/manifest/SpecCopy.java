@@ -1,6 +1,7 @@
 package dev.checkedraft.spec.manifest;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -10,7 +11,18 @@ import java.util.stream.Stream;
 
 /** Copies of the spec, for tests to change. */
 public final class SpecCopy {
+    /** The project's spec, with all modules at the top. Tests share it, so they must not change it. */
+    public static final SpecFiles ORIGINAL = extract();
+
     private SpecCopy() {}
+
+    private static SpecFiles extract() {
+        try {
+            return SpecFiles.extract();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     /** Copies the spec's files into a directory, over files of the same names. */
     public static SpecFiles of(SpecFiles spec, Path directory) throws IOException {

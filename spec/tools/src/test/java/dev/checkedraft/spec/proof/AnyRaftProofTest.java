@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AnyRaftProofTest {
     private static final String PLAN = "AnyRaftInduction";
 
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     @TempDir
     private Path directory;

@@ -8,6 +8,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.checkedraft.spec.manifest.Mutant;
 import dev.checkedraft.spec.manifest.Mutants;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import java.io.IOException;
@@ -29,7 +30,7 @@ class BuiltOnAnyRaftTest {
     private static final String READS = "ReadsInduction";
     private static final String MEMBERS = "RaftMembershipInduction";
 
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     /** Mutants that use what the prover does not know, so that it proves nothing of them. TLC finds them. */
     private static final Set<String> REFUSED = Set.of(

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.OldClusterTheorem;
 import dev.checkedraft.spec.manifest.SpecCopy;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +34,7 @@ class ClusterProofTest {
     @Tag("proof") // a spec read anew for each
     void aWeakeningLosesAClaim(String what, String module, String right, String wrong, String claim, String action)
             throws Exception {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         edit(spec, module, right, wrong);
         assertTrue(Proving.leavesOpen(spec, "ClusterInduction", claim, Objects.requireNonNullElse(action, "")), what);
     }
@@ -44,7 +43,7 @@ class ClusterProofTest {
     @Test
     @Tag("proof") // the whole proof again
     void theRemainingPartsAreNotNeededForSafety() throws Exception {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         edit(spec, "Guard", "/\\ KnowsCommitted(i)", "/\\ role[i] = Leader");
         edit(spec, "Guard", "KnowsCommitted(i)", "role[i] = Leader");
         edit(spec, "Guard", "m.round <= round[i]", "TRUE");
@@ -59,7 +58,7 @@ class ClusterProofTest {
     @Test
     @Tag("proof") // translates the whole spec
     void theBuiltInPlanAdaptsToATheoremWithoutResults() throws Exception {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         Path file = spec.resolve("ClusterProperties.tla");
         String added = "HistoryOnlyGrows|InvocationsAreUnique|AnswersMatchInvocations|StampsArePast|IdsIncrease"
                 + "|ResultsAreChosen|ResultsAreApplied|RecordsAreComplete";

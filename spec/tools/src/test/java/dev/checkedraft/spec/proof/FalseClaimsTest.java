@@ -5,7 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -63,7 +62,7 @@ class FalseClaimsTest {
 
     /** A copy of the spec with the claims, one of which the plan says to be an invariant. */
     private static Path with(String plan, String claims, String name, Path directory) throws IOException {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         Path module = spec.resolve(plan + ".tla");
         String text = Files.readString(module);
         int end = text.lastIndexOf("\n====");

@@ -3,7 +3,6 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -31,7 +30,7 @@ class GuardedReadsProofTest {
     @Tag("prover") // a spec read anew for each
     void aWeakeningLosesAClaim(String what, String module, String right, String wrong, String claim, String action)
             throws Exception {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         Path file = spec.resolve(module + ".tla");
         String text = Files.readString(file);
         assertTrue(text.contains(right), right);

@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** No plan makes a wrong proof pass: what is false stays open, whatever is said of it, or the plan is refused. */
 class PlanTest {
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     /** An action that every spec has, and whose paths are few. */
     private static final Set<String> FEW = Set.of("", "Init", "Restart", "Raft!Restart");

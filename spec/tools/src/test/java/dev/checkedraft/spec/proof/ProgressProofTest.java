@@ -3,7 +3,6 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -72,7 +71,7 @@ class ProgressProofTest {
 
     private void assertLost(String module, String with, String without, String plan, String claim, String action)
             throws Exception {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         Path file = spec.resolve(module + ".tla");
         String text = Files.readString(file);
         assertTrue(text.contains(with) && text.indexOf(with) == text.lastIndexOf(with), () -> "not once: " + with);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Mutant;
 import dev.checkedraft.spec.manifest.Mutants;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A spec with one thing wrong is not proved, and one with a harmless change is. */
 @Tag("prover") // the obligations that 35 edited specs change
 class ProofMutantTest {
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     /** What is proved of the spec as it should be. */
     private static final Set<String> PROVED =

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ProofTest {
     /** The folder of the spec, as it is. */
-    private static final Path SPEC = Path.of("").toAbsolutePath();
+    private static final Path SPEC = SpecCopy.ORIGINAL.root();
 
     private static final Set<String> OF_MAJORITIES = Set.of(
             "ElectionSafety",

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -83,7 +84,7 @@ class ProofUsesTest {
             })
     @Tag("proof") // the proof again without each of its uses
     void eachUseIsNeeded(String plan) throws Exception {
-        Proof proof = Proof.read(Path.of("").toAbsolutePath(), plan);
+        Proof proof = Proof.read(SpecCopy.ORIGINAL.root(), plan);
         Map<String, List<Obligation>> bySameUses = new LinkedHashMap<>();
         Proving.all(plan).stream()
                 .filter(one -> proof.claims().contains(one.claim()))
@@ -134,7 +135,7 @@ class ProofUsesTest {
     @Test
     @Tag("proof") // parses both proofs
     void eachClaimOfTheClusterServesATheorem() throws Exception {
-        Path spec = Path.of("").toAbsolutePath();
+        Path spec = SpecCopy.ORIGINAL.root();
         Claims claims = Claims.read(spec.resolve("proof"), "ClusterInduction");
         List<String> open = new ArrayList<>(claims.plan().defined());
         claims.plan().refinements().forEach(refinement -> open.addAll(refinement.uses()));

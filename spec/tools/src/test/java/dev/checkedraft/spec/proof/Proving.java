@@ -3,6 +3,7 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -23,8 +24,7 @@ final class Proving {
     static List<Obligation> all(String plan) {
         return ALL.computeIfAbsent(plan, name -> {
             try {
-                return List.copyOf(
-                        Proof.read(Path.of("").toAbsolutePath(), name).obligations());
+                return List.copyOf(Proof.read(SpecCopy.ORIGINAL.root(), name).obligations());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

@@ -3,7 +3,6 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.SpecCopy;
-import dev.checkedraft.spec.manifest.SpecFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -30,7 +29,7 @@ class RejoinProofTest {
     @CsvFileSource(resources = "rejoin-weakenings.txt", delimiter = ';')
     @Tag("prover") // a spec read anew for each
     void aWeakeningLosesAClaim(String what, String right, String wrong, String claim, String action) throws Exception {
-        Path spec = SpecCopy.of(SpecFiles.in(Path.of("")), directory).root();
+        Path spec = SpecCopy.of(SpecCopy.ORIGINAL, directory).root();
         Path file = spec.resolve("Rejoin.tla");
         String text = Files.readString(file);
         assertTrue(text.contains(right), right);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import dev.checkedraft.spec.manifest.Mutants;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -19,7 +20,7 @@ class RulesProofTest {
     private static final String SAFE = "RaftMessagesInduction";
     private static final String KEPT = "AnyRaftMessagesInduction";
 
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     @TempDir
     private Path directory;

@@ -3,10 +3,10 @@ package dev.checkedraft.spec.proof;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,14 +29,7 @@ class RunsProofTest {
                 "saves only the first Ready; unsaved[i][n].disk; unsaved[i][1].disk; LastKeptIsDurable"
             })
     void aCarelessCallerLosesAClaim(String mistake, String right, String wrong, String claim) throws Exception {
-        Files.createDirectory(directory.resolve("proof"));
-        try (Stream<Path> modules = Files.list(Path.of(""));
-                Stream<Path> plans = Files.list(Path.of("proof"))) {
-            for (Path file :
-                    Stream.concat(modules, plans).filter(Files::isRegularFile).toList()) {
-                Files.copy(file, directory.resolve(file));
-            }
-        }
+        SpecCopy.of(SpecCopy.ORIGINAL, directory);
         Path module = directory.resolve(RUNS + ".tla");
         String text = Files.readString(module);
         assertTrue(text.contains(right), right);

@@ -23,7 +23,7 @@ import tla2sany.semantic.LevelConstants;
 /** Sending early is proved safe, and is not without any one of its rules. */
 class SendingEarlyProofTest {
     private static final String PLAN = "SendingEarlyInduction";
-    private static final Path SPEC = Path.of("").toAbsolutePath();
+    private static final Path SPEC = SpecCopy.ORIGINAL.root();
 
     @TempDir
     private Path directory;

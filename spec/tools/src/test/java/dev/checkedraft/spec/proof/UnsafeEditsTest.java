@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.proof.UnsafeEdits.UnsafeEdit;
 import dev.checkedraft.spec.proof.smt.UntranslatableException;
@@ -17,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** No unsafe spec is proved, and what is said of it names an action that is wrong. */
 class UnsafeEditsTest {
-    private static final SpecFiles SPEC = SpecFiles.in(Path.of(""));
+    private static final SpecFiles SPEC = SpecCopy.ORIGINAL;
 
     static List<UnsafeEdit> edits() throws IOException {
         return UnsafeEdits.all();

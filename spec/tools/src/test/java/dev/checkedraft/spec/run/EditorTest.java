@@ -65,7 +65,9 @@ class EditorTest {
     void linksToTheModulesOfTheSpec() throws IOException {
         try (Stream<Path> files = Files.list(MODELS)) {
             for (Path file : files.filter(Files::isSymbolicLink).toList()) {
-                assertEquals(Path.of("..").resolve(file.getFileName()), Files.readSymbolicLink(file));
+                Path folder = Path.of(Files.exists(SPEC.atTop(file)) ? ".." : "../proof");
+                assertEquals(folder.resolve(file.getFileName()), Files.readSymbolicLink(file));
+                assertTrue(Files.isRegularFile(file), file + " is a broken link");
             }
         }
         assertTrue(Files.isSameFile(SPEC.root().resolve("Raft.tla"), MODELS.resolve("Raft.tla")));

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.run;
 
 import dev.checkedraft.spec.manifest.Model;
 import dev.checkedraft.spec.manifest.SpecChange;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import dev.checkedraft.spec.result.CheckResult;
 import java.io.IOException;
@@ -14,7 +15,7 @@ final class ProjectSpec {
     /** Where tests write what people may want to read. */
     static final Path TARGET = Path.of("target");
 
-    private static final SpecFiles FILES = extract();
+    private static final SpecFiles FILES = SpecCopy.ORIGINAL;
 
     private ProjectSpec() {}
 
@@ -60,13 +61,5 @@ final class ProjectSpec {
         return before.isEmpty()
                 ? named
                 : named.and(SpecChange.affected(SpecFiles.in(Path.of(before)), FILES)::contains);
-    }
-
-    private static SpecFiles extract() {
-        try {
-            return SpecFiles.extract();
-        } catch (IOException e) {
-            throw new java.io.UncheckedIOException(e);
-        }
     }
 }

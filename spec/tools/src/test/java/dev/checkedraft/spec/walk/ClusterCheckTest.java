@@ -5,9 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,7 +17,7 @@ class ClusterCheckTest {
     /** TLC shares no code with the prover, so this is also a second opinion on the theorems and lemmas. */
     @Test
     void walksOfTheUneditedSpecTakeEveryActionAndViolateNothing() throws IOException {
-        WalkSearch search = new ClusterCheck(SpecFiles.in(Path.of("")), List.of()).ofAll(List.of());
+        WalkSearch search = new ClusterCheck(SpecCopy.ORIGINAL, List.of()).ofAll(List.of());
         assertNull(search.search(50));
         assertEquals(List.of(), search.actionsNeverTaken());
     }
@@ -26,7 +25,7 @@ class ClusterCheckTest {
     @Test
     @Tag("long") // many more walks
     void longerSearchesViolateNothing() throws IOException {
-        assertNull(new ClusterCheck(SpecFiles.in(Path.of("")), List.of()).search(List.of()));
+        assertNull(new ClusterCheck(SpecCopy.ORIGINAL, List.of()).search(List.of()));
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.walk;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.manifest.SpecFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,7 +20,7 @@ record Weakening(String name, String module, String right, String wrong, String 
 
     /** Loads a copy of the specs with this edit. */
     ClusterCheck load() throws IOException {
-        SpecFiles spec = SpecFiles.in(Path.of("")).copy();
+        SpecFiles spec = SpecCopy.ORIGINAL.copy();
         Path file = spec.root().resolve(module + ".tla");
         Files.writeString(file, Files.readString(file).replace(right, wrong));
         return new ClusterCheck(spec, List.of(claim));

@@ -31,7 +31,11 @@ public final class SpecLoader {
 
     /** The built-in specs, in a new temporary directory. In a checkout, they include the user's edits. */
     public static SpecFiles builtIn() throws IOException {
-        SpecFiles files = SpecFiles.extract();
+        return convert(SpecFiles.extract());
+    }
+
+    /** Converts temporary files to plain text in place, and returns them. */
+    public static SpecFiles convert(SpecFiles files) throws IOException {
         for (Map.Entry<Path, String> file : plainTexts(files).entrySet()) {
             Files.writeString(file.getKey(), file.getValue());
         }

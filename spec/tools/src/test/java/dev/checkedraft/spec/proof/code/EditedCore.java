@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof.code;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.proof.ProofVerdict;
 import dev.checkedraft.spec.proof.Prover;
 import dev.checkedraft.spec.proof.code.CodePlan.Call;
@@ -26,8 +27,9 @@ import java.util.stream.Stream;
  * @param calls the calls that are to fail, which saves the time for all others; empty for any
  */
 record EditedCore(String what, Outcome expect, List<String> calls, List<Edit> edits) {
-    static final Path SPEC = Path.of("").toAbsolutePath();
-    static final Path CORE = SPEC.resolve("../impl/core/src/main/java/dev/checkedraft/core");
+    static final Path SPEC = SpecCopy.ORIGINAL.root();
+    static final Path CORE =
+            Path.of("../impl/core/src/main/java/dev/checkedraft/core").toAbsolutePath();
 
     /** Most obligations are the same after an edit. These are the texts of those that have been proved. */
     private static final Set<String> PROVED = ConcurrentHashMap.newKeySet();

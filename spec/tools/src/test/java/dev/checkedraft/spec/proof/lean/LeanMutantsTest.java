@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.checkedraft.spec.manifest.Mutant;
 import dev.checkedraft.spec.manifest.Mutant.Edit;
 import dev.checkedraft.spec.manifest.Mutants;
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,7 +110,7 @@ class LeanMutantsTest {
     static List<Arguments> unsafe() throws IOException {
         List<Arguments> all = new ArrayList<>();
         for (String manifest : List.of("mutants.json", "members.json")) {
-            for (Mutant mutant : Mutants.of(SpecFiles.in(Path.of("")), manifest).all()) {
+            for (Mutant mutant : Mutants.of(SpecCopy.ORIGINAL, manifest).all()) {
                 if (!mutant.control() && !OF_PROGRESS.contains(mutant.module())) {
                     all.add(Arguments.of(mutant.id(), mutant.edits()));
                 }

@@ -1,6 +1,6 @@
 package dev.checkedraft.spec.proof.translation;
 
-import dev.checkedraft.spec.manifest.SpecFiles;
+import dev.checkedraft.spec.manifest.SpecCopy;
 import dev.checkedraft.spec.proof.Proof;
 import dev.checkedraft.spec.proof.syntax.SpecTree;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class ComparedFormulas {
     private ComparedFormulas() {}
 
     static Path folder() {
-        return SpecFiles.in(Path.of("")).root();
+        return SpecCopy.ORIGINAL.root();
     }
 
     private static Path module() {

@@ -73,7 +73,7 @@ class StateCountsTest {
             })
     @Tag("prover") // a JVM for each
     void lessIsSeen(String spec, String file, String right, String wrong) throws Exception {
-        SpecFiles copy = SpecCopy.of(SpecFiles.in(Path.of("")), directory);
+        SpecFiles copy = SpecCopy.of(SpecCopy.ORIGINAL, directory);
         Path changed = copy.root().resolve(file);
         String text = Files.readString(changed);
         assertNotEquals(text, text.replace(right, wrong), right);
