@@ -113,9 +113,7 @@ final class CheckCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         SpecFiles files = SpecFolder.of(folder);
         if (list) {
-            for (Model each : files.models().all()) {
-                System.out.printf(Locale.ROOT, "%-26s %s%n", each.name(), each.about());
-            }
+            printModels(files.models().all());
             return ExitCode.OK;
         }
         CheckOptions options;
@@ -172,6 +170,29 @@ final class CheckCommand implements Callable<Integer> {
         return ExitCode.FAILED;
     }
 
+    /** Lists the models by kind. Headings go to stderr, so that scripts get exactly one line per model. */
+    private static void printModels(List<Model> models) {
+        for (Model.Kind kind : Model.Kind.values()) {
+            List<Model> group =
+                    models.stream().filter(each -> each.kind() == kind).toList();
+            if (!group.isEmpty()) {
+                System.err.printf("%n%s:%n", heading(kind));
+                group.forEach(each -> System.out.printf(Locale.ROOT, "%-26s %s%n", each.name(), each.about()));
+                System.out.flush();
+            }
+        }
+    }
+
+    private static String heading(Model.Kind kind) {
+        return switch (kind) {
+            case SAFETY -> "Safety";
+            case LIVENESS -> "Liveness";
+            case WITNESS -> "Witnesses, which show that a situation is reachable";
+            case SOUNDNESS -> "Soundness of the state-space reductions";
+            case COMPARISON -> "Comparisons with and without state-space reductions";
+        };
+    }
+
     private int check(SpecFiles files, CheckOptions options, Model chosen) throws IOException, InterruptedException {
         ReducedNetworks.check(files, chosen);
         ProgressLine line = new ProgressLine();
@@ -196,7 +217,7 @@ final class CheckCommand implements Callable<Integer> {
         }
         DistributedCheck check =
                 new DistributedCheck(files, options, new DistributedCheck.Cluster(host, port, 1, true));
-        System.err.println("to start workers on another host, copy the two jars of this command, and run there:\n"
+        System.err.println("to start workers on another host, copy the two jars in this command to it, and run:\n"
                 + ShellCommand.quoted(check.workerCommand()));
         return check;
     }
@@ -213,7 +234,7 @@ final class CheckCommand implements Callable<Integer> {
             if (page != null) {
                 List<String> findings = List.of(describe(chosen, result), chosen.about());
                 new FoundRun(chosen.name(), findings, CounterexampleTrace.of(run, chosen.name())).draw(page);
-                System.out.println("drawn in " + page);
+                System.out.println("rendered to " + page);
             }
         }
         System.out.println(describe(chosen, result));

@@ -52,8 +52,8 @@ sealed interface CodeProving {
             List<String> lines = new ArrayList<>();
             proof.differencesFromRunningClasses(core).forEach(difference -> lines.add("  " + difference));
             if (!lines.isEmpty()) {
-                lines.add(0, "not proved: the core that runs does not come from the proved sources");
-                lines.add("  keep the package's classes in its one folder, and build again with mvn clean package");
+                lines.add(0, "not proved: the running core was not built from the proved sources");
+                lines.add("  keep the package's classes in one directory, and rebuild with mvn clean package");
             }
             return lines;
         }

@@ -110,9 +110,9 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
                 }
             }
         }
-        System.out.println(
-                RUNS * PARTS.size() + " random runs of these sources show no bug. It may need more servers,"
-                        + " terms or entries than they have; or the code is right, and docs/PROVER.md says what the proof can follow.");
+        System.out.println(RUNS * PARTS.size()
+                + " random runs of these sources found no bug. A bug may need more servers, terms or"
+                + " entries. If the code is correct, see docs/PROVER.md for what the prover supports.");
         return ExitCode.OK;
     }
 
@@ -122,7 +122,7 @@ record EditedCoreRuns(Path core, @Nullable Path spec) {
         Failure failure = run.failure();
         System.out.print(Transcript.of(schedule));
         FailingRun.explanation(run).lines().forEach(System.out::println);
-        System.out.println(failure == null ? "passed: each step is one of the spec" : "FAILED: " + failure.what());
+        System.out.println(failure == null ? "passed: the spec allows every step" : "FAILED: " + failure.what());
         String doubt = RunChecksum.doubt(file);
         if (doubt != null) {
             System.out.println(doubt);

@@ -73,7 +73,7 @@ final class InvariantCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         Integer count = runs;
         if (count != null && count < 0) {
-            throw new WrongUsage("--runs is 0 or more, not " + count);
+            throw new WrongUsage("--runs must be 0 or more, not " + count);
         }
         AtomicFile.check(save);
         Formulas formulas = FormulaArgument.of(argument).parse(SpecFolder.of(folder), members);

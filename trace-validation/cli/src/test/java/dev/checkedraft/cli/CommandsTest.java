@@ -267,7 +267,10 @@ class CommandsTest {
     void checkListsModels() {
         CommandRun run = raft("check", "--list");
         assertEquals(0, run.exit());
-        assertTrue(run.out().contains("small"), run.out());
+        assertTrue(run.out().contains("\nsmall "), run.out());
+        run.out().lines().forEach(line -> assertTrue(line.matches("[a-z0-9-]+ +\\S.*"), line));
+        assertTrue(run.out().indexOf("\nmembership ") < run.out().indexOf("\nliveness "), run.out());
+        assertTrue(run.err().contains("Liveness:"), run.err());
     }
 
     private static void assertOneLineError(CommandRun run, String place) {

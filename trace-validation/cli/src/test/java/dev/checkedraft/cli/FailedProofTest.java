@@ -45,7 +45,7 @@ class FailedProofTest {
         Path spec = followerCommits("/\\ m.entries[Len(m.entries)].term = m.term");
         String report = report(1, spec, "--conjunct=CommitCert", "--action=HandleAppendEntries");
         assertFalse(report.contains(BROKEN), report);
-        assertTrue(report.contains("or the solver lacks a hint"), report);
+        assertTrue(report.contains("or the solver may need a hint"), report);
     }
 
     @Test

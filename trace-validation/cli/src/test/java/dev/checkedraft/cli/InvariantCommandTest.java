@@ -209,7 +209,7 @@ class InvariantCommandTest {
     @Tag("prover")
     void formulaWithoutValueIsWrong() {
         CommandRun run = raft("invariant", "\\A i \\in Server : log[i][1].term > 0");
-        assertAnswer(2, "formula:1:19: no value in the initial state", run);
+        assertAnswer(2, "formula:1:19: undefined in the initial state", run);
         assertAnswer(2, "Test the index first", run);
     }
 

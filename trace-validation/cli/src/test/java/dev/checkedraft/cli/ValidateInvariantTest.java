@@ -88,13 +88,13 @@ class ValidateInvariantTest {
                 "prevLogIndex":0,"prevLogTerm":0,"entries":[],"leaderCommit":0}}
                 """;
         String formula = "\\A i, j \\in Server : matchIndex[i][j] = 0";
-        validate(header.replace("MATCH", ""), formula, 3, "does not report matchIndex of a");
+        validate(header.replace("MATCH", ""), formula, 3, "does not report matchIndex of the leader a");
         validate(header.replace("MATCH", ",\"matchIndex\":{\"b\":0}"), formula, 0, "holds after every event");
     }
 
     @Test
     void formulaWithoutValueIsWrong() throws IOException {
-        validate("\\A i \\in Server : 1 \\div currentTerm[i] = 0", 2, "has no value in the first state");
+        validate("\\A i \\in Server : 1 \\div currentTerm[i] = 0", 2, "is undefined in the first state");
     }
 
     @Test
@@ -118,7 +118,7 @@ class ValidateInvariantTest {
         for (String name : List.of("Leads", "Voted", "Value_", "NoOp_")) {
             assertTrue(run.out().contains(name + " does not hold"), run.out());
         }
-        validate(ALONE, "\\A i \\in Server : i = \"n9\" => FALSE", 2, "there is no server \"n9\"");
+        validate(ALONE, "\\A i \\in Server : i = \"n9\" => FALSE", 2, "unknown server \"n9\"");
     }
 
     @Test

@@ -81,7 +81,7 @@ public final class Invariant {
      */
     public void mustHold(Schedule schedule) {
         if (schedule.setup().voters() > 0 && !formulas.isOfMembers()) {
-            throw new IllegalArgumentException("the voters of this schedule change: use Invariant.ofMembers");
+            throw new IllegalArgumentException("this schedule has membership changes: use Invariant.ofMembers");
         }
         if (schedule.setup().baseTerm() > 0) {
             throw new IllegalArgumentException("a run must begin in the initial state: remove base-term and base-log");

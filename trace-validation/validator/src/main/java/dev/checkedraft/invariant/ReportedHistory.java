@@ -78,7 +78,7 @@ final class ReportedHistory {
             }
             recorded.add(variable);
             if (!state.assign(variable, Formulas.HISTORY_NEXT, before)) {
-                unknown.put(variable, "the spec gives " + variable + " no value for a state that the trace reports");
+                unknown.put(variable, "the spec leaves " + variable + " undefined in a state that the trace reports");
             }
         });
         return recorded;

@@ -148,7 +148,7 @@ final class ReportedVariables {
         if (fields.getOrDefault("role", "").equals("Leader")) {
             for (String field : OF_LEADERS) {
                 if (!header.observes().contains(field) || header.late().contains(field)) {
-                    forget(field, server, "the trace does not report " + field + " of " + server + ", which leads");
+                    forget(field, server, "the trace does not report " + field + " of the leader " + server);
                 }
             }
         }

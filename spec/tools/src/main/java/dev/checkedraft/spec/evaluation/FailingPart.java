@@ -1,5 +1,6 @@
 package dev.checkedraft.spec.evaluation;
 
+import dev.checkedraft.spec.result.EntryNotation;
 import dev.checkedraft.spec.result.SourceText.Place;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.ArrayList;
@@ -37,7 +38,7 @@ public record FailingPart(
 
     /** The failure in words: the part, and below it the values. */
     public List<String> lines() {
-        List<String> lines = new ArrayList<>(List.of((isFalse() ? "false: " : "no value: ") + text));
+        List<String> lines = new ArrayList<>(List.of((isFalse() ? "false: " : "undefined: ") + text));
         if (!bound.isEmpty()) {
             lines.add("  for " + equations(bound));
         }
@@ -54,6 +55,6 @@ public record FailingPart(
     public static String equations(Map<String, TlaValue> values) {
         StringJoiner text = new StringJoiner(", ");
         values.forEach((name, value) -> text.add(name + " = " + value));
-        return text.toString();
+        return EntryNotation.abbreviate(text.toString());
     }
 }

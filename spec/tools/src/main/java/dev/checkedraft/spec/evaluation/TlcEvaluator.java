@@ -189,7 +189,7 @@ public final class TlcEvaluator implements Evaluator {
             OpDeclNode variable = variables.get(name);
             Value value = variable == null ? constants.get(name) : (Value) state.lookup(variable.getName());
             if (value == null) {
-                throw new IllegalStateException(name + " has no value");
+                throw new IllegalStateException(name + " is undefined");
             }
             return value;
         }

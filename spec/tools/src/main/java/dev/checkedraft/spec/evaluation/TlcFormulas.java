@@ -181,7 +181,7 @@ final class TlcFormulas {
         try {
             Value value = value(node, context);
             if (!(value instanceof BoolValue)) {
-                error = "It is neither TRUE nor FALSE, but " + brief(value.toString());
+                error = "Expected TRUE or FALSE, found " + brief(value.toString());
             } else if (isDetailed) {
                 Nodes.children(node).forEach(part -> addValues(part, context, operands));
                 operands.keySet().removeAll(bound.keySet());
@@ -197,7 +197,7 @@ final class TlcFormulas {
         } catch (RuntimeException e) {
             error = brief(String.valueOf(e.getMessage()));
         } catch (StackOverflowError e) {
-            error = "The recursion does not end.";
+            error = "The recursion does not terminate.";
         }
         return new FailingPart(Nodes.range(node), text(node), bound, operands, error);
     }

@@ -23,8 +23,8 @@ import tla2sany.semantic.SemanticNode;
  * @param isTemporal whether it is written with {@code []}
  */
 public record Formula(String name, Set<String> reads, Set<String> subscript, boolean isTemporal) {
-    private static final String FORMS = "write what holds in each state, without []; or of each step, as [][A]_vars,"
-            + " with all quantifiers within A";
+    private static final String FORMS =
+            "give a state predicate without [], or an action property [][A]_vars with all quantifiers inside A";
 
     public boolean isOfSteps() {
         return !subscript.isEmpty();
@@ -57,17 +57,19 @@ public record Formula(String name, Set<String> reads, Set<String> subscript, boo
             for (TemporalFormula.Part part : temporal.always()) {
                 if (!temporal.initial().isEmpty()
                         || !Nodes.operator(part.node()).equals("$SquareAct")) {
-                    throw wrong(definition, "is about whole runs: " + FORMS);
+                    throw wrong(definition, "is an unsupported temporal formula: " + FORMS);
                 }
                 SemanticNode[] sides = Nodes.arguments(part.node());
                 reads.addAll(reads(sides[0]));
                 subscripts.add(new TreeSet<>(ActionPath.variables(sides[1], part.env())));
             }
         } catch (UntranslatableException e) {
-            throw wrong(definition, "is about whole runs, or has a subscript that is no tuple of variables: " + FORMS);
+            throw wrong(
+                    definition,
+                    "is an unsupported temporal formula, or its subscript is not a tuple of variables: " + FORMS);
         }
         if (subscripts.size() != 1 || subscripts.contains(Collections.<String>emptySet())) {
-            throw wrong(definition, "needs one subscript with variables: " + FORMS);
+            throw wrong(definition, "must have exactly one subscript, which lists variables: " + FORMS);
         }
         if (reads.contains("Value")) {
             // With changing members, it stands for both within an operator of Raft.tla.

@@ -75,7 +75,8 @@ public final class FormulaProof {
                     proof.obligations(claim -> needsRefinement || !claim.equals("RefinesAnyRaft"));
             for (ProofVerdict verdict : Prover.onAllProcessors().prove(obligations, seen -> {})) {
                 if (!verdict.isProved()) {
-                    return "the proof of " + spec + " fails at " + verdict.obligation() + "; `raft prove` says why";
+                    return "the proof of " + spec + " fails at " + verdict.obligation()
+                            + "; run `raft prove` for details";
                 }
             }
             spec = proof.base();
@@ -215,7 +216,7 @@ public final class FormulaProof {
     private FoundEntry entry(String claim) {
         FoundEntry entry = proof.found().get(claim);
         if (entry == null) {
-            throw new IllegalArgumentException("no proof of " + claim + " was tried");
+            throw new IllegalArgumentException("no proof of " + claim + " was attempted");
         }
         return entry;
     }

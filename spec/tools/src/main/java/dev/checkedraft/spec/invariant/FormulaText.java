@@ -98,17 +98,17 @@ final class FormulaText {
             return code.length();
         } else if (end.end() < code.length()) {
             throw new IllegalArgumentException(place(source, code, end.end())
-                    + ": this is after the ==== that ends the module: move it up, or make it a comment");
+                    + ": unexpected text after the ==== that ends the module: move it up, or make it a comment");
         }
         return end.start();
     }
 
     private static String unread(String character) {
         return character.charAt(0) == UNDECODED
-                ? "outside of comments, expected text in UTF-8 or UTF-16: save it so"
+                ? "invalid encoding outside comments: save the file as UTF-8 or UTF-16"
                 : String.format(
                         Locale.ROOT,
-                        "the character U+%04X (%s) is no part of TLA+: write it in ASCII",
+                        "the character U+%04X (%s) is not valid in TLA+: write it in ASCII",
                         character.codePointAt(0),
                         Character.getName(character.codePointAt(0)));
     }

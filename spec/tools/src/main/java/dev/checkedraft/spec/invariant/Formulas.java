@@ -60,8 +60,9 @@ public final class Formulas {
                 .distinct()
                 .toList();
         if (checked.isEmpty()) {
-            throw new IllegalArgumentException(text.source() + ": no formula: write one, or definitions without"
-                    + " parameters, such as Committed == \\A i \\in Server : commitIndex[i] <= Len(log[i])");
+            throw new IllegalArgumentException(text.source()
+                    + ": no formula found: write a formula, or definitions without parameters, such as Committed =="
+                    + " \\A i \\in Server : commitIndex[i] <= Len(log[i])");
         }
         Set<Integer> used = new HashSet<>();
         for (OpDefNode formula : checked) {
@@ -77,9 +78,11 @@ public final class Formulas {
             if (isHelper && !used.contains(definition.getUid())) {
                 throw Formula.wrong(
                         definition,
-                        "is used by no formula: remove it, or bind its parameters, as in \\A i \\in Server : ...");
+                        "is not used by any formula: remove it, or bind its parameters, as in \\A i \\in"
+                                + " Server : ...");
             } else if (definition.getArity() > 0 && definition.getLevel() == LevelConstants.TemporalLevel) {
-                throw Formula.wrong(definition, "has [] and parameters: put the [][...]_vars around its use");
+                throw Formula.wrong(
+                        definition, "is a temporal formula with parameters: move the [][...]_vars to where it is used");
             } else if (isHelper && definition.getArity() == 0) {
                 helpers.add(definition.getName().toString());
             }
@@ -99,7 +102,8 @@ public final class Formulas {
      */
     public static Formulas parse(SpecFiles spec, String text, String source, boolean isOfMembers) throws IOException {
         if (text.length() > MOST_CHARACTERS) {
-            throw new IllegalArgumentException(source + ": more than " + MOST_CHARACTERS + " characters of formulas");
+            throw new IllegalArgumentException(
+                    source + ": formulas exceed the limit of " + MOST_CHARACTERS + " characters");
         }
         FormulaText own = new FormulaText(text, source);
         SpecFiles files = spec.copy();
@@ -112,7 +116,8 @@ public final class Formulas {
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(own.located(String.valueOf(e.getMessage())), e);
         } catch (StackOverflowError e) {
-            throw new IllegalArgumentException(source + ": this is nested too deeply: give names to some parts", e);
+            throw new IllegalArgumentException(
+                    source + ": expression is nested too deeply: split it into named definitions", e);
         }
     }
 

@@ -16,7 +16,7 @@ final class ParserAdvice {
     static String of(String output, FormulaText text, String spec) {
         String error = SyntaxErrorReader.first(output)
                 .filter(first -> !first.startsWith("Could not"))
-                .orElse(FILE + ": this cannot be parsed: close all comments and strings");
+                .orElse(FILE + ": syntax error: check for unclosed comments and strings");
         if (error.matches("(?s)\\w+\\.tla:.*") && !error.startsWith(FILE)) {
             // The error is in an edited spec.
             return error;
@@ -39,12 +39,12 @@ final class ParserAdvice {
             String place = SourceText.Place.in(error).map(Object::toString).orElse(FILE);
             return place + plain.substring(plain.indexOf(": ")) + ": add parentheses";
         } else if (error.contains("\"====\"") || error.contains("<EOF>")) {
-            return FILE + ": the text ends too early: complete the formula, and close all brackets";
+            return FILE + ": unexpected end of input: complete the formula, and close all brackets";
         } else if (error.contains("Encountered") || error.contains("Lexical error")) {
             return plain.replaceFirst("Was expecting .*?Encountered", "Encountered")
                             .replaceFirst(" and token .*", "")
-                    + ": write TLA+, such as \\A i \\in Server : commitIndex[i] <= Len(log[i]); compare with = and #,"
-                    + " not == and !=; in a shell, within single quotes";
+                    + ": write TLA+, such as \\A i \\in Server : commitIndex[i] <= Len(log[i]); compare with = and"
+                    + " #, not == and !=; in a shell, use single quotes";
         }
         return plain;
     }

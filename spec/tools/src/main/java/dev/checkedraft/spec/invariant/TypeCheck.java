@@ -41,7 +41,7 @@ final class TypeCheck {
     /** So many expressions take about a second. Definitions that each use the one before twice could take for ever. */
     private static final int MOST_EXPRESSIONS = 3_000_000;
 
-    private static final String OWN_LINES = "put a RECURSIVE line of its own before each recursive operator";
+    private static final String OWN_LINES = "give each recursive operator a separate RECURSIVE declaration";
 
     private static final Set<String> PRIMING = Set.of("'", "UNCHANGED", "$SquareAct", "$AngleAct");
 
@@ -125,16 +125,18 @@ final class TypeCheck {
         expect(formula.getBody(), Map.of(), Type.of(Kind.BOOLEAN));
         // SANY gives all operators of a RECURSIVE line the highest level among them.
         if (formula.getLevel() == LevelConstants.ActionLevel && hasEnabled) {
-            throw wrong(formula.getBody(), "if this is about steps, write it as [][...]_vars; if not, " + OWN_LINES);
+            throw wrong(
+                    formula.getBody(),
+                    "if this is an action property, write it as [][...]_vars; otherwise, " + OWN_LINES);
         } else if (formula.getLevel() == LevelConstants.ActionLevel && primes == primesBefore) {
             throw wrong(
                     formula.getBody(),
-                    "this is about states, but uses an operator that is declared together with one about steps: "
+                    "this state predicate uses an operator that shares a RECURSIVE declaration" + " with an action: "
                             + OWN_LINES);
         }
         for (Use nil : nils) {
             if (!isNilADefault && !nil.type.unify(Type.of(Kind.SERVER))) {
-                throw wrong(nil.place, "Nil stands only for no vote, but " + nil.type + " is expected here");
+                throw wrong(nil.place, "Nil is only valid as a vote, but " + nil.type + " is expected here");
             }
         }
     }
@@ -142,10 +144,9 @@ final class TypeCheck {
     private void checkString(Use use, boolean isOwn) {
         boolean isString = use.type.kind() == Kind.STRING;
         if (isString ? use.type.isClosed() && !use.type.names().contains(use.string) : !isOwn) {
-            throw wrong(use.place, "the spec has no \"" + use.string + "\" here, but " + use.type);
+            throw wrong(use.place, "\"" + use.string + "\" is not a possible value here: expected " + use.type);
         } else if (isString && use.string.chars().anyMatch(c -> c < ' ' || c > '~')) {
-            throw wrong(
-                    use.place, "only the name of a server or a value may have characters that are not printable ASCII");
+            throw wrong(use.place, "only server names and values may contain characters outside printable ASCII");
         }
     }
 
@@ -193,7 +194,7 @@ final class TypeCheck {
         SemanticNode outer = place;
         place = isOwn(node) ? node : place;
         if (++expressions > MOST_EXPRESSIONS) {
-            throw wrong(place, "with all definitions put in, the formulas are too large: use fewer nested definitions");
+            throw wrong(place, "the formulas are too large after expanding definitions: use fewer nested definitions");
         }
         Type type = plain(node, scope);
         place = outer;
@@ -265,7 +266,7 @@ final class TypeCheck {
         if (!(operator.operator instanceof OpDefNode definition)
                 || Nodes.isBuiltIn(definition)
                 || SpecTree.isStandard(definition)) {
-            return refuse("write " + operator.operator.getName() + " as an argument with LAMBDA");
+            return refuse("use LAMBDA to pass " + operator.operator.getName() + " as an argument");
         }
         Recursion running = recursions.get(definition.getUid());
         if (running != null) {
@@ -360,7 +361,7 @@ final class TypeCheck {
 
     private Type field(SemanticNode node, Type record, SemanticNode name) {
         if (!(name instanceof StringNode string)) {
-            return refuse("write the name of a field, as in m.term");
+            return refuse("expected a field name, as in m.term");
         }
         Type field =
                 fit(node, record, Type.record(Map.of())).field(string.getRep().toString());
@@ -414,7 +415,7 @@ final class TypeCheck {
             expect(change[1], inner, old);
             // TLC drops a prime on @, even through a parameter.
             if (ats > atsBefore && primes > primesBefore && isOwn(change[1])) {
-                throw wrong(change[1], "@ may not stand beside a prime: write out what it stands for");
+                throw wrong(change[1], "@ cannot be combined with a prime: replace it with the full expression");
             }
         }
         return function;

@@ -100,7 +100,7 @@ public record Model(
                     return Optional.of("no violation expected, but " + found.property() + " is violated");
                 }
                 if (!property.isEmpty() && !property.equals(found.property())) {
-                    return Optional.of("expected a violation of " + property + ", but it is " + found.property());
+                    return Optional.of("expected a violation of " + property + ", found " + found.property());
                 }
             } else if (result.outcome() instanceof CheckOutcome.Failure failure) {
                 return Optional.of(failure.message());
@@ -111,10 +111,10 @@ public record Model(
             }
             if (distinct > 0 && distinct != result.distinct()) {
                 return Optional.of(
-                        String.format("expected %,d distinct states, but there are %,d", distinct, result.distinct()));
+                        String.format("expected %,d distinct states, found %,d", distinct, result.distinct()));
             }
             if (depth > 0 && depth != result.depth()) {
-                return Optional.of(String.format("expected depth %,d, but it is %,d", depth, result.depth()));
+                return Optional.of(String.format("expected depth %,d, found %,d", depth, result.depth()));
             }
             return Optional.empty();
         }

@@ -47,7 +47,7 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
         Set<String> names = new HashSet<>();
         for (Model model : manifest.all) {
             if (!names.add(model.name())) {
-                throw new IOException(file + ": two models are called " + model.name());
+                throw new IOException(file + ": duplicate model name " + model.name());
             }
         }
         if (names.isEmpty()) {
@@ -56,7 +56,7 @@ public record Models(@JsonProperty("models") List<Model> all, List<Soundness> so
         for (Model model : manifest.all) {
             if (!model.then().isEmpty() && !names.contains(model.then())) {
                 throw new IOException(
-                        file + ": after " + model.name() + " comes " + model.then() + ", which is no model");
+                        file + ": the \"then\" field of " + model.name() + " names unknown model " + model.then());
             }
         }
         return manifest;

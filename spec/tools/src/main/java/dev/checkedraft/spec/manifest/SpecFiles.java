@@ -169,7 +169,7 @@ public final class SpecFiles {
         var source = of.getProtectionDomain().getCodeSource();
         URL location = source == null ? null : source.getLocation();
         if (location == null) {
-            throw new IllegalStateException("no code source for " + of);
+            throw new IllegalStateException("cannot locate the jar or directory of " + of);
         }
         return path(location);
     }
@@ -185,7 +185,7 @@ public final class SpecFiles {
 
     private static void copyTree(Path from, Path to) throws IOException {
         if (!Files.isDirectory(from)) {
-            throw new NoSuchFileException(from.toString(), null, "the spec's files are not packaged");
+            throw new NoSuchFileException(from.toString(), null, "the spec files are missing from the class path");
         }
         try (Stream<Path> paths = Files.walk(from)) {
             for (Path path : paths.toList()) {

@@ -140,7 +140,7 @@ final class Claims {
 
     private static void checkNames(Path file, Plan plan) throws IOException {
         if (!plan.module().matches("\\w+")) {
-            throw new IOException(file + ": expected the name of a module, found " + plan.module());
+            throw new IOException(file + ": expected a module name, found " + plan.module());
         }
         List<String> names = new ArrayList<>(List.of(plan.init()));
         plan.claims().forEach(claim -> names.add(claim.name()));
@@ -239,7 +239,7 @@ final class Claims {
             throw new UntranslatableException(file + ": " + plan.module() + " does not extend " + extended());
         }
         if (sharesSteps() && !tree.variables(extended()).containsAll(tree.variables())) {
-            throw new UntranslatableException(file + ": " + plan.module() + " may add no variable to " + extended()
+            throw new UntranslatableException(file + ": " + plan.module() + " must not add variables to " + extended()
                     + ", whose plan has the key history");
         }
         Plan base = instantiated;
@@ -292,8 +292,8 @@ final class Claims {
         }
         List<String> variables = tree.variables(extended.module());
         if (!step.isKnown() && !step.leaves(variables)) {
-            throw new UntranslatableException(file + ": " + step.action() + " is no step of " + extended.next()
-                    + ", but does not say that it leaves all variables of " + extended.module() + " unchanged");
+            throw new UntranslatableException(file + ": " + step.action() + " is not an action of " + extended.next()
+                    + ", but does not explicitly leave all variables of " + extended.module() + " unchanged");
         }
     }
 
@@ -390,17 +390,17 @@ final class Claims {
         defined.addAll(plan.defined());
         plan.definedAfter().stream().filter(use -> !steps.contains(use)).forEach(use -> defined.add(stateOf(use)));
         if (!states.containsAll(defined)) {
-            throw new IOException(file + ": unreachable or defined uses what is no invariant or consequence");
+            throw new IOException(file + ": unreachable and defined may only list invariants and consequences");
         }
         for (String fact : plan.offered()) {
             if (find(fact) == null) {
-                throw new IOException(file + ": offered names " + fact + ", which is no claim");
+                throw new IOException(file + ": offered names " + fact + ", which is not a claim");
             }
         }
         for (String kind : plan.kinds()) {
             Claim claim = find(kind);
             if (claim == null || claim.sort() != Sort.INVARIANT) {
-                throw new IOException(file + ": kinds names " + kind + ", which is no invariant");
+                throw new IOException(file + ": kinds names " + kind + ", which is not an invariant");
             }
         }
         for (Claim claim : plan.claims()) {
@@ -413,17 +413,17 @@ final class Claims {
                 boolean ofStep = primed || steps.contains(name);
                 if (known && ofStep && claim.sort() == Sort.CONSEQUENCE) {
                     // There may be no step from that state.
-                    throw new IOException(file + ": " + claim.name() + " is about one state, but uses " + use
-                            + ", which is about a step");
+                    throw new IOException(file + ": " + claim.name() + " is a state predicate, but uses " + use
+                            + ", which is an action formula");
                 }
                 boolean early = (!ofStep && claim.sort() != Sort.CONSEQUENCE) || proved.contains(name);
                 if (!known || !early) {
                     throw new IOException(file + ": " + claim.name() + " uses " + use + ", which is "
-                            + (known ? "not proved before it" : "no claim"));
+                            + (known ? "not proved before it" : "not a claim"));
                 }
             }
             if (!proved.add(claim.name())) {
-                throw new IOException(file + ": two claims are called " + claim.name());
+                throw new IOException(file + ": duplicate claim name " + claim.name());
             }
         }
         if (instantiated != null) {
@@ -432,7 +432,7 @@ final class Claims {
             if (plan.refinements().stream()
                     .noneMatch(one -> one.init().equals(init) && one.next().equals(next))) {
                 throw new IOException(file + ": no refinement has init " + init + " and next " + next
-                        + ", so nothing can be taken from that proof");
+                        + ", so nothing can be inherited from that proof");
             }
         }
         for (Refinement refinement : plan.refinements()) {
@@ -441,7 +441,7 @@ final class Claims {
                 if (!states.contains(stateOf(use))
                         || (!early && !plan.inherits().isEmpty())) {
                     throw new IOException(file + ": " + refinement.name() + " uses " + use
-                            + ", which is no claim about the state before the step");
+                            + ", which is not a claim about the pre-state");
                 }
             }
         }

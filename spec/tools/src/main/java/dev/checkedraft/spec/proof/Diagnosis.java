@@ -84,7 +84,7 @@ public final class Diagnosis {
     public List<Obligation> openSteps(String name, List<String> actions) {
         Claim claim = trials.known.find(name);
         if (claim == null) {
-            throw new IllegalArgumentException("no claim " + name);
+            throw new IllegalArgumentException("unknown claim " + name);
         }
         Claim trial = claim.plain().using(trials.related(name, offered(name), PlanSearch.NEAR));
         return actions.stream()
@@ -117,7 +117,7 @@ public final class Diagnosis {
     private Finding counterexample(String name, List<String> actions, Predicate<Obligation> isOpen) throws IOException {
         Claim claim = trials.known.find(name);
         if (claim == null) {
-            throw new IllegalArgumentException("no claim " + name);
+            throw new IllegalArgumentException("unknown claim " + name);
         }
         List<String> facts = invariants(trials.factsBefore(name, claim.sort()), claim.sort());
         // Without witnesses, since another one might do.

@@ -2,6 +2,7 @@ package dev.checkedraft.spec.proof;
 
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.result.Change;
+import dev.checkedraft.spec.result.EntryNotation;
 import dev.checkedraft.spec.result.StateText;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.ArrayList;
@@ -36,7 +37,7 @@ public record InductionFailure(
         }
         lines.addAll(StateText.of(before, 2, WIDTH));
         if (step != null) {
-            lines.add("the step: " + step);
+            lines.add("the step: " + EntryNotation.abbreviate(step));
             Change.between(before, after)
                     .forEach(change ->
                             lines.addAll(change.format(2, WIDTH).lines().toList()));

@@ -378,9 +378,9 @@ final class Obligations {
         List<String> unused =
                 new ArrayList<>(refinement.steps().stream().map(Match::action).toList());
         steps.forEach(one -> unused.remove(one.action()));
-        return new UntranslatableException(refinement.name() + " does not say what " + step.action() + " is: in "
-                + known + ", give one of its \"steps\" the \"action\" \"" + step.action() + "\""
-                + (unused.isEmpty() ? "" : "; no step of the spec is called " + String.join(" or ", unused)));
+        return new UntranslatableException(refinement.name() + " has no mapping for " + step.action() + ": in " + known
+                + ", give one of its \"steps\" the \"action\" \"" + step.action() + "\""
+                + (unused.isEmpty() ? "" : "; the spec has no action named " + String.join(" or ", unused)));
     }
 
     // ------------------------------------------------------------------------------------------------ definedness

@@ -75,8 +75,8 @@ record PlanExpressions(SpecTree tree, Map<String, String> operators) {
         for (FormalParamNode parameter : definition.getParams()) {
             Translation constant = constants.get(parameter.getName().toString());
             if (constant == null) {
-                throw new UntranslatableException("\"" + expression + "\": there is no " + parameter.getName()
-                        + " here, only " + new TreeSet<>(constants.keySet()));
+                throw new UntranslatableException("\"" + expression + "\": " + parameter.getName()
+                        + " is not in scope; available names: " + new TreeSet<>(constants.keySet()));
             }
             env = env.with(parameter, constant);
         }

@@ -146,7 +146,7 @@ public final class Proof {
         List<Theorem> theorems = theorems();
         if (theorems.isEmpty()) {
             throw new UntranslatableException(
-                    plan.module() + ".tla: no THEOREM says what is to be proved, such as Spec => []ElectionSafety");
+                    plan.module() + ".tla: no THEOREM to prove: add one, such as Spec => []ElectionSafety");
         }
         for (Theorem theorem : theorems) {
             theorem.claims.forEach((name, ofSteps) -> {

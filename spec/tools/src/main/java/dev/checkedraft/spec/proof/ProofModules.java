@@ -171,7 +171,7 @@ final class ProofModules {
         boolean isChosen = name.equals("OnAppend") && Set.of("TRUE", "FALSE").contains(value);
         if (isConstant(substitution.getOp()) && !isKept && !isChosen) {
             throw new UntranslatableException(instance + " replaces the constant " + name
-                    + ", about which the inherited proof makes assumptions: leave it as it is");
+                    + ", about which the inherited proof makes assumptions: remove this substitution");
         }
     }
 

@@ -282,7 +282,7 @@ public record Prover(int threads, int limit, int seed) {
         long effort = effort(solver) - before;
         boolean refuted = status == Status.UNSATISFIABLE;
         if (refuted && obligation.isOfConsistency()) {
-            String reason = "no step can go this way, or the equations for the new values contradict each other";
+            String reason = "this branch is never enabled, or its next-state assignments contradict each other";
             return new ProofVerdict(obligation, Result.CONTRADICTION, seconds, effort, reason);
         }
         if (refuted || obligation.isOfConsistency()) {

@@ -98,7 +98,7 @@ final class StepRefinement {
                 OpApplNode arm = (OpApplNode) having(args);
                 yield Term.and(translator.formula(arm.getArgs()[0], env), of(arm.getArgs()[1], env));
             }
-            default -> throw Nodes.unknown(node, "no choice between actions");
+            default -> throw Nodes.unknown(node, "a next-state relation that is not a disjunction of actions");
         };
     }
 
@@ -121,7 +121,7 @@ final class StepRefinement {
             for (FormalParamNode symbol : groups[group]) {
                 Translation witness = witnesses.get(symbol.getName().toString());
                 if (witness == null) {
-                    throw new UntranslatableException(action + ": nothing is said to be " + symbol.getName());
+                    throw new UntranslatableException(action + ": no witness is given for " + symbol.getName());
                 }
                 Translation value = translator.values.fixed(witness);
                 parts.add(set.has(value));
@@ -136,7 +136,7 @@ final class StepRefinement {
         return Stream.of(parts)
                 .filter(this::has)
                 .findFirst()
-                .orElseThrow(() -> new UntranslatableException("no action " + action));
+                .orElseThrow(() -> new UntranslatableException("unknown action " + action));
     }
 
     private boolean has(SemanticNode node) {

@@ -66,12 +66,12 @@ public record TemporalFormula(List<Part> initial, List<Part> always) {
     static @Nullable String mismatch(OpDefNode definition, @Nullable Sort sort) {
         if (sort != Sort.STEP) {
             return definition.getLevel() > LevelConstants.VariableLevel
-                    ? "is said to be about one state, but it is about a step: is its sort \"step\"?"
+                    ? "is declared as a state predicate, but is an action formula: should its sort" + " be \"step\"?"
                     : null;
         }
         List<Part> always = of(definition.getBody()).always;
         return always.isEmpty() || !always.stream().allMatch(part -> isOfStep(part.node))
-                ? "is said to be about a step, but has no prime: is its sort \"invariant\"?"
+                ? "is declared as an action formula, but has no primed variable: should its sort be" + " \"invariant\"?"
                 : null;
     }
 

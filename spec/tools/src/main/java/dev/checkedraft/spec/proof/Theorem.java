@@ -60,7 +60,7 @@ final class Theorem {
         List<String> others = new ArrayList<>(tree.of(theorem.module).variables());
         others.removeAll(theorem.subscript);
         if (!others.isEmpty()) {
-            throw theorem.error("a run may change " + String.join(", ", others)
+            throw theorem.error("a behavior may change " + String.join(", ", others)
                     + " at any time, since the subscript of [][Next]_v does not contain them");
         }
         return theorem;
@@ -88,8 +88,8 @@ final class Theorem {
         for (ActionPath path : paths) {
             List<String> more = path.demandsBeyond(core.isEmpty() ? own : core);
             if (!more.isEmpty()) {
-                throw error(whole + " says less than " + String.join(" /\\ ", own) + ", since it also demands "
-                        + String.join(", ", more));
+                throw error(whole + " is more restrictive than " + String.join(" /\\ ", own)
+                        + ", since it also requires " + String.join(", ", more));
             }
             for (String variable : subscript) {
                 if (path.assignsBeyond(own, variable)) {

@@ -71,7 +71,7 @@ public record Change(
         } else if (from == null || to == null) {
             return " ".repeat(indent) + where;
         }
-        String line = " ".repeat(indent) + where + ": " + from + " -> " + to;
+        String line = " ".repeat(indent) + where + ": " + EntryNotation.abbreviate(from + " -> " + to);
         if (line.length() <= width) {
             return line;
         }

@@ -150,7 +150,7 @@ public record Counterexample(List<Step> steps, String ending) {
         TlaValue detail = step.detail();
         return step.action()
                 + (step.node() == null ? "" : " at " + step.node())
-                + (detail == null ? "" : ": " + describe(detail));
+                + (detail == null ? "" : ": " + EntryNotation.abbreviate(describe(detail)));
     }
 
     /** Formats a message as "RequestVote from s1: term 1, lastLogIndex 0"; any other value as is. */

@@ -21,7 +21,7 @@ final class PrettyPrinter {
 
     /** Appends a value at {@code column}. Its last line must leave {@code after} columns free. */
     private static void append(StringBuilder out, TlaValue value, int column, int width, int after) {
-        String line = value.toString();
+        String line = EntryNotation.abbreviate(value.toString());
         if (column + line.length() + after <= width) {
             out.append(line);
         } else if (value instanceof TlaValue.Set set) {

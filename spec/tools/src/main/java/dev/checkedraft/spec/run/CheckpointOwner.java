@@ -45,8 +45,9 @@ final class CheckpointOwner {
     static void check(Path checkpoint, String model) throws IOException {
         Path file = checkpoint.resolve(FILE);
         if (Files.exists(file) && !Files.readString(file).equals(model)) {
-            throw new IOException(checkpoint + ": the checkpoint is of another model, or the spec has changed since:"
-                    + " name the model that was stopped, or check without --recover");
+            throw new IOException(checkpoint
+                    + ": the checkpoint belongs to another model, or the spec has changed since: name the model"
+                    + " that was stopped, or check without --recover");
         }
     }
 }

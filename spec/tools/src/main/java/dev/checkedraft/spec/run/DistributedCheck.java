@@ -63,7 +63,7 @@ public final class DistributedCheck {
 
         public Cluster {
             if (localWorkers < 0 || (localWorkers == 0 && !remoteWorkers)) {
-                throw new IllegalArgumentException("somebody must work");
+                throw new IllegalArgumentException("at least one worker is required");
             }
         }
 
@@ -99,8 +99,8 @@ public final class DistributedCheck {
     public static void requireSupported(Model model) {
         String reason = switch (model.mode()) {
             case LIVENESS -> "does not check liveness";
-            case SIMULATE -> "makes no random runs";
-            case CHECK -> model.arguments().isEmpty() ? "" : "does not take " + String.join(" ", model.arguments());
+            case SIMULATE -> "does not support simulation";
+            case CHECK -> model.arguments().isEmpty() ? "" : "does not support " + String.join(" ", model.arguments());
         };
         if (!reason.isEmpty()) {
             throw new IllegalArgumentException(model.name() + ": TLC's distributed mode " + reason + ADVICE);
@@ -195,7 +195,7 @@ public final class DistributedCheck {
                 anyAlive |= !worker.hasEnded();
             }
             boolean lost = !running.isEmpty() && !anyAlive && !cluster.remoteWorkers();
-            return lost && !completed ? "all workers have ended: " + lastLine : null;
+            return lost && !completed ? "all workers have exited: " + lastLine : null;
         }
 
         @Override

@@ -79,7 +79,7 @@ public final class DistributedWorker {
                 server.isDone();
             }
         } catch (RemoteException e) {
-            System.out.println("the server has ended; " + workers.size() + " threads worked for it");
+            System.out.println("the server has finished; " + workers.size() + " worker threads were used");
             return 0;
         }
     }

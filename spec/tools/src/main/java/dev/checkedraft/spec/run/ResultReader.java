@@ -130,7 +130,7 @@ final class ResultReader {
             case EC.TLC_DEADLOCK_REACHED -> violated(Kind.DEADLOCK, "deadlock");
             case EC.TLC_VALUE_ASSERT_FAILED -> violated(Kind.ASSERTION, "assertion " + lastLine(text));
             case EC.TLC_STATE_PRINT2 -> states.add(state(text));
-            case EC.TLC_STATE_PRINT3 -> ending = "and then nothing changes any more";
+            case EC.TLC_STATE_PRINT3 -> ending = "and then the behavior stutters forever";
             case EC.TLC_BACK_TO_STATE ->
                 Match.find(BACK, text)
                         .ifPresent(back -> ending = "and then " + back.text(2) + " leads back to step " + back.text(1));
@@ -176,7 +176,7 @@ final class ResultReader {
         } else {
             String said =
                     errors.stream().filter(line -> !line.isBlank()).findFirst().orElse("it gave no reason");
-            outcome = new CheckOutcome.Failure("TLC ended with code " + exit + ": " + said);
+            outcome = new CheckOutcome.Failure("TLC exited with code " + exit + ": " + said);
         }
         TlcProgress last = progress(seconds);
         return new CheckResult(

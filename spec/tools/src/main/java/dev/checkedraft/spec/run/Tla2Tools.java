@@ -33,7 +33,7 @@ final class Tla2Tools {
         }
         URL url = ClassLoader.getSystemResource(TLC);
         if (url == null || !url.getProtocol().equals("jar")) {
-            throw new NoSuchFileException("tla2tools.jar", null, "TLC is in no jar on the class path");
+            throw new NoSuchFileException("tla2tools.jar", null, "cannot find a TLC jar on the class path");
         }
         String jar = url.getPath();
         return SpecFiles.path(new URL(jar.substring(0, jar.indexOf("!/"))));
@@ -45,7 +45,7 @@ final class Tla2Tools {
         }
         try (ZipFile zip = new ZipFile(jar.toFile())) {
             if (zip.getEntry(TLC) == null) {
-                throw new IOException(jar + ": TLC is not in it");
+                throw new IOException(jar + ": this jar does not contain TLC");
             }
         }
         return jar.toAbsolutePath();

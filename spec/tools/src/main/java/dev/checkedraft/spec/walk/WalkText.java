@@ -3,6 +3,7 @@ package dev.checkedraft.spec.walk;
 import dev.checkedraft.spec.evaluation.FailingPart;
 import dev.checkedraft.spec.evaluation.Step;
 import dev.checkedraft.spec.invariant.Formula;
+import dev.checkedraft.spec.result.EntryNotation;
 import dev.checkedraft.spec.result.TlaValue;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -11,7 +12,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.StringJoiner;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.checkerframework.checker.nullness.qual.Nullable;
 
@@ -26,7 +26,6 @@ final class WalkText {
 
     private static final List<String> OF_SERVERS =
             List.of("role", "currentTerm", "log", "saved", "commitIndex", "applied");
-    private static final Pattern ENTRY = Pattern.compile("\\[term \\|-> (\\d+), value \\|-> (\\w+|\\{[^\\]|]*})]");
 
     /** The variables whose names do not explain them. */
     private static final Map<String, String> MEANINGS = Map.of(
@@ -56,7 +55,7 @@ final class WalkText {
                         "This is a behavior of the model, which allows more than RaftServer does: it has no PreVote or election timers.",
                         "The initial voters are "
                                 + new TlaValue.Set(new LinkedHashSet<>(servers.subList(0, walk.start.voters())))
-                                + ". An entry is term:value, `saved` is the last fsynced index, and `chosen` is the committed log."));
+                                + ". An entry is value@term, `saved` is the last fsynced index, and `chosen` is the committed log."));
         formula.reads().stream()
                 .filter(MEANINGS::containsKey)
                 .forEach(name -> lines.add("`" + name + "` is " + MEANINGS.get(name) + "."));
@@ -69,10 +68,10 @@ final class WalkText {
         servers.forEach(server -> lines.add("  " + server + ": " + state(server, last, formula)));
         lines.addAll(List.of("  chosen = " + last.get("chosen"), ""));
         lines.add(formula.name().substring(formula.name().indexOf('!') + 1)
-                + (part.isFalse() ? " is violated" : " has no value")
+                + (part.isFalse() ? " is violated" : " is undefined")
                 + (formula.isOfSteps() ? " in step " + count + ":" : " in this state:"));
         part.lines().forEach(line -> lines.add("  " + line));
-        lines.replaceAll(line -> ENTRY.matcher(line).replaceAll("$1:$2"));
+        lines.replaceAll(EntryNotation::abbreviate);
         return new Violation(formula.name(), part, count, servers.size(), lines);
     }
 

@@ -149,10 +149,10 @@ class FormulasTest {
             "A i in Server : role[i] = Leader"                 | mine.tla:1:    | single quotes
             "\\A log \\in Server : TRUE"                       | mine.tla:1:4:  | another name
             "[]TypeOK"                                         | mine.tla:1:    | without []
-            "<>(messages # {})"                                | mine.tla:1:    | whole runs
-            "Init /\\ [][Next]_vars"                           | mine.tla:1:    | whole runs
-            "\\A i \\in Server : [][Restart(i)]_vars"          | mine.tla:1:    | quantifiers within
-            "S(v) == [][v' = v]_vars\\nA == S(log)"            | mine.tla:1:    | around its use
+            "<>(messages # {})"                                | mine.tla:1:    | an unsupported temporal formula
+            "Init /\\ [][Next]_vars"                           | mine.tla:1:    | an unsupported temporal formula
+            "\\A i \\in Server : [][Restart(i)]_vars"          | mine.tla:1:    | quantifiers inside
+            "S(v) == [][v' = v]_vars\\nA == S(log)"            | mine.tla:1:    | to where it is used
             "\\nEXTENDS AnyRaft\\nA == TRUE"                   | mine.tla:2:    | AnyRaft cannot be checked
             "EXTENDS Raft, Mine\\nA == TRUE"                   | mine.tla:1:    | Mine cannot be checked
             "A == TRUE\\nEXTENDS RaftMembership"               | mine.tla:2:    | only definitions
@@ -171,8 +171,8 @@ class FormulasTest {
             "A == TRUE\\nASSUMPTION FALSE"                     | mine.tla:2:    | only definitions
             "A == TRUE\\n=========\\nB == FALSE"               | mine.tla:3:    | move it up
             "A == TRUE ==== B == FALSE"                        | mine.tla:1:    | move it up
-            "A == TRUE\\nB(i) == role[i] # Leader"             | mine.tla:2:    | used by no formula
-            "A == TRUE\\nB == FALSE\\nC(i) == B"               | mine.tla:2:    | used by no formula
+            "A == TRUE\\nB(i) == role[i] # Leader"             | mine.tla:2:    | used by any formula
+            "A == TRUE\\nB == FALSE\\nC(i) == B"               | mine.tla:2:    | used by any formula
             "A == TRUE\\nA == FALSE"                           | mine.tla:      | another name
             "A == TRUE\\nTypeOK == FALSE"                      | mine.tla:      | another name
             "Helper(i) == TRUE"                                | mine.tla:      | no formula

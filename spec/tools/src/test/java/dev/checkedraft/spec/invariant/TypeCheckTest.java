@@ -19,19 +19,19 @@ class TypeCheckTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '~', textBlock = """
-            \\A m \\in messages : m.type = "AppendEntriesRequest" => FALSE         ; no "AppendEntriesRequest" here
-            \\A i \\in Server : role[i] \\notin {Candidate, "leader"}              ; no "leader" here
-            LET Of(t) == {m \\in messages : m.type = t} IN Of(Leader) = {}         ; no "Leader" here
-            \\A m \\in messages : "sucess" \\in DOMAIN m => FALSE                  ; no "sucess" here
+            \\A m \\in messages : m.type = "AppendEntriesRequest" => FALSE         ; "AppendEntriesRequest" is not a possible value
+            \\A i \\in Server : role[i] \\notin {Candidate, "leader"}              ; "leader" is not a possible value
+            LET Of(t) == {m \\in messages : m.type = t} IN Of(Leader) = {}         ; "Leader" is not a possible value
+            \\A m \\in messages : "sucess" \\in DOMAIN m => FALSE                  ; "sucess" is not a possible value
             \\A m \\in messages : m.mterm > 0                                      ; no field mterm
             \\A i \\in Server : i = 1 => role[i] # Leader                          ; is a number, but a server
             \\A i \\in Server : votedFor[i] # NoOp                                 ; but a server is expected
-            \\A i \\in Server : role[i] # Nil                                      ; only for no vote
+            \\A i \\in Server : role[i] # Nil                                      ; only valid as a vote
             \\A i \\in Server : <<i, 1>> \\notin elected                           ; is expected here
             \\A i \\in Server : LastTerm(i) = 0                                    ; within LastTerm(i)
-            \\A m \\in messages : \\A f \\in DOMAIN m : m[f] # "n1"                ; the name of a field
+            \\A m \\in messages : \\A f \\in DOMAIN m : m[f] # "n1"                ; a field name
             Value \\subseteq SUBSET SUBSET Server                                  ; a set of values of entries
-            \\A i \\in Server : role[i] # "Leader(check-sat)\\n"                   ; no "Leader(check-sat)
+            \\A i \\in Server : role[i] # "Leader(check-sat)\\n"                   ; "Leader(check-sat)
             [commitIndex EXCEPT !.n2 = 0] = commitIndex                            ; write !["n2"]
             Cardinality(Server)                                                    ; TRUE or FALSE is expected
             """)
@@ -49,7 +49,7 @@ class TypeCheckTest {
                 + "][i] >= 0]_vars";
         String message =
                 assertThrows(IllegalArgumentException.class, () -> parse(text)).getMessage();
-        assertTrue(message.contains("write out what it stands for"), message);
+        assertTrue(message.contains("replace it with the full expression"), message);
     }
 
     @Test

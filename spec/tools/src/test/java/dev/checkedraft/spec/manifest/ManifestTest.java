@@ -90,7 +90,7 @@ class ManifestTest {
         assertEquals(models.find("b"), models.after(a));
         assertEquals(Optional.empty(), models.after(models.after(a).orElseThrow()));
         IOException error = assertThrows(IOException.class, () -> models("{\"models\": [" + first + "]}"));
-        assertTrue(String.valueOf(error.getMessage()).endsWith("after a comes b, which is no model"));
+        assertTrue(String.valueOf(error.getMessage()).endsWith("the \"then\" field of a names unknown model b"));
     }
 
     @Test
@@ -99,12 +99,11 @@ class ManifestTest {
                 models("{\"models\": [" + MODEL + "]}").all().get(0).expect();
         assertEquals(Optional.empty(), expect.differenceFrom(result(violation("P"), 7, 3)));
         assertEquals(
-                Optional.of("expected a violation of P, but it is Q"),
-                expect.differenceFrom(result(violation("Q"), 7, 3)));
+                Optional.of("expected a violation of P, found Q"), expect.differenceFrom(result(violation("Q"), 7, 3)));
         assertEquals(
-                Optional.of("expected 7 distinct states, but there are 8"),
+                Optional.of("expected 7 distinct states, found 8"),
                 expect.differenceFrom(result(violation("P"), 8, 3)));
-        assertEquals(Optional.of("expected depth 3, but it is 4"), expect.differenceFrom(result(violation("P"), 7, 4)));
+        assertEquals(Optional.of("expected depth 3, found 4"), expect.differenceFrom(result(violation("P"), 7, 4)));
         assertEquals(
                 Optional.of("expected a violation of P"), expect.differenceFrom(result(new CheckOutcome.Ok(), 7, 3)));
         assertEquals(

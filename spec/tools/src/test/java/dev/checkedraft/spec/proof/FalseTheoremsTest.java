@@ -24,12 +24,12 @@ class FalseTheoremsTest extends SmallTheorem {
             x' \\in {x, x + 1}; UNCHANGED <<x, h>>;                 the proof assigns x
             TRUE;               UNCHANGED <<x, h>>;                 the proof assigns x
             x' >= x;            h' = h /\\ x' = 0;                  the proof assigns x
-            x' = x + 1;         h' = h /\\ x > 0;                   also demands x > 0
-            x' = x + 1;         h' = h /\\ x' = x;                  also demands x' = x
+            x' = x + 1;         h' = h /\\ x > 0;                   also requires x > 0
+            x' = x + 1;         h' = h /\\ x' = x;                  also requires x' = x
             x' = x + 1;         h' = h' + 1;                        depend on each other
             x' = x + 1;         IF h' = 0 THEN h' = 1 ELSE h' = 0;  not supported
             x' = x + 1;         CASE x > 0 -> h' = h;               CASE
-            x' = x + 1;         \\E n \\in 1..x : h' = n;           also demands
+            x' = x + 1;         \\E n \\in 1..x : h' = n;           also requires
             """)
     void aHistoryExcludesNoStep(String step, String history, String reason) throws Exception {
         edit(SPEC, "x' = x", step);
@@ -59,7 +59,7 @@ class FalseTheoremsTest extends SmallTheorem {
         edit(PROOF, "History == h' = h", "History == I!Act\nXHistory(a) == a");
         edit(PROOF, "VARIABLE h", "VARIABLE h\nI == INSTANCE Library WITH x <- 0 - 1, y <- 0");
         edit(PLAN, "\"Next\"", "\"History\", \"history\": \"XHistory\", \"impossible\": [\"X\"]");
-        assertRejected("Count", "it also demands");
+        assertRejected("Count", "it also requires");
     }
 
     private void addHistoryByPlan() throws IOException {
@@ -71,7 +71,7 @@ class FalseTheoremsTest extends SmallTheorem {
     @CsvSource(delimiter = ';', textBlock = """
             x \\in 0..1;                       h = 0 /\\ x = 0;        the proof assigns x
             TRUE;                              h = 0 /\\ x = 0;        the proof assigns x
-            x = (IF OnAppend THEN 0 ELSE 1);   h = 0 /\\ OnAppend;     also demands OnAppend
+            x = (IF OnAppend THEN 0 ELSE 1);   h = 0 /\\ OnAppend;     also requires OnAppend
             x = (IF OnAppend THEN 0 ELSE 1);   CASE OnAppend -> h = 0; CASE
             """)
     void aHistoryExcludesNoInitialState(String init, String history, String reason) throws Exception {
@@ -164,7 +164,7 @@ class FalseTheoremsTest extends SmallTheorem {
     @ParameterizedTest
     @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
             "name": "Claim";  "name": "CONSISTENT";                                    is reserved
-            "CountInduction"; "proof/Count";                                           expected the name of a module
+            "CountInduction"; "proof/Count";                                           expected a module name
             "name": "Claim";  "name": "Claim", "witnesses": {"n": "0 Forged == TRUE"}; expected one expression
             "claims": [;      "claims": [{"name": "Expression0", "sort": "invariant", "witnesses": {"n": "TRUE"}},; no operator
             """)
@@ -178,7 +178,7 @@ class FalseTheoremsTest extends SmallTheorem {
     void noVariableIsASymbolOfTheTranslation(String name) throws Exception {
         edit(PROOF, "VARIABLE h", "VARIABLES h, " + name);
         edit(PROOF, "h \\in Nat", "h \\in Nat /\\ " + name + " \\in Nat");
-        assertRejected("Count", "no variable can be called " + name);
+        assertRejected("Count", "a variable cannot be named " + name);
     }
 
     @Test
@@ -373,7 +373,7 @@ class FalseTheoremsTest extends SmallTheorem {
         edit(PLAN, "{\"name\": \"Claim\",", """
                 {"name": "Plain", "sort": "invariant", "help": [{"action": "Step", "because": "", "hints": ["F(n)"]}]},
                 {"name": "Claim", "witnesses": {"w": "z"},""");
-        assertRejected("Count", "there is no z here");
+        assertRejected("Count", "z is not in scope");
     }
 
     @ParameterizedTest
@@ -496,7 +496,7 @@ class FalseTheoremsTest extends SmallTheorem {
         module("OtherInduction", "EXTENDS CountInduction, Other\nStepHistory == h' = y");
         assertRejected("Other", "StepHistory would change the inherited steps");
         module("OtherInduction", "EXTENDS CountInduction, Other\nVARIABLE g");
-        assertRejected("Other", "may add no variable");
+        assertRejected("Other", "must not add variables");
         edit("proof/OtherInduction.json", "\"claims\"", "\"impossible\": [\"Step\"], \"claims\"");
         assertRejected("Other", "cannot inherit from CountInduction");
     }

@@ -145,12 +145,13 @@ class PlanTest {
     @CsvSource(
             delimiter = ';',
             value = {
-                "ReadsInduction.tla; ReadStep /\\ UNCHANGED proofVars; ReadStep /\\ UNCHANGED <<vars, history>>;"
-                        + " StartRead: no equation gives a value to began",
+                "ReadsInduction.tla; ReadStep /\\ UNCHANGED proofVars; ReadStep /\\ UNCHANGED <<vars,"
+                        + " history>>; StartRead: no equation assigns a value to began",
                 "ReadsInduction.tla; \\/ ProofNext /\\ KeepsPromises; \\/ Next /\\ KeepsPromises; no"
-                        + " equation gives a value to began",
-                "proof/ReadsInduction.json; \"as\": \"\"; \"as\": \"Any!\"; ReadsOK uses TypeOK, which is no claim",
-                "proof/ReadsInduction.json; AnyRaftInduction; RaftInduction; uses LogsAreLogs, which is no claim",
+                        + " equation assigns a value to began",
+                "proof/ReadsInduction.json; \"as\": \"\"; \"as\": \"Any!\"; ReadsOK uses TypeOK, which"
+                        + " is not a claim",
+                "proof/ReadsInduction.json; AnyRaftInduction; RaftInduction; uses LogsAreLogs, which is not a claim",
             })
     void aProofIsTakenOnlyForItsOwnSteps(String file, String right, String wrong, String reason) throws IOException {
         SpecFiles copy = SpecCopy.of(SPEC, directory);
@@ -173,7 +174,7 @@ class PlanTest {
                 Files.readString(changed).replace("TermDiskNext ==", "TermDiskNext == Len(committed) < 5 /\\"));
         Proof proof = Proof.read(copy.root(), "RaftMembershipInduction");
         Exception e = assertThrows(Exception.class, () -> proof.listed("NoHeartbeats"::equals, action -> true));
-        assertTrue(String.valueOf(e.getMessage()).contains("also demands Len(committed) < 5"), e::toString);
+        assertTrue(String.valueOf(e.getMessage()).contains("also requires Len(committed) < 5"), e::toString);
     }
 
     /** What the solver says of three false claims; none is proved. */
@@ -215,12 +216,14 @@ class PlanTest {
             delimiter = ';',
             quoteCharacter = '`',
             value = {
-                "step; \\A i \\in Server : currentTerm[i] = 0; is said to be about a step, but has no prime",
-                "step; LET none == {} IN messages = none; is said to be about a step, but has no prime",
-                "step; [](messages = {}); is said to be about a step, but has no prime",
-                "invariant; messages' = {}; is said to be about one state",
-                "consequence; messages' = {}; is said to be about one state",
-                "invariant; \\A i \\in Server : 1 * currentTerm'[i] = 0; is said to be about one state",
+                "step; \\A i \\in Server : currentTerm[i] = 0; is declared as an action formula, but has"
+                        + " no primed variable",
+                "step; LET none == {} IN messages = none; is declared as an action formula, but has no"
+                        + " primed variable",
+                "step; [](messages = {}); is declared as an action formula, but has no primed variable",
+                "invariant; messages' = {}; is declared as a state",
+                "consequence; messages' = {}; is declared as a state",
+                "invariant; \\A i \\in Server : 1 * currentTerm'[i] = 0; is declared as a state",
             })
     void aClaimOfAnotherSortIsRefused(String sort, String formula, String reason) throws IOException {
         Path spec = with("RaftInduction", "Lie == " + formula, claim("Lie", sort, List.of()));
@@ -239,7 +242,7 @@ class PlanTest {
         Path spec = with("RaftInduction", definitions, claim("Lie", "invariant", List.of()));
         IOException e = assertThrows(IOException.class, () -> Proof.read(spec, "RaftInduction"));
         assertTrue(
-                Pattern.compile("Level error|about one state")
+                Pattern.compile("Level error|a state predicate")
                         .matcher(e.toString())
                         .find(),
                 e::toString);
@@ -287,9 +290,9 @@ class PlanTest {
             quoteCharacter = '`',
             value = {
                 // There may be no step from a state, and then nothing is known of one.
-                "[\"TermLogTerms\", \"LaterLeaders\"]; [\"NewLeader\"]; which is about a step",
-                "[\"TermLogTerms\", \"LaterLeaders\"]; [\"LaterLeaders'\"]; which is about a step",
-                "\"kinds\": [\"TypeOK\",; \"kinds\": [\"IndInv\",; kinds names IndInv, which is no invariant",
+                "[\"TermLogTerms\", \"LaterLeaders\"]; [\"NewLeader\"]; which is an action formula",
+                "[\"TermLogTerms\", \"LaterLeaders\"]; [\"LaterLeaders'\"]; which is an action formula",
+                "\"kinds\": [\"TypeOK\",; \"kinds\": [\"IndInv\",; kinds names IndInv, which is not an invariant",
             })
     void aPlanThatTakesMoreThanIsProvedIsRefused(String right, String wrong, String reason) throws IOException {
         SpecFiles copy = SpecCopy.of(SPEC, directory);

@@ -200,7 +200,7 @@ class ProofTest {
         UntranslatableException e = assertThrows(
                 UntranslatableException.class, () -> proof.listed("RefinesAnyRaft"::equals, "Restart"::equals));
         assertTrue(
-                String.valueOf(e.getMessage()).matches(".*RaftInduction.json.*\"Restart\".* is called Reboot.*"),
+                String.valueOf(e.getMessage()).matches(".*RaftInduction.json.*\"Restart\".* no action named Reboot.*"),
                 e::toString);
     }
 

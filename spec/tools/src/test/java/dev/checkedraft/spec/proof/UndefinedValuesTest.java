@@ -284,6 +284,6 @@ class UndefinedValuesTest extends SmallTheorem {
                 Choice == CHOOSE b \\in BOOLEAN : Flip
                 First ==""");
         claimHasHint("Choice");
-        assertRejected("Count", "of which there is no set");
+        assertRejected("Count", "which no record set declares");
     }
 }

@@ -108,4 +108,14 @@ class TlaValueTest {
                 0,
                 3);
     }
+
+    @Test
+    void printsEntriesAsValueAtTerm() {
+        TlaValue log = TlaValue.parse("""
+                <<[term |-> 1, value |-> NoOp], [value |-> v1, term |-> 2], [term |-> 2, value |-> "x"],
+                  [term |-> 2, value |-> "$ y"], [term |-> 3, value |-> {{s1}}], [term |-> 3, index |-> 1]>>""");
+        assertEquals(
+                "<<no-op@1, v1@2, x@2, \"$ y\"@2, {{s1}}@3, [term |-> 3, index |-> 1]>>",
+                PrettyPrinter.format("", log, 0, 120));
+    }
 }

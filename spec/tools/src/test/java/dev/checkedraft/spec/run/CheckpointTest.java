@@ -64,7 +64,7 @@ class CheckpointTest {
         assertTrue(ended.distinct() < STATES, ended.toString());
 
         IOException other = assertThrows(IOException.class, () -> check("Late.cfg", options.withRecover(checkpoint)));
-        assertTrue(other.getMessage().contains("the checkpoint is of another model"), other.getMessage());
+        assertTrue(other.getMessage().contains("the checkpoint belongs to another model"), other.getMessage());
         SpecFiles files = SpecFiles.in(directory);
         ModelConfig slow = ModelConfig.of(Tiny.modelOf("Count", "Slow.cfg"), files);
         CheckpointOwner.check(checkpoint, CheckpointOwner.describe(files, slow));

@@ -58,7 +58,8 @@ class ModelCheckerTest {
                 new CheckOutcome.Violation(CheckOutcome.Kind.TEMPORAL_PROPERTY, List.of("AllPassMax")),
                 result.outcome());
         assertEquals(
-                "and then nothing changes any more", assertNotNullRun(result).ending());
+                "and then the behavior stutters forever",
+                assertNotNullRun(result).ending());
     }
 
     @Test

@@ -56,7 +56,7 @@ class Tla2ToolsTest {
         Path jar = directory.resolve("empty.jar");
         new JarOutputStream(Files.newOutputStream(jar)).close();
         IOException error = assertThrows(IOException.class, () -> Tla2Tools.find(jar));
-        assertEquals(jar + ": TLC is not in it", error.getMessage());
+        assertEquals(jar + ": this jar does not contain TLC", error.getMessage());
     }
 
     private Path another() throws IOException {

@@ -95,7 +95,7 @@ public final class ClusterSearch {
         }
         return new FormulaAnswer(
                 ExitCode.USAGE,
-                answers.verdict(name, formulas.located(found.part().place().toString()) + ": no value after " + size),
+                answers.verdict(name, formulas.located(found.part().place().toString()) + ": undefined after " + size),
                 Lists.join(found.lines(), List.of(FormulaAdvice.forTlc(found.part()))));
     }
 
@@ -118,7 +118,7 @@ public final class ClusterSearch {
         WalkSearch search = search(name);
         List<String> lines =
                 new ArrayList<>(List.of("No violation was found in " + Plurals.of(search.made(), "random walks")
-                        + " with up to 5 servers, and " + WalkModel.NUMBERS + " for a \\A over Nat."));
+                        + " with up to 5 servers, using " + WalkModel.NUMBERS + " in place of Nat in \\A."));
         lines.addAll(premisesNeverMet(name));
         if (search.made() > 0 && !search.actionsNeverTaken().isEmpty()) {
             lines.add("No walk took " + String.join(", ", search.actionsNeverTaken()) + ".");
@@ -128,8 +128,8 @@ public final class ClusterSearch {
 
     private List<String> whereStuck(String name, FormulaProof proof) {
         line.show("%s: trying each action", name);
-        List<String> lines =
-                new ArrayList<>(List.of("The proof by induction is stuck at these actions. All others preserve it."));
+        List<String> lines = new ArrayList<>(List.of(
+                "The inductive step could not be proved for these actions. All others preserve" + " the formula."));
         for (Obligation open : proof.openSteps(name)) {
             lines.add(
                     "  " + open.action() + (open.way().isEmpty() ? "" : ", where " + String.join(" and ", open.way())));
@@ -138,8 +138,8 @@ public final class ClusterSearch {
         if (!facts.isEmpty()) {
             lines.add("These proved facts about its variables do not suffice: " + String.join(", ", facts) + ".");
         }
-        lines.add(
-                "If these actions cannot break it, state the reason as another formula in the same file. If they can, raise --runs.");
+        lines.add("If these actions cannot violate it, add a supporting invariant to the same file. If they"
+                + " can, raise --runs.");
         return lines;
     }
 }

@@ -19,12 +19,12 @@ final class FormulaAdvice {
         } else if (error.contains("UNION")) {
             return "Write x \\in UNION {f[i] : i \\in S} as \\E i \\in S : x \\in f[i].";
         } else if (error.contains("recursive")) {
-            return "Say it with \\A over the indexes, such as \\A k \\in 1..Len(log[i]).";
+            return "Rewrite it with \\A over the indexes, such as \\A k \\in 1..Len(log[i]).";
         } else if (error.contains("without a set")) {
-            return "Give the set, as in \\A i \\in Server.";
+            return "Add a bounding set, as in \\A i \\in Server.";
         }
-        return "The prover knows the operators that Raft.tla uses, and compares only values of one type: say it with"
-                + " those. docs/PROVER.md lists them.";
+        return "The prover supports the operators that Raft.tla uses, and compares only values of the same type."
+                + " See docs/PROVER.md for the list.";
     }
 
     /** For an expression that TLC cannot evaluate. */
@@ -45,23 +45,22 @@ final class FormulaAdvice {
     /** For an obligation other than that a step preserves the formula. */
     static String forObligation(Obligation obligation) {
         if (obligation.claim().equals("DEFINED")) {
-            return "It is not shown to have a value in each state. Before log[i][k], test k \\in DOMAIN log[i]; before a"
-                    + " field of a message, test its type.";
+            return "The formula may be undefined in some states. Before log[i][k], test k \\in DOMAIN log[i];"
+                    + " before a message field, test its type.";
         }
         return obligation.action().equals("Init")
-                ? "It is not shown to hold in the initial state of every cluster."
+                ? "Could not prove that it holds in the initial state of every cluster."
                 : "Not proved: " + obligation + ".";
     }
 
     /** What it means that no small state breaks a claim. */
     static List<String> withoutCounterexample(Diagnosis.Finding finding) {
         if (finding.without().isEmpty()) {
-            return List.of("The search for a small state that breaks it has ended without a result.");
+            return List.of("The search for a small counterexample to induction was inconclusive.");
         }
-        List<String> lines = new ArrayList<>(
-                List.of("The solver finds no state in which all invariants hold and that breaks it, with"));
+        List<String> lines = new ArrayList<>(List.of("The solver found no counterexample to induction with"));
         finding.without().forEach(size -> lines.add("  " + size));
-        lines.add("A larger state may break it, or the solver lacks a hint.");
+        lines.add("A larger counterexample may exist, or the solver may need a hint.");
         return lines;
     }
 }

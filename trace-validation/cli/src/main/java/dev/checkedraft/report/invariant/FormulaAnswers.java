@@ -158,11 +158,12 @@ final class FormulaAnswers {
         }
         Obligation failed = proof == null ? null : proof.failed(name);
         if (proof == null) {
-            details.add("No proof was tried: " + noProof);
+            details.add("No proof was attempted: " + noProof);
         } else if (failed != null) {
             details.add(FormulaAdvice.forObligation(failed));
         } else if (proof.open(name).isEmpty()) {
-            details.add("It is proved as soon as " + String.join(" and ", proof.awaits(name)) + " is.");
+            details.add("Its proof depends on " + String.join(" and ", proof.awaits(name))
+                    + ", which must be proved first.");
         }
         return new FormulaAnswer(ExitCode.UNDECIDED, verdict(name, "neither proved nor refuted"), details);
     }

@@ -142,7 +142,7 @@ public final class TraceFormulas {
         try {
             opened = OrderedEvents.open(files, options);
         } catch (IOException e) {
-            return List.of(notChecked("it needs a trace with the states of the servers"));
+            return List.of(notChecked("it needs a trace that reports server states"));
         }
         try (OrderedEvents events = opened) {
             return check(events, load(events.header().membership() != null));
@@ -186,7 +186,7 @@ public final class TraceFormulas {
                 noteFailures(monitor, spec.formulas, events, after, failed);
             }
             if (failed.size() < monitor.watches().size() && events.hasUnorderedRest()) {
-                whyCutShort = "no order of the rest was found";
+                whyCutShort = "no valid order was found for the remaining events";
             }
         } catch (IOException e) {
             // The validation has ended before this line.
@@ -220,7 +220,7 @@ public final class TraceFormulas {
                 lines.add(
                         failure.isFalse()
                                 ? watch.name() + " does not hold " + when + ", in line " + line + readAs(formulas)
-                                : watch.name() + " has no value " + when + ", at "
+                                : watch.name() + " is undefined " + when + ", at "
                                         + formulas.located(failure.place().toString()) + ": "
                                         + FormulaAdvice.forTlc(failure));
                 failure.lines().forEach(text -> lines.add("  " + text));
@@ -237,7 +237,7 @@ public final class TraceFormulas {
     private static Result cutShort(Watch watch, long events, String why) {
         String text =
                 watch.name() + " was not checked after the first " + Plurals.of(events, "events") + ", since " + why;
-        String omitted = watch.unchecked() == 0 ? "" : ", nor after all of these: " + watch.omitted();
+        String omitted = watch.unchecked() == 0 ? "" : ", and some of those were skipped: " + watch.omitted();
         return new Result(watch.name(), ExitCode.UNDECIDED, null, List.of(text + omitted));
     }
 
@@ -245,7 +245,7 @@ public final class TraceFormulas {
         boolean isOfSteps = spec.formulas.formula(watch.name()).isOfSteps();
         if (watch.unchecked() == 0) {
             List<String> lines = new ArrayList<>(List.of(watch.name()
-                    + (isOfSteps ? " holds of every event" : " holds after every event")
+                    + (isOfSteps ? " holds for every event" : " holds after every event")
                     + readAs(spec.formulas)));
             remarks.forEach(remark -> lines.add("  but " + remark));
             return new Result(watch.name(), ExitCode.OK, null, lines);

@@ -22,10 +22,12 @@ public final class UnprovedClaims {
 
     /** The obligations that are about the spec, not about a claim. */
     private static final Map<String, String> OF_SPEC = Map.of(
-            "DEFINED", "Some expression may have no value, such as an entry beyond the end of a log: test that first.",
-            "TYPES", "The new value of the variable may not have its type, such as a function that lacks a server.",
-            "CASE", "It is not shown that some arm of the CASE applies.",
-            "IMPOSSIBLE", "The plan says that no step goes this way, but that is not shown.");
+            "DEFINED", "An expression may be undefined, such as an entry beyond the end of a log: add a guard for it.",
+            "TYPES",
+                    "The variable's new value may have the wrong type, such as a function whose domain"
+                            + " lacks a server.",
+            "CASE", "Could not prove that the CASE is exhaustive.",
+            "IMPOSSIBLE", "The plan marks this branch as unreachable, but that could not be proved.");
 
     private UnprovedClaims() {}
 
@@ -59,13 +61,13 @@ public final class UnprovedClaims {
             if (first.isOfConsistency() || OF_SPEC.containsKey(first.claim())) {
                 lines.add(OF_SPEC.getOrDefault(first.claim(), group.get(0).reason()));
             } else if (first.action().equals("Init")) {
-                lines.add("It is not shown to hold in the initial state.");
+                lines.add("Could not prove that it holds in the initial state.");
             } else if (diagnosed++ < MOST_DIAGNOSED) {
                 Diagnosis.Finding finding = diagnosis.of(
                         group.stream().map(ProofVerdict::obligation).toList());
                 lines.addAll(finding == null ? List.of() : words(finding, first));
             } else {
-                lines.add("For the reason, add --conjunct " + first.claim()
+                lines.add("For details, add --conjunct " + first.claim()
                         + (first.action().isEmpty() ? "" : " --action " + first.action()) + ".");
             }
             lines.forEach(line -> out.accept(line.isEmpty() ? "" : "  " + line));
@@ -91,7 +93,7 @@ public final class UnprovedClaims {
             return found != null;
         } catch (IOException | IllegalArgumentException e) {
             // The proof's verdict stands without the walks.
-            out.accept("No counterexample was searched for: " + e.getMessage());
+            out.accept("The counterexample search was skipped: " + e.getMessage());
             return false;
         }
     }
@@ -103,7 +105,7 @@ public final class UnprovedClaims {
         if (repair != null) {
             lines.add("It is true: the solver proves it"
                     + (repair.isEmpty()
-                            ? " with other random choices, or a higher --limit."
+                            ? " with another --seed, or a higher --limit."
                             : " if its entry in the plan has"));
             change("\"uses\": also ", repair.uses(), lines);
             change("\"hides\": not ", repair.shown(), lines);
@@ -111,20 +113,22 @@ public final class UnprovedClaims {
         } else if (state != null) {
             lines.add(
                     obligation.action().isEmpty()
-                            ? "It does not follow: in the state below, all claims before it hold, and it is false."
-                            : "No fact or hint can prove it: in the state below, all invariants hold, and the step breaks it.");
+                            ? "It does not follow: in the state below, all earlier claims hold, but this"
+                                    + " one is false."
+                            : "No fact or hint can prove it: in the state below, all invariants hold, and"
+                                    + " the step violates it.");
             lines.add(
                     obligation.claim().equals("RefinesAnyRaft")
-                            ? "TLC confirms that AnyRaft.tla has no such step. docs/CHANGING.md says what you can do."
-                            : "TLC confirms this. If a run leads there, the spec is wrong; if none does, an invariant is missing.");
+                            ? "TLC confirms that AnyRaft.tla has no such step. See docs/CHANGING.md."
+                            : "TLC confirms this. If that state is reachable, the spec is wrong; otherwise,"
+                                    + " an invariant is missing.");
             lines.add("");
             lines.addAll(state.lines());
         } else {
-            lines.add("No other facts prove it.");
+            lines.add("Adding other facts does not prove it.");
             lines.addAll(FormulaAdvice.withoutCounterexample(finding));
-            lines.add(
-                    "Give its entry \"hints\", the terms that your own argument uses, or prove a step of that argument as"
-                            + " a claim before it: see docs/PROVER.md.");
+            lines.add("Add \"hints\" (terms to instantiate) to its plan entry, or prove a lemma as an"
+                    + " earlier claim: see docs/PROVER.md.");
         }
         return lines;
     }

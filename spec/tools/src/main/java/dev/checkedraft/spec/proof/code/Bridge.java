@@ -92,7 +92,7 @@ record Bridge(Source source, SymbolicMachine machine, CodeSpec spec, Origins ori
             throw new Refusal("the open interface " + declared.getSimpleName() + " in Node or an argument", "seal it");
         } else if (declared.getKind() == ElementKind.INTERFACE && !(given.get("class") instanceof Scalar)) {
             throw new Refusal("RaftCode.tla describes a " + declared.getSimpleName()
-                    + " without the field class: give the name of its kind there");
+                    + " without the field class: add that field with the class name");
         } else {
             for (TypeElement variant : variants(declared)) {
                 Term is = given.get("class") instanceof Scalar name

@@ -68,8 +68,8 @@ final class CallProof {
         constructAll(call, arguments);
         machine.onThrow = exception -> {
             machine.check(Term.bool(REFUSALS.contains(exception)), "no " + exception);
-            machine.check(Term.not(spec.optional(call.name() + "Accepted")), "no valid input is refused");
-            demandSame(new Heap(machine).copy(node, "node"), before, Term.TRUE, "a call that throws keeps", NODE);
+            machine.check(Term.not(spec.optional(call.name() + "Accepted")), "no valid input is rejected");
+            demandSame(new Heap(machine).copy(node, "node"), before, Term.TRUE, "a call that throws preserves", NODE);
         };
         Value returned = execute(method, arguments);
         machine.onThrow = null;
@@ -100,7 +100,7 @@ final class CallProof {
         if (isStep) {
             demandStep(call, after, described(result, type));
         } else {
-            demandSame(after, before, Term.TRUE, "the call keeps", NODE);
+            demandSame(after, before, Term.TRUE, "the call preserves", NODE);
         }
         if (hasResult) {
             Value expected = new Heap(machine).copy(bridge.toJava(spec.value(call + "Result"), type), "result");
@@ -156,9 +156,9 @@ final class CallProof {
     private void constructAll(Call call, List<Value> arguments) {
         Term isWellFormed = spec.optional(call.name() + "WellFormed");
         Term isValid = Term.and(isWellFormed, spec.optional(call.name() + "Ordered"));
-        machine.onThrow = exception -> machine.check(Term.not(isValid), "no well-formed argument is refused");
+        machine.onThrow = exception -> machine.check(Term.not(isValid), "no well-formed argument is rejected");
         arguments.forEach(this::construct);
-        machine.demand(isWellFormed, "each ill-formed argument is refused");
+        machine.demand(isWellFormed, "each ill-formed argument is rejected");
         machine.assume(isWellFormed);
     }
 
@@ -179,7 +179,7 @@ final class CallProof {
                         .toList();
                 machine.place = Source.name(canonical);
                 Value constructed = machine.purely("a constructor", () -> executor.call(UNKNOWN, canonical, given));
-                demandSame(constructed, rec, Term.TRUE, "the constructor keeps its argument", "");
+                demandSame(constructed, rec, Term.TRUE, "the constructor preserves its argument", "");
             }
         }
         return NEVER;

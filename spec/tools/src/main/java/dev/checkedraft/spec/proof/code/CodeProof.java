@@ -29,8 +29,7 @@ public final class CodeProof {
     public static final String MODULE = "RaftCode";
 
     /** Where a developer changes the plan. */
-    static final String PLAN_ADVICE =
-            "proof/RaftCode.json of the checkout's folder spec, or of a copy that --spec DIR names";
+    static final String PLAN_ADVICE = "proof/RaftCode.json in the spec directory, or in the copy given by --spec DIR";
 
     /** The plan whose invariants hold before each call. */
     private static final String BASE = "RaftSnapshotsInduction";
@@ -112,8 +111,8 @@ public final class CodeProof {
     public List<String> statement() {
         return List.of(
                 "builds on the proof of " + BASE.replace("Induction", ""),
-                "proved as RaftCode.tla says: " + String.join(", ", plan.proved()),
-                "proved only as far as these use them: " + String.join(", ", plan.withinCalls()),
+                "proved against RaftCode.tla: " + String.join(", ", plan.proved()),
+                "proved only as used by those methods: " + String.join(", ", plan.withinCalls()),
                 "assumed, and unchanged: " + String.join(", ", plan.assumed().keySet()),
                 "not covered: " + String.join(", ", plan.notCovered()));
     }

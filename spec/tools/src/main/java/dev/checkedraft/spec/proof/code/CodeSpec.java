@@ -92,8 +92,8 @@ record CodeSpec(SpecTree tree, Translator tla) {
         boolean isChoice = Nodes.operator(conjunct).equals("$BoundedExists")
                 && ((LevelNode) conjunct).getLevel() == LevelConstants.ActionLevel;
         return isChoice
-                ? List.of("the solver may not find the value for this \\E: make it a parameter of the action, and give"
-                        + " the argument in RaftCode.tla")
+                ? List.of("the solver may not find a witness for this \\E: make it a parameter of the action, and"
+                        + " give the argument in RaftCode.tla")
                 : List.of();
     }
 

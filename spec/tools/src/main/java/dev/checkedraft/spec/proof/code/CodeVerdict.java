@@ -52,7 +52,7 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
                 List<String> policy = List.of("these sources follow the policy " + other.policy() + " of RaftCode.tla");
                 return new CodeVerdict(again, Lists.join(policy, lines(failures(all, again))));
             }
-            lines.add("nor under the policy " + other.policy() + ": "
+            lines.add("also not proved under the policy " + other.policy() + ": "
                     + its.get(0).goal.call());
             lines.add("  " + its.get(0).goal.what());
         }
@@ -88,7 +88,7 @@ public record CodeVerdict(List<ProofVerdict> verdicts, List<String> lines) {
             for (Failure failure : all.subList(0, Math.min(all.size(), MOST_FOR_A_CALL))) {
                 lines.add("  " + failure.goal.what()
                         + (failure.result == ProofVerdict.Result.LIMIT
-                                ? " (the solver reached its limit; the rest of this call was not tried)"
+                                ? " (the solver reached its limit; the rest of this call was skipped)"
                                 : ""));
                 if (!failure.goal.details().equals(shown)) {
                     shown = failure.goal.details();

@@ -64,7 +64,8 @@ record Contracts(Executor executor, Bridge bridge, List<Call> contracts) impleme
                 .filter(contract -> fits && contract.method().equals(Source.name(method)))
                 .findFirst()
                 .map(contract -> {
-                    arguments.forEach(one -> machine().check(isConfig(one), "the Voters are a configuration"));
+                    arguments.forEach(
+                            one -> machine().check(isConfig(one), "the Voters value is a valid configuration"));
                     List<Translation> described =
                             new ArrayList<>(arguments.stream().map(this::toTla).toList());
                     Kind kind = resultKind(method);

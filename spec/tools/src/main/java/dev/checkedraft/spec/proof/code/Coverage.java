@@ -81,7 +81,7 @@ final class Coverage {
         if (!source.elements.getPackageOf(type).getQualifiedName().contentEquals(PACKAGE)) {
             refuse(type, "is in another package: put it into " + PACKAGE);
         } else if (isOfJdk || !names.add(name)) {
-            refuse(type, "has the name of another class of the core or of the JDK: rename it");
+            refuse(type, "has the same name as another core or JDK class: rename it");
         }
     }
 
@@ -95,7 +95,7 @@ final class Coverage {
         } else if (element instanceof ExecutableElement method
                 && !method.getModifiers().contains(Modifier.ABSTRACT)
                 && !methods.computeIfAbsent(Source.name(method), name -> method).equals(method)) {
-            refuse(method, "has the name of another method: rename it");
+            refuse(method, "has the same name as another method: rename it");
         }
     }
 
@@ -114,7 +114,7 @@ final class Coverage {
     ExecutableElement method(String name) {
         ExecutableElement method = methods.get(name);
         if (method == null) {
-            throw new Refusal("proof/RaftCode.json names " + name + ", which is no public method of the core");
+            throw new Refusal("proof/RaftCode.json names " + name + ", which is not a public method of the core");
         }
         return method;
     }
@@ -127,9 +127,9 @@ final class Coverage {
         others.addAll(plan.assumed().keySet());
         methods.forEach((name, method) -> {
             if (!proved.contains(name) && !others.contains(name)) {
-                refuse(method, "is new: say in RaftCode.tla what it does, and list it in proof/RaftCode.json");
+                refuse(method, "is new: specify it in RaftCode.tla, and list it in proof/RaftCode.json");
             } else if (!proved.contains(name) && takesNode(method)) {
-                refuse(method, "gets a node, so it must be one of the calls in proof/RaftCode.json");
+                refuse(method, "takes a node as an argument, so it must be one of the calls in proof/RaftCode.json");
             } else if (plan.assumed().containsKey(name)) {
                 checkUnchanged(name, List.of(method));
             }
@@ -143,7 +143,7 @@ final class Coverage {
                 .forEach(name -> Refusal.collect(reasons, () -> method(name)));
         for (String loop : plan.loops().keySet()) {
             if (source.loops.stream().map(source::loopName).noneMatch(loop::equals)) {
-                reasons.add("proof/RaftCode.json has an invariant for " + loop + ", which is no loop of the core");
+                reasons.add("proof/RaftCode.json has an invariant for " + loop + ", which is not a loop in the core");
             }
         }
         return reasons;
@@ -161,7 +161,9 @@ final class Coverage {
     private void checkParts(TypeElement type) {
         String names = String.join(", ", parts(type));
         if (!names.equals(plan.parts().get(Source.name(type)))) {
-            refuse(type, "has other parts than proof/RaftCode.json says, so RaftCode.tla may omit one: " + names);
+            refuse(
+                    type,
+                    "has different members than proof/RaftCode.json lists, so RaftCode.tla may omit one: " + names);
         }
     }
 
@@ -178,7 +180,7 @@ final class Coverage {
         List<Element> earlier = compared.putIfAbsent(name, code);
         if (earlier != null) {
             if (!earlier.equals(code)) {
-                refuse(code.get(0), "has the name of another method: rename it");
+                refuse(code.get(0), "has the same name as another method: rename it");
             }
             return;
         }

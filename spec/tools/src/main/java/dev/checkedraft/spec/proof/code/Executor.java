@@ -75,7 +75,7 @@ final class Executor {
     /** Calls a method or a constructor. The receiver is ignored unless it is an instance method. */
     Value call(Value receiver, ExecutableElement method, List<Value> arguments) {
         if (method.isVarArgs() || (!method.getTypeParameters().isEmpty() && source.declaration(method) != null)) {
-            throw new Refusal("a call of " + Source.name(method), "use fixed parameters of fixed types");
+            throw new Refusal("a call of " + Source.name(method), "avoid varargs and type parameters");
         } else if (!Source.hasReceiver(method)) {
             return source.declaration(method) instanceof MethodTree tree
                     ? run(UNKNOWN, tree, arguments)
@@ -115,7 +115,7 @@ final class Executor {
     private Value run(Value self, MethodTree method, List<Value> arguments) {
         Element element = source.element(method);
         if (method.getBody() == null) {
-            throw new Refusal("a call of " + Source.name(element) + ", which has no body,", "give it one");
+            throw new Refusal("a call of " + Source.name(element) + ", which has no body,", "add a body");
         }
         return enter(method, self, Map.of(), method.getParameters(), arguments, frame -> {
             if (element.getKind() == ElementKind.CONSTRUCTOR) {
@@ -179,7 +179,7 @@ final class Executor {
         if (delegates) {
             frame.self = new Expressions(frame).value(first);
         } else if (!type.getSuperclass().toString().matches("java\\.lang\\.(Object|Record)")) {
-            throw new Refusal("an exception that is not thrown at once", "write throw new");
+            throw new Refusal("an exception that is not thrown immediately", "write throw new");
         } else if (!isCompact) {
             Source.fields(type).forEach(field -> fields.put(field.toString(), initial(field.asType())));
             frame.self = new Ref(machine.allocate(new Rec(type, fields)));

@@ -210,7 +210,7 @@ final class Expressions {
             return new Variable(() -> machine.read(local), value -> machine.write(local, value));
         }
         if (!variable.getKind().isField()) {
-            throw new Refusal("a variable that several cases share", "put the case into braces");
+            throw new Refusal("a variable shared between switch cases", "wrap the case in braces");
         }
         Value owner = owner(tree, variable);
         return new Variable(() -> field(owner, variable), value -> executor.setField(owner, variable, value));
@@ -225,7 +225,7 @@ final class Expressions {
         } else if (source.named(select.getExpression()) instanceof TypeElement) {
             return UNKNOWN;
         }
-        throw new Refusal("a static member of an object", "name its class");
+        throw new Refusal("accessing a static member through an instance", "use the class name");
     }
 
     private Value field(Value owner, VariableElement field) {
@@ -344,7 +344,8 @@ final class Expressions {
         }
         Value part = value(tree);
         if (part.mayBe(one -> !(one instanceof Value.Ref) && !Heap.isImmutable(one, source.type(tree)))) {
-            throw new Refusal("turning this " + source.type(tree) + " into text", "copy a view, or name single fields");
+            throw new Refusal(
+                    "converting this " + source.type(tree) + " to a string", "copy a view, or use individual fields");
         }
         return UNKNOWN;
     }

@@ -100,7 +100,7 @@ final class GivenInvariant implements Loop.Invariant {
 
     @Override
     public List<String> description() {
-        return List.of("the invariant is that of \"" + loop.site.loopName() + "\" in the plan: " + formula);
+        return List.of("the invariant comes from \"" + loop.site.loopName() + "\" in the plan: " + formula);
     }
 
     /** The variables that the formula names, as they are in a store. */

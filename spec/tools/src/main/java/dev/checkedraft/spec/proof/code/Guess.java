@@ -95,7 +95,8 @@ final class Guess implements Loop.Invariant {
     public List<String> description() {
         List<String> lines = new ArrayList<>(List.of("the guessed invariant is:"));
         words.forEach((name, what) -> lines.add("  " + name + " " + what));
-        lines.add("  " + (words.isEmpty() ? "nothing" : "nothing else") + " changes, and the earlier rounds went on");
+        lines.add("  " + (words.isEmpty() ? "nothing" : "nothing else")
+                + " changes, and no earlier iteration exited the loop");
         lines.add(advice());
         return lines;
     }
@@ -103,7 +104,7 @@ final class Guess implements Loop.Invariant {
     private String advice() {
         String name = loop.site.loopName();
         return name.isEmpty()
-                ? "to give an invariant, write it as a loop with for or while"
+                ? "to give an invariant, rewrite it as a for or while loop"
                 : "to give an invariant, put \"" + name + "\": \"FORMULA\" into \"loops\" in " + CodeProof.PLAN_ADVICE;
     }
 
@@ -117,7 +118,9 @@ final class Guess implements Loop.Invariant {
             if (next != old && old instanceof Prim x && next instanceof Prim y && isNumber(x)) {
                 Term step = minus(y.term(), x.term());
                 if (step.equals(ONE) || step.equals(minus(ZERO, ONE))) {
-                    words.put(name(cell), step.equals(ONE) ? "rises by 1 in each round" : "falls by 1 in each round");
+                    words.put(
+                            name(cell),
+                            step.equals(ONE) ? "increases by 1 in each iteration" : "decreases by 1 in each iteration");
                     changed.put(cell, j -> new Prim(plus(x.term(), times(step, minus(j, first)))));
                 } else {
                     marked.put(cell, new Prim(values.symbols.variable("old", Kinds.INT)));
@@ -131,14 +134,14 @@ final class Guess implements Loop.Invariant {
             marked.forEach((cell, mark) -> {
                 if (after.get(cell) instanceof Prim next && isSum(((Prim) mark).term(), next.term())) {
                     Value old = machine.read(cell);
-                    words.put(name(cell), "may hold anything after the first round");
+                    words.put(name(cell), "is unconstrained after the first iteration");
                     loop.site
                             .frame()
                             .executor
                             .origins
                             .remarks
-                            .add(loop.site.place() + ": the guessed invariant lets " + name(cell)
-                                    + " hold anything after the first round; " + advice());
+                            .add(loop.site.place() + ": the guessed invariant leaves " + name(cell)
+                                    + " unconstrained after the first iteration; " + advice());
                     changed.put(cell, j -> values.ite(equal(j, first), old, Value.UNKNOWN));
                 }
             });
@@ -265,7 +268,7 @@ final class Guess implements Loop.Invariant {
             return number(x, y, name);
         } else if (values.narrowed(old, Keyed.class::isInstance) instanceof Keyed x
                 && values.narrowed(next, Keyed.class::isInstance) instanceof Keyed y) {
-            words.put(name, "is what the last round has assigned");
+            words.put(name, "has the value assigned in the previous iteration");
             return j -> new Keyed(x.type(), remembered(x.key(), y.key(), j), x.content());
         } else if (old instanceof Rec x && next instanceof Rec y && x.type().equals(y.type())) {
             Map<String, Function<Term, Value>> fields = new HashMap<>();
@@ -274,25 +277,29 @@ final class Guess implements Loop.Invariant {
         } else if (old instanceof Seq x
                 && next instanceof Seq y
                 && minus(y.size(), x.size()).equals(ONE)) {
-            words.put(name, "gets one more element in each round");
+            words.put(name, "grows by one element in each iteration");
             Value added = y.at(y.size());
             return j -> sequences.joined(x, new Seq(minus(j, first), k -> in(added, plus(k, minus(first, ONE)))));
         } else if (old instanceof Seq x && next instanceof Seq y && y.size().equals(x.size())) {
-            words.put(name, "gets its next element assigned in each round");
+            words.put(name, "has its next element assigned in each iteration");
             Value stored = y.at(round);
             return j -> new Seq(x.size(), k -> values.ite(between(first, k, minus(j, ONE)), in(stored, k), x.at(k)));
         } else if (old instanceof Table x && next instanceof Table y) {
             return table(x, y, name);
         }
         boolean isPrimitive = old.equals(Value.NEVER) || old.mayBe(one -> one instanceof Prim) || old.mayBeUnknown();
-        words.put(name, isPrimitive ? "may hold anything" : "stays as it is, for lack of a better guess");
+        words.put(name, isPrimitive ? "is unconstrained" : "is unchanged (default guess)");
         return j -> isPrimitive ? Value.UNKNOWN : old;
     }
 
     /** A number counts the elements of a list of servers that have a property, or it is computed anew in each round. */
     private Function<Term, Value> number(Prim old, Prim next, String name) {
         Function<Term, Term> count = counts(old.term(), next.term());
-        words.put(name, count == null ? "is what the last round has assigned" : "counts the servers with a property");
+        words.put(
+                name,
+                count == null
+                        ? "has the value assigned in the previous iteration"
+                        : "counts the servers that satisfy a condition");
         return j -> new Prim(count == null ? remembered(old.term(), next.term(), j) : plus(old.term(), count.apply(j)));
     }
 
@@ -336,14 +343,14 @@ final class Guess implements Loop.Invariant {
             Term.Apply key = Source.present(key(equation));
             Seq keys = new Seq(Sequences.list(key.argument(0)).size(), k -> new Prim(in(key, k)));
             Value put = next.get().apply(key);
-            words.put(name, "gets a new value for the next server in each round");
+            words.put(name, "is updated for one server in each iteration");
             return j -> new Table(s -> {
                 Term k = sequences.indexOf(keys, s);
                 return values.ite(
                         between(first, k, minus(j, ONE)), in(put, k), old.get().apply(s));
             });
         }
-        words.put(name, "stays as it is, for lack of a better guess");
+        words.put(name, "is unchanged (default guess)");
         return j -> old;
     }
 

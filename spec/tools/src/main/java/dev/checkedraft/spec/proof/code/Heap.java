@@ -36,7 +36,7 @@ final class Heap {
         } else if (value instanceof Either either) {
             return new Either(either.condition(), copy(either.yes(), path), copy(either.no(), path));
         } else if (!isImmutable(value)) {
-            throw new Refusal("keeping a lambda or a view of a list in " + path, "copy the list");
+            throw new Refusal("storing a lambda or a list view in " + path, "copy the list");
         }
         return value;
     }

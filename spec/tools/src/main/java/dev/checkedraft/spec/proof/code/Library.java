@@ -121,7 +121,7 @@ final class Library {
                 "this call of " + method.getEnclosingElement() + "." + Source.signature(method),
                 method.getSimpleName().contentEquals("stream")
                         ? "write a for loop instead of a stream"
-                        : "use the methods of the JDK that docs/PROVER.md lists");
+                        : "use the JDK methods listed in docs/PROVER.md");
     }
 
     private Term number(Value value) {
@@ -158,7 +158,7 @@ final class Library {
     }
 
     private Value change(Value object, Value content, Value result) {
-        machine.check(Term.bool(object instanceof Ref), "no change through a view, or of an immutable list");
+        machine.check(Term.bool(object instanceof Ref), "no modification of a view or an immutable list");
         if (content instanceof Seq list) {
             machine.check(fits(list.size(), 32), "no list of 2^31 elements");
         }
@@ -203,10 +203,10 @@ final class Library {
                             .map(name -> areEqual(x.field(name), y.field(name)))
                             .toList());
         } else if (!Heap.isImmutable(a) || !Heap.isImmutable(b)) {
-            throw new Refusal("equals of objects that can change", "compare their fields");
+            throw new Refusal("equals on mutable objects", "compare their fields");
         } else if ((a.mayBeUnknown() || b.mayBeUnknown()) && !(a instanceof Prim || b instanceof Prim)) {
             // It may be a subList whose list has changed, which throws.
-            throw new Refusal("equals of an object that RaftCode.tla does not describe", "describe it in Node");
+            throw new Refusal("equals on an object that RaftCode.tla does not describe", "describe it in Node");
         }
         return machine.fresh("any", Term.BOOL);
     }
@@ -330,7 +330,7 @@ final class Library {
         } else if (list instanceof Seq all) {
             return Sequences.part(all, from, to);
         }
-        throw new Refusal("a subList of a view", "take it of the list itself");
+        throw new Refusal("a subList of a view", "call subList on the underlying list");
     }
 
     Value size(Value list) {
@@ -364,7 +364,7 @@ final class Library {
         Consumer<Term> round = number -> {
             code.accept(all.at(number));
             if (owner instanceof Ref ref && ref.cell().writes != writes) {
-                throw new Refusal("a loop that changes its collection", "loop over a copy");
+                throw new Refusal("a loop that modifies its collection", "loop over a copy");
             }
         };
         int most = values.bound(all.size());
@@ -383,14 +383,14 @@ final class Library {
     private Seq single(Value element) {
         Value present = machine.each(element, one -> one);
         if (!Heap.isImmutable(present)) {
-            throw new Refusal("an element that can change", "put records and immutable lists into collections");
+            throw new Refusal("a mutable element", "put records and immutable lists into collections");
         }
         return new Seq(ONE, k -> present);
     }
 
     private Seq sorted(Seq array) {
         if (!(array.size() instanceof Term.Apply size && size.is("len.Server"))) {
-            throw new Refusal("sorting this array", "sort one that is as long as a list of servers");
+            throw new Refusal("sorting this array", "sort an array with one element per server");
         }
         machine.check(sequences.isWithoutDuplicates(size.argument(0)), "no server is listed twice");
         return sequences.sorted(

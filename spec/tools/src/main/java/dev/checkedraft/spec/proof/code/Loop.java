@@ -86,7 +86,9 @@ final class Loop {
                 induction(number, Guess.of(this, number));
                 return;
             } else if (round > MOST_UNROLLED) {
-                throw new Refusal("a loop whose test is true " + MOST_UNROLLED + " times", "test an index or a size");
+                throw new Refusal(
+                        "a loop whose condition is true " + MOST_UNROLLED + " times",
+                        "use an index or a size in the condition");
             }
             body.accept(number);
         }
@@ -94,7 +96,7 @@ final class Loop {
 
     private Term test(Term round) {
         machine.place = place;
-        return machine.purely("a loop's test", () -> condition.apply(round));
+        return machine.purely("a loop condition", () -> condition.apply(round));
     }
 
     /** What a round would do with these contents of some cells. The consumer gets its test. */
@@ -122,7 +124,7 @@ final class Loop {
      */
     private void induction(Term first, Invariant invariant) {
         Map<Cell, Value> entry = new LinkedHashMap<>(machine.store);
-        check(first, first, entry, invariant, "the loop's invariant holds at first");
+        check(first, first, entry, invariant, "the loop invariant holds on entry");
 
         Term round = machine.fresh("round", Term.INT);
         Claim assumed = invariant.at(round, cell -> Value.NEVER);
@@ -132,7 +134,7 @@ final class Loop {
                 round,
                 () -> machine.under(test(round), () -> {
                     body.accept(round);
-                    check(first, plus(round, ONE), entry, invariant, "a round keeps the loop's invariant");
+                    check(first, plus(round, ONE), entry, invariant, "each iteration preserves the loop invariant");
                     throw machine.dead();
                 }));
     }
@@ -148,7 +150,7 @@ final class Loop {
         Map<Cell, Value> expected = new LinkedHashMap<>(entry);
         expected.putAll(claim.cells);
         machine.place = place;
-        machine.demand(between(first, round, MOST_ROUNDS), "the loop ends within 2^31 rounds", details);
+        machine.demand(between(first, round, MOST_ROUNDS), "the loop terminates within 2^31 iterations", details);
         machine.demand(claim.holds, what, details);
         expected.forEach((cell, value) -> machine.values.same(
                 machine.read(cell),

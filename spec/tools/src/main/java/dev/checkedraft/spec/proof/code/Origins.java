@@ -180,7 +180,7 @@ final class Origins {
                 .filter(writes::containsKey)
                 .forEach(field -> parts.add(Source.name(field) + " at " + lines(writes, field)));
         return String.join(".", shown)
-                + (parts.isEmpty() ? ": no line of this call writes it" : ": written as " + String.join("; ", parts));
+                + (parts.isEmpty() ? ": this call never writes it" : ": written as " + String.join("; ", parts));
     }
 
     /** The class of a value or, if it is a collection, of its elements. */
@@ -195,7 +195,7 @@ final class Origins {
         return reads.keySet().stream()
                 .filter(field -> undescribed.contains(field) && !open.contains(Source.name(field)))
                 .map(field -> "Node in RaftCode.tla does not describe the field " + Source.name(field)
-                        + ", so it may hold anything; it is used at " + lines(reads, field))
+                        + ", so it is unconstrained; it is used at " + lines(reads, field))
                 .toList();
     }
 

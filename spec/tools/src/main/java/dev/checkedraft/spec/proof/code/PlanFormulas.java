@@ -29,7 +29,7 @@ final class PlanFormulas {
             List<String> allowed = policies(tree);
             if (!allowed.contains(policy)) {
                 String expected = "expected one of Policies in RaftCode.tla, " + allowed;
-                throw new Refusal("proof/RaftCode.json: " + policy + " is no policy: " + expected);
+                throw new Refusal("proof/RaftCode.json: " + policy + " is not a policy: " + expected);
             }
         }
         return tree;
@@ -49,7 +49,7 @@ final class PlanFormulas {
         SpecTree tree = SpecTree.read(folder, Files.writeString(file, text + "====\n"));
         if (!tree.addsOnly(plan.loops().keySet().stream().map(plan::operatorOf).toList())) {
             String expected = "expected one formula for each loop, and no definition or assumption after it";
-            throw new Refusal("proof/RaftCode.json: \"loops\": " + expected + "; use LET to name a part");
+            throw new Refusal("proof/RaftCode.json: \"loops\": " + expected + "; use LET to name a subexpression");
         }
         return tree;
     }

@@ -45,7 +45,7 @@ final class RunningCore {
     static List<String> differences(Path sources, Set<String> declared, ClassLoader loader) throws IOException {
         try (InputStream list = loader.getResourceAsStream(LIST)) {
             if (list == null) {
-                return List.of("nothing tells which sources the core's classes come from: they have no " + LIST);
+                return List.of("cannot identify the sources of the core's classes: they have no " + LIST);
             }
             String lines = new String(list.readAllBytes(), StandardCharsets.UTF_8);
             RunningCore core = new RunningCore(new TreeSet<>(lines.lines().toList()), declared);
@@ -66,7 +66,8 @@ final class RunningCore {
                 .filter(line -> line.endsWith(".java") && proved.contains(line) != recorded.contains(line))
                 .map(line -> line.substring(line.indexOf(' ') + 1))
                 .distinct()
-                .forEach(name -> differences.add("the classes were compiled from another " + name + " than is proved"));
+                .forEach(name -> differences.add(
+                        "the classes were compiled from a different " + name + " than the one being proved"));
     }
 
     /** The folders of a class path that have the package, and all of its jars. */
@@ -112,9 +113,9 @@ final class RunningCore {
         // javac adds a numbered class for a switch over an enum.
         String name = file.replaceFirst("(\\$\\d+)?\\.class$", "");
         if (!declared.contains(name) && !name.equals("package-info")) {
-            differences.add(file + " in " + root + " is of the package core, but not of the proved sources");
+            differences.add(file + " in " + root + " belongs to the core package, but is not among the proved sources");
         } else if (!recorded.contains(line(file, content))) {
-            differences.add(file + " in " + root + " is not the class that the build has compiled");
+            differences.add(file + " in " + root + " differs from the class that the build compiled");
         }
     }
 

@@ -46,7 +46,7 @@ record Sequences(Values values) {
         if (value instanceof Prim prim && prim.term().sort().equals(Kinds.SERVER.sort())) {
             return prim.term();
         }
-        throw new Refusal("a key, or a search, that may be no server's name", "use a loop");
+        throw new Refusal("a lookup whose key may not be a server name", "use a loop");
     }
 
     /** The first position of a server in a list; 0 if it has none. */

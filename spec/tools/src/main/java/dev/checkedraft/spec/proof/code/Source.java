@@ -148,7 +148,7 @@ final class Source {
     /** Something that javac provides wherever it is asked for here. */
     static <T> @NonNull T present(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException("a part of javac's tree is missing");
+            throw new IllegalStateException("javac's syntax tree is incomplete");
         }
         return part;
     }

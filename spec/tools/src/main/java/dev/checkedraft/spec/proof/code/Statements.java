@@ -166,7 +166,7 @@ final class Statements {
         } else if (body instanceof StatementTree statement) {
             run(statement);
         } else if (tree.getStatements().stream().anyMatch(VariableTree.class::isInstance)) {
-            throw new Refusal("a variable that several cases share", "put the case into braces");
+            throw new Refusal("a variable shared between switch cases", "wrap the case in braces");
         } else {
             tree.getStatements().forEach(this::run);
         }

@@ -51,7 +51,7 @@ final class Subset {
     void checkType(TypeMirror type) {
         if (!isKnown(type)) {
             throw new Refusal(
-                    "a value of the type " + type,
+                    "a value of type " + type,
                     "use int, long, boolean, long[], String, the core's types, and lists, sets and maps of these");
         }
     }
@@ -98,10 +98,10 @@ final class Subset {
         if (type.getKind() == ElementKind.CLASS
                 && (!type.getModifiers().contains(Modifier.FINAL)
                         || !parent.matches("java\\.lang\\.(Object|RuntimeException)"))) {
-            throw new Refusal("inheritance among classes", "make the class final, and let it extend no other");
+            throw new Refusal("class inheritance", "make the class final, and remove its superclass");
         }
         if (type.getInterfaces().stream().anyMatch(other -> source.ownClass(other) == null)) {
-            throw new Refusal("implementing an interface of the JDK", "implement only the core's interfaces");
+            throw new Refusal("implementing a JDK interface", "implement only the core's interfaces");
         }
     }
 

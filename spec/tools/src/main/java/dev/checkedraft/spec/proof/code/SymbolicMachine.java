@@ -138,7 +138,7 @@ final class SymbolicMachine {
         store.keySet().forEach(cell -> writes.put(cell, cell.writes));
         T result = code.get();
         if (writes.entrySet().stream().anyMatch(before -> before.getKey().writes != before.getValue())) {
-            throw new Refusal(what + " that changes something", "make the change in a statement of its own");
+            throw new Refusal(what + " with side effects", "move the side effect to a separate statement");
         }
         return result;
     }
@@ -199,7 +199,7 @@ final class SymbolicMachine {
     /** A new value, of which nothing is known. */
     Term fresh(String name, String sort) {
         if (isForAll) {
-            throw new Refusal("a loop or an unknown value in this lambda", "compute it before");
+            throw new Refusal("a loop or an unknown value in this lambda", "compute it outside the lambda");
         }
         return round.fresh(name, place, sort);
     }
@@ -224,7 +224,7 @@ final class SymbolicMachine {
         } else if (value instanceof Prim prim && prim.term().sort().equals(sort)) {
             return prim.term();
         }
-        check(Term.FALSE, "a value of the type " + sort);
+        check(Term.FALSE, "a value of type " + sort);
         throw new AssertionError();
     }
 

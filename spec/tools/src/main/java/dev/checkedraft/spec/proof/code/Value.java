@@ -115,7 +115,7 @@ sealed interface Value {
         if (mayBeUnknown()) {
             throw new Refusal(
                     "a use of a computed string, or of an object that RaftCode.tla does not describe,",
-                    "use it only in messages of exceptions and logs, or describe the field in Node");
+                    "use it only in exception and log messages, or describe the field in Node");
         }
         return is(NULL::equals);
     }

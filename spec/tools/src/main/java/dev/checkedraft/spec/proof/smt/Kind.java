@@ -85,7 +85,7 @@ public sealed interface Kind {
 
     /** The SMT sort of the values, if they are represented by single terms. */
     default String sort() {
-        throw new UntranslatableException("a " + this + " in this place");
+        throw new UntranslatableException("a " + this + " in this context");
     }
 
     default boolean isTerm() {

@@ -58,7 +58,7 @@ public final class Kinds {
         Kind.Rec kind = records.computeIfAbsent(
                 new TreeSet<>(sorted.keySet()), k -> new Kind.Rec(name(k), sorted, Set.of(Set.copyOf(k))));
         if (!kind.fields().equals(sorted)) {
-            throw new UntranslatableException("two types of records with the fields " + sorted.keySet());
+            throw new UntranslatableException("two record types with the fields " + sorted.keySet());
         }
         return kind;
     }
@@ -91,7 +91,7 @@ public final class Kinds {
     public Kind.Rec record(Set<String> fields) {
         Kind.Rec kind = records.get(fields);
         if (kind == null) {
-            throw new UntranslatableException("records with the fields " + fields + ", of which there is no set,");
+            throw new UntranslatableException("records with the fields " + fields + ", which no record set declares,");
         }
         return kind;
     }

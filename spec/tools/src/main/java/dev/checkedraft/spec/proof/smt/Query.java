@@ -247,10 +247,10 @@ public final class Query {
                 }
             }
             if (meanings > 1) {
-                throw new UntranslatableException("two meanings of the name " + name);
+                throw new UntranslatableException("conflicting definitions of " + name);
             }
             if (meanings == 0 && theory.isOfSequences(name)) {
-                throw new UntranslatableException("a sequence with other elements than those of the spec's variables");
+                throw new UntranslatableException("a sequence whose element type occurs in no spec variable");
             }
             if (meanings == 0 && !isBuiltIn(name)) {
                 throw new IllegalStateException("not declared: " + name);

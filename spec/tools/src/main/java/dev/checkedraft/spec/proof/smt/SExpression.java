@@ -12,11 +12,11 @@ public sealed interface SExpression {
     record Group(List<SExpression> parts) implements SExpression {}
 
     default String word() {
-        throw new IllegalArgumentException("a word was expected, not " + this);
+        throw new IllegalArgumentException("expected an atom, found " + this);
     }
 
     default List<SExpression> parts() {
-        throw new IllegalArgumentException("a list was expected, not " + this);
+        throw new IllegalArgumentException("expected a list, found " + this);
     }
 
     default SExpression part(int k) {

@@ -112,8 +112,7 @@ public final class Symbols {
     /** Keeps a name for a variable of the spec. */
     public void reserve(String variable) {
         if (isTaken(variable) || variable.equals(Kinds.UNION) || variable.equals("mk")) {
-            throw new UntranslatableException(
-                    "no variable can be called " + variable + ", which means something else to the solver");
+            throw new UntranslatableException("a variable cannot be named " + variable + ", which the solver reserves");
         }
         reserved.add(variable);
     }

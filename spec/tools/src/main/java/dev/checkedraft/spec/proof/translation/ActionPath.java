@@ -478,7 +478,7 @@ public final class ActionPath {
         if (definition != null && Nodes.arguments(node).length == 0) {
             return variables(definition.getBody(), env);
         }
-        throw Nodes.unknown(node, "UNCHANGED of what is no tuple of variables");
+        throw Nodes.unknown(node, "UNCHANGED of an expression that is not a tuple of variables");
     }
 
     /** Defines the variables after the step. */
@@ -568,7 +568,7 @@ public final class ActionPath {
         missing.removeAll(known);
         missing.removeAll(read.keySet());
         if (!missing.isEmpty()) {
-            throw new UntranslatableException("no equation gives a value to " + String.join(", ", missing));
+            throw new UntranslatableException("no equation assigns a value to " + String.join(", ", missing));
         }
         Set<String> open = new LinkedHashSet<>(read.keySet());
         while (open.removeIf(variable -> known.containsAll(read.getOrDefault(variable, Set.of())))) {

@@ -219,16 +219,16 @@ final class SetTranslator {
         if (value instanceof Translation.Rec record) {
             return Term.bool(record.fields().keySet().equals(fields));
         }
-        throw new UntranslatableException("a set of records, and a value that is none,");
+        throw new UntranslatableException("testing a non-record for membership in a set of records");
     }
 
     private Translation.Set functions(Translation.Set from, Translation.Set to) {
-        Kind argument = element(from, "functions of a set");
+        Kind argument = element(from, "functions on a set");
         Kind result = element(to, "functions to a set");
         boolean isTotal = values.all("x", argument, from::has).equals(Term.TRUE);
         return new Translation.Set(new Kind.Fun(argument, result, !isTotal), false, value -> {
             if (!(value instanceof Mapping mapping)) {
-                throw new UntranslatableException("a set of functions, and a value that is none,");
+                throw new UntranslatableException("testing a non-function for membership in a set of functions");
             }
             return Term.and(
                     values.equal(mapping.domain(), from),
@@ -250,7 +250,8 @@ final class SetTranslator {
         }
         return new Translation.Set(new Kind.Tuple(parts), sets.stream().allMatch(Translation.Set::finite), value -> {
             if (!(value instanceof Translation.Tuple tuple) || tuple.parts().size() != sets.size()) {
-                throw new UntranslatableException("a set of tuples, and a value that is no tuple of this length,");
+                throw new UntranslatableException(
+                        "testing a value for membership in a set of tuples of a different shape");
             }
             return Term.and(Lists.zip(sets, tuple.parts(), (set, part) -> set.has(part)));
         });
@@ -304,7 +305,7 @@ final class SetTranslator {
                     inner = inner.with(groups[group][k], value);
                 } else if (!(value instanceof Translation.Tuple parts)
                         || parts.parts().size() != groups[group].length) {
-                    throw Nodes.unknown(node, "a bound tuple of another length than the elements of its set");
+                    throw Nodes.unknown(node, "a tuple pattern whose length differs from that of the set's elements");
                 } else {
                     for (int part = 0; part < groups[group].length; part++) {
                         inner = inner.with(groups[group][part], parts.parts().get(part));

@@ -53,7 +53,7 @@ public final class TranslatedSpec {
         for (String variable : tree.variables()) {
             Kind kind = found.get(variable);
             if (kind == null) {
-                throw new UntranslatableException("none of " + typing + " says what " + variable + " is");
+                throw new UntranslatableException("none of " + typing + " declares the type of " + variable);
             }
             variables.put(variable, kind);
             if (kind instanceof Kind.SetOf set && set.element() instanceof Kind.Rec record && record.isUnion()) {

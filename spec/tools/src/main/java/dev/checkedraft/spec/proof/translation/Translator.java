@@ -95,7 +95,7 @@ public class Translator {
     private Translation variable(Moment moment, String name) {
         Translation value = of(moment).get(name);
         if (value == null) {
-            throw new UntranslatableException(name + " is no variable");
+            throw new UntranslatableException(name + " is not a variable");
         }
         return value;
     }
@@ -217,7 +217,7 @@ public class Translator {
         if (operator.getKind() == ASTConstants.VariableDeclKind) {
             Translation value = of(env.moment()).get(name);
             if (value == null) {
-                throw Nodes.unknown(node, "the variable " + name + ", of which no type is known,");
+                throw Nodes.unknown(node, "the variable " + name + ", whose type is unknown,");
             }
             if (env.moment() == Moment.AFTER) {
                 read.add(name);
@@ -492,7 +492,7 @@ public class Translator {
                 }
             }
         }
-        throw new UntranslatableException("an argument of what is no function");
+        throw new UntranslatableException("applying a value that is not a function");
     }
 
     // ---------------------------------------------------------------------------------------------- standard modules
@@ -526,7 +526,7 @@ public class Translator {
         SemanticNode[] args = node.getArgs();
         Scalar first = values.sequence(eval(args[0], env));
         if (first == null || !(first.kind() instanceof Kind.Seq kind)) {
-            throw Nodes.unknown(node, name + " of what is no sequence");
+            throw Nodes.unknown(node, name + " of a value that is not a sequence");
         }
         if (name.equals("Len")) {
             return Translation.integer(TypedValues.length(first.term(), kind));

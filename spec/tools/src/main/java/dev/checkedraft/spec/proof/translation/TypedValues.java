@@ -95,7 +95,8 @@ public final class TypedValues {
         if (kind instanceof Kind.Tuple tuple) {
             if (!(value instanceof Translation.Tuple parts)
                     || parts.parts().size() != tuple.parts().size()) {
-                throw new UntranslatableException("no tuple of " + tuple.parts().size());
+                throw new UntranslatableException(
+                        "a value that is not a tuple of " + tuple.parts().size());
             }
             return Lists.zip(parts.parts(), tuple.parts(), this::flat).stream()
                     .flatMap(List::stream)
@@ -170,7 +171,7 @@ public final class TypedValues {
         }
         String what = describe(value);
         throw new UntranslatableException(
-                what.equals("a " + kind) ? what + " in this place" : what + " where a " + kind + " is expected");
+                what.equals("a " + kind) ? what + " in this context" : what + " where a " + kind + " is expected");
     }
 
     /**
@@ -257,7 +258,7 @@ public final class TypedValues {
     private Term record(Translation.Rec fields, Kind.Rec kind) {
         if (!kind.variants().contains(fields.fields().keySet())) {
             throw new UntranslatableException(
-                    "a record with the fields " + fields.fields().keySet() + " among others");
+                    "a record with the fields " + fields.fields().keySet() + " where different fields are expected");
         }
         Map<String, Term> terms = new TreeMap<>();
         kind.fields().forEach((name, field) -> {
@@ -299,7 +300,7 @@ public final class TypedValues {
     /** Converts a sequence given by its length and elements: a new symbol, defined by them. */
     private Term sequence(Mapping mapping, Interval interval, Kind.Seq kind) {
         if (!interval.low().equals(Term.number(1))) {
-            throw new UntranslatableException("a function of integers that do not begin at 1");
+            throw new UntranslatableException("a function whose integer domain does not start at 1");
         }
         Variable index = symbols.variable("index", Kinds.INT);
         Term entry = term(mapping.at(Translation.integer(index)), kind.element());
@@ -327,7 +328,7 @@ public final class TypedValues {
         if (value instanceof Translation.Rec record) {
             Translation field = record.fields().get(name);
             if (field == null) {
-                throw new UntranslatableException("the field " + name + " of a record without it");
+                throw new UntranslatableException("selecting the missing record field " + name);
             }
             return field;
         }
@@ -460,7 +461,7 @@ public final class TypedValues {
     private Kind kindOfArms(Translation a, Translation b) {
         Kind kind = Kinds.common(kind(a), kind(b));
         if (kind.equals(Kinds.UNKNOWN)) {
-            throw new UntranslatableException("IF between values of no known type");
+            throw new UntranslatableException("an IF whose branches have no known type");
         }
         return kind;
     }
@@ -531,7 +532,7 @@ public final class TypedValues {
             for (Translation part : tuple.parts()) {
                 Kind kind = kind(part);
                 if (kind.equals(Kinds.UNKNOWN)) {
-                    throw new UntranslatableException("a tuple with a part of no known type, such as {} or << >>,");
+                    throw new UntranslatableException("a tuple with a component of unknown type, such as {} or << >>,");
                 }
                 parts.add(kind);
             }

@@ -138,7 +138,7 @@ class CodeVerdictTest {
     @Test
     void showsTheGuessThatFails() throws Exception {
         String report = report(EditedCore.SPEC, core(BY_TWO), "Elapsed");
-        assertTrue(report.contains("even may hold anything after the first round"), report);
+        assertTrue(report.contains("even is unconstrained after the first iteration"), report);
         assertTrue(report.contains("put \"RaftNode.elapsed()\": "), report);
     }
 
@@ -148,7 +148,7 @@ class CodeVerdictTest {
         String right = "new.even = 2 * done /\\\\ new.even <= old.this.config.heartbeatInterval + 1";
         assertEquals("", report(specWith("RaftNode.elapsed()", right), core, "Elapsed"));
         String wrong = report(specWith("RaftNode.elapsed()", right.replace(" + 1", "")), core, "Elapsed");
-        assertTrue(wrong.contains("a round keeps the loop's invariant"), wrong);
+        assertTrue(wrong.contains("each iteration preserves the loop invariant"), wrong);
     }
 
     @Test
@@ -158,9 +158,9 @@ class CodeVerdictTest {
         String size = "new.k = done /\\\\ done <= 7 /\\\\ new.some.size \\\\in 0..done";
         String terms = size + " /\\\\ \\\\A p \\\\in 1..new.some.size : new.some.at[p].term <= ";
         assertEquals("", report(specWith(loop, terms + "7"), core, "LastIndex"));
-        assertTrue(report(specWith(loop, terms + "6"), core, "LastIndex").contains("a round keeps"));
+        assertTrue(report(specWith(loop, terms + "6"), core, "LastIndex").contains("each iteration preserves"));
         assertTrue(report(specWith(loop, size), core, "LastIndex").contains("LastIndexResult"));
-        assertTrue(report(specWith(loop, "FALSE"), core, "LastIndex").contains("holds at first"));
+        assertTrue(report(specWith(loop, "FALSE"), core, "LastIndex").contains("holds on entry"));
     }
 
     /** The texts are JSON. */
@@ -190,7 +190,7 @@ class CodeVerdictTest {
     void thePlanCannotAssumeAnotherFormulaAsAPolicy() throws Exception {
         Path spec = specWithPlan("\"WaitsInLog\"", "\"WholeLogGiven\"");
         Refusal refusal = assertThrows(Refusal.class, () -> CodeProof.read(spec, EditedCore.CORE, 0));
-        assertTrue(refusal.reasons().toString().contains("WholeLogGiven is no policy"), refusal::toString);
+        assertTrue(refusal.reasons().toString().contains("WholeLogGiven is not a policy"), refusal::toString);
     }
 
     @Test
